@@ -1,4 +1,4 @@
-import type {GroupName, NodeId} from '../base/ids.ts'
+import type {GroupName, NodeId, Term} from '../base/ids.ts'
 import type {GroupState, NodeLive, PartitionState} from '../contracts/node-state.ts'
 
 /** What a node reports about itself. */
@@ -28,6 +28,13 @@ export function findLeader(reports: readonly NodeReport[], group: GroupName, rul
     if (!leader || rank > leader.rank) leader = {node: report.node, rank}
   }
   return leader?.node
+}
+
+/** The term or the leader epoch of a partition, as this node reports it. */
+export function termOf(reports: readonly NodeReport[], node: NodeId, group: GroupName): Term | undefined {
+  const live = reports.find(report => report.node === node)?.live
+  const partition = live?.partitions.find(p => `${p.topic}/${p.partition}` === group)
+  return live?.groups.find(state => state.group === group)?.term ?? partition?.epoch
 }
 
 /** The strength of a node's claim to lead; undefined if it makes none. */

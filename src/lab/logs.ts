@@ -12,12 +12,12 @@ import {findLeader} from '../faults/leader.ts'
 import {TOPIC} from '../formats/kafka/config-resources.ts'
 import {type Access, clientPorts} from '../io/node/client-ports.ts'
 import {nodeFiles} from '../io/node/read-only-files.ts'
-import {replicasOf} from '../judge/replicas.ts'
 import {after} from '../workload/after.ts'
 import type {CheckedClient} from '../workload/clients/checked-client.ts'
 import {CALLS} from '../workload/conformance/calls.ts'
 import type {Unsupported} from '../workload/support.ts'
 import type {Cluster} from './api.ts'
+import {eachLeader, type TransferResult} from './each-leader.ts'
 import type {LogExtent, Logs} from './logs-api.ts'
 
 const REQUEST_MS = 3_000
@@ -68,11 +68,28 @@ export class LabLogs implements Logs {
   }
 
   async transferLeadership(group: GroupName, node: NodeId, o: {withinMs: number}): Promise<boolean> {
+    return (await this.#transfer(group, node, o.withinMs)) === 'done'
+  }
+
+  /** Makes each replica the leader in turn, and yields those that become it. */
+  async *eachLeader(
+    {topic, partition}: LogAddress,
+    failoverTimeoutMs: number,
+    onUnread?: (node: NodeId) => void,
+  ): AsyncGenerator<NodeId> {
+    const {cluster, now, signal} = this.#context
+    if (!cluster.has('partition-leaders') || !cluster.has('peers')) return
+    const group = `${topic}/${partition}`
+    const transferTo = (node: NodeId): Promise<TransferResult> => this.#transfer(group, node, failoverTimeoutMs)
+    yield* eachLeader({cluster, group, failoverTimeoutMs, transferTo, now, signal}, onUnread)
+  }
+
+  async #transfer(group: GroupName, node: NodeId, withinMs: number): Promise<TransferResult> {
     const {cluster, openOwn, unsupported} = this.#context
-    if (openOwn && cluster.has('partition-leaders')) return this.#stepDownUntil(openOwn(), group, node, o.withinMs)
-    if (unsupported['leader-transfer']) return false
+    if (openOwn && cluster.has('partition-leaders')) return this.#stepDownUntil(openOwn(), group, node, withinMs)
+    if (unsupported['leader-transfer']) return 'unsupported'
     const at = splitGroupName(group)
-    const leads = await this.#retry(o.withinMs, async client => {
+    const leads = await this.#retry(withinMs, async client => {
       const [topic] = await client.refresh([at.topic], REQUEST_MS)
       const partition = topic?.partitions.find(p => p.partition === at.partition)
       if (!partition) return undefined
@@ -82,30 +99,24 @@ export class LabLogs implements Logs {
       else await reassign(client, {...at, replicas: [node, ...replicas.filter(r => r !== node)]}, REQUEST_MS)
       return undefined
     })
-    return leads === true
-  }
-
-  /** Makes each replica the leader in turn, and yields those that become it. */
-  async *eachLeader({topic, partition}: LogAddress, withinMs: number): AsyncGenerator<NodeId> {
-    const {cluster} = this.#context
-    if (!cluster.has('partition-leaders') || !cluster.has('peers')) return
-    const group = `${topic}/${partition}`
-    for (const node of (await cluster.seen(s => replicasOf(s.readings, group), {withinMs})) ?? []) {
-      const isUp = cluster.snapshot().nodes.some(n => n.id === node && n.state === 'up')
-      if (isUp && (await this.transferLeadership(group, node, {withinMs}))) yield node
-    }
+    return leads ? 'done' : 'failed'
   }
 
   /** Asks one leader after the other to step down, until the node leads. */
-  async #stepDownUntil(client: CheckedClient, group: GroupName, node: NodeId, withinMs: number): Promise<boolean> {
+  async #stepDownUntil(
+    client: CheckedClient,
+    group: GroupName,
+    node: NodeId,
+    withinMs: number,
+  ): Promise<TransferResult> {
     const {cluster, now, signal} = this.#context
     try {
       for (const untilMs = now() + withinMs; now() < untilMs && !signal.aborted; await after(STEP_DOWN_MS, signal)) {
         const leader = await cluster.seen(s => findLeader(s.readings, group, 'metadata'), {withinMs: 0})
-        if (leader === node) return true
-        if (leader !== undefined && (await client.stepDown(splitGroupName(group))) === false) break
+        if (leader === node) return 'done'
+        if (leader !== undefined && (await client.stepDown(splitGroupName(group))) === false) return 'unsupported'
       }
-      return false
+      return 'failed'
     } finally {
       await client.close()
     }

@@ -1,9 +1,9 @@
-import {expect, it} from 'vitest'
+import {describe, expect, it} from 'vitest'
 import type {Call} from '../../src/judge/evidence.ts'
 import type {MembershipClient, ReplicaSet} from '../../src/workload/membership/client.ts'
 import {prematureCompletions} from '../../src/workload/membership/completion.ts'
 import {membership} from '../../src/workload/membership/index.ts'
-import {runWorkload} from './calls/run-workload.ts'
+import {runWorkload, verdictOf} from './calls/run-workload.ts'
 
 function broker(behaviour?: string): () => MembershipClient {
   const topics = new Map<string, {replicas: number[]; records: string[]; changes: number}>()
@@ -49,6 +49,54 @@ it.each([
   const {verdict, findings} = await run(bug)
   expect(verdict.result).toBe('fail')
   expect(findings().anomalies.map(anomaly => anomaly.kind)).toContain(kind)
+})
+
+describe('the reads of each replica as the leader', () => {
+  const options = {
+    until: (calls: Call[]) => calls.filter(call => call.f === 'assign').length >= 2,
+    failoverTimeoutMs: 100,
+  }
+
+  async function* withoutSecond(_: unknown, onUnread?: (node: number) => void) {
+    yield 1
+    onUnread?.(2)
+  }
+
+  it('make the result unknown if an intact replica was left out, but not if a damaged one was', async () => {
+    const {verdict, calls} = await runWorkload(membership, broker(), {...options, eachLeader: withoutSecond})
+    expect(verdict.result).toBe('unknown')
+    const afterWipeOf = (node: number) =>
+      verdictOf(membership, {calls, faults: [{what: 'wipe', nodes: [node], atMs: 0, landed: true}]}).result
+    expect([afterWipeOf(2), afterWipeOf(3)]).toEqual(['pass', 'unknown'])
+  })
+
+  it('need not cover each replica while a fault is in force', async () => {
+    const {verdict} = await runWorkload(membership, broker(), {...options, eachLeader: withoutSecond, isHealed: false})
+    expect(verdict.result).toBe('pass')
+  })
+
+  it('fail for what they show, although another replica was left out', async () => {
+    const faulty = broker('lets an empty replica lead')
+    const {verdict} = await runWorkload(membership, faulty, {...options, eachLeader: withoutSecond})
+    expect(verdict.result).toBe('fail')
+  })
+
+  it('fail for a loss that a repeated read no longer shows', async () => {
+    const client = broker()()
+    const corrupted = new Set<string>()
+    const read: MembershipClient['read'] = async (request, more) => {
+      const {records, end} = (await client.read(request, more)) as {records: Array<{offset: number}>; end: number}
+      return {records: corrupted.has(request.topic) ? records.slice(1) : records, end} as never
+    }
+    async function* eachLeader({topic}: {topic: string}) {
+      corrupted.add(topic)
+      yield 1
+      corrupted.delete(topic)
+      yield 1
+    }
+    const {verdict} = await runWorkload(membership, () => ({...client, read}), {...options, eachLeader})
+    expect(verdict).toMatchObject({result: 'fail', nodes: [1]})
+  })
 })
 
 it('reports a missing topic as an anomaly, and not also as unread', () => {

@@ -1,4 +1,5 @@
 // Restarts a damaged node and makes it the leader of a partition.
+import {termOf} from '../../faults/leader.ts'
 import type {ClusterState, GroupName, LabContext, NodeHandle, NodeId} from '../api.ts'
 
 /** With three replicas and random elections, a node loses this many in a row once in 256 runs. */
@@ -35,13 +36,6 @@ export function leaderIn({readings}: ClusterState, group: GroupName): NodeId | u
   return leaders.length === 1 ? leaders[0].node : undefined
 }
 
-/** The term or the leader epoch of a partition, as this node reports it. */
-function termIn({readings}: ClusterState, {id}: NodeHandle, group: GroupName): number | undefined {
-  const live = readings.find(({node}) => node === id)?.live
-  const partition = live?.partitions.find(p => `${p.topic}/${p.partition}` === group)
-  return live?.groups.find(g => g.group === group)?.term ?? partition?.epoch
-}
-
 /**
  * Runs `read` while the node leads the partition. If the brokers cannot transfer leadership, each other leader is
  * killed, and is started again after the election. False: the node did not lead for the whole of a `read`.
@@ -57,7 +51,7 @@ export async function whileLeader(
   const observe = (): Promise<{leader: NodeId | Refusal; term: number | undefined} | undefined> =>
     cluster.seen(state => {
       const leader = refusalOf(state, node) ?? leaderIn(state, group)
-      return leader !== undefined && {leader, term: termIn(state, node, group)}
+      return leader !== undefined && {leader, term: termOf(state.readings, node.id, group)}
     }, within)
   const readIfLeader = async (): Promise<boolean> => {
     const before = await observe()

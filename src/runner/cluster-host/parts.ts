@@ -189,7 +189,7 @@ export class LabParts {
       search: () => cluster.nodeDisks.search(),
       calls: new CallHistory(book.evidence.calls, now),
       mayDelete: topic => this.topics.leaveToWorkload(topic),
-      eachLeader: log => this.#logs.eachLeader(log, cluster.failoverTimeoutMs),
+      eachLeader: (log, onUnread) => this.#logs.eachLeader(log, cluster.failoverTimeoutMs, onUnread),
     })
   }
 

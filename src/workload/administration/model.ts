@@ -6,7 +6,7 @@ import type {About} from '../../judge/evidence.ts'
 import type {LostWrite} from '../../judge/promise/lost-write.ts'
 import {valueWords} from '../../judge/words.ts'
 import type {Anomaly, CallOf, FaultEffects, Findings} from '../calls/definition.ts'
-import {isInNone, lastFinalRead, type WholeRead, wholeReads} from '../calls/whole-reads.ts'
+import {isInNone, lastFinalRead, replicasRead, type WholeRead, wholeReads} from '../calls/whole-reads.ts'
 import type {AdministrationClient, TopicDescription, TopicSettings} from './client.ts'
 
 type Call = CallOf<AdministrationClient>
@@ -107,11 +107,13 @@ export function checkAdministration(
   const topics = changesByTopic(calls.filter(call => call.number < final[0].number))
   const reads = final.filter(call => call.f === 'read')
   const anomalies: Anomaly[] = []
+  const allCopies: WholeRead[] = []
   let unread: string | undefined
   for (const [topic, changes] of topics) {
     const attempts = final.filter(call => call.f === 'describe').filter(call => call.request.topic === topic)
     const describes = [...new Map(attempts.map(call => [call.node, call])).values()]
     const copies = wholeReads(reads, topic)
+    allCopies.push(...copies)
     const damaged = nodes.filter(node => faults.mayStayBehind(node, final[0]))
     const found = topicAnomalies(changes, {describes, copies, absentNodes: damaged.length}, faults)
     const cited = changes.filter(call => call.f !== 'append').slice(-4)
@@ -121,7 +123,11 @@ export function checkAdministration(
   }
   const acknowledged = [...topics.values()].flat().filter(call => call.result === 'ok' && call.f !== 'append')
   const deletions = acknowledged.filter(call => call.f === 'delete')
-  const seen = `${count(acknowledged.length, 'change')} of ${count(topics.size, 'topic')}, ${count(deletions.length, 'deletion')}`
+  const seen = [
+    `${count(acknowledged.length, 'change')} of ${count(topics.size, 'topic')}`,
+    count(deletions.length, 'deletion'),
+    replicasRead(allCopies),
+  ].join(', ')
   return {
     anomalies,
     seen,

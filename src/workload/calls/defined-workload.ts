@@ -2,6 +2,7 @@ import {setMaxListeners} from 'node:events'
 import {messageOf} from '../../base/errors.ts'
 import type {NodeId} from '../../base/ids.ts'
 import {SeededRandom} from '../../base/random.ts'
+import type {LogAddress} from '../../contracts/log-client.ts'
 import {within} from '../../io/node/within.ts'
 import type {Call} from '../../judge/evidence.ts'
 import type {ClientSource} from '../clients/guarded-client.ts'
@@ -17,12 +18,14 @@ const RETRY_FAILOVERS = 2
 const PHASE_FAILOVERS = 6
 /** The call that records an error in the workload's own code, or a final read that did not end. */
 export const WORKLOAD_ERROR = 'workload'
+/** The process of such a call if it records only that the replica on its `leader` could not be read. */
+export const UNREAD_REPLICA = 'eachLeader'
 
 type Context = Parameters<AnyWorkload['run']>[0]
 
 /** The cluster as a workload sees it. */
 export interface WorkloadEnvironment
-  extends Pick<WorkloadContext<WorkloadClient>, 'replicas' | 'rate' | 'failoverTimeoutMs' | 'brokers' | 'eachLeader'> {
+  extends Pick<WorkloadContext<WorkloadClient>, 'replicas' | 'rate' | 'failoverTimeoutMs' | 'brokers'> {
   history: CallHistory
   /** Unique to the run. */
   tag: string
@@ -34,6 +37,8 @@ export interface WorkloadEnvironment
   isHealed(): boolean
   isUp?(node: NodeId): boolean
   mayDelete?(topic: string): void
+  /** With `onUnread`, it checks that each replica has led while it was used, and reports those that have not. */
+  eachLeader(log: LogAddress, onUnread?: (node: NodeId) => void): AsyncIterable<NodeId>
 }
 
 /** Runs the phases of a definition. */
@@ -109,7 +114,7 @@ export class DefinedWorkload implements Workload {
 
   #contextOf(phase: string, signal: AbortSignal): Context {
     const {definition} = this
-    const {history, tag, replicas, failoverTimeoutMs, brokers, eachLeader, isHealed} = this.#environment
+    const {history, tag, replicas, failoverTimeoutMs, brokers, isHealed} = this.#environment
     const retryMs = RETRY_FAILOVERS * failoverTimeoutMs
     const shared = {
       definition,
@@ -140,7 +145,7 @@ export class DefinedWorkload implements Workload {
       signal,
       random: this.#random,
       brokers,
-      eachLeader,
+      eachLeader: log => this.#eachLeader(log, phase === 'finalRead'),
       isHealed,
       isUp: node => this.#environment.isUp?.(node) ?? true,
       mayDelete: topic => this.#environment.mayDelete?.(topic),
@@ -153,14 +158,25 @@ export class DefinedWorkload implements Workload {
     }
   }
 
+  /** Only in the final read of a healed cluster does every replica have to be able to lead. */
+  #eachLeader(log: LogAddress, isFinal: boolean): AsyncIterable<NodeId> {
+    const {eachLeader, isHealed} = this.#environment
+    if (!isFinal || !isHealed()) return eachLeader(log)
+    return eachLeader(log, node => {
+      const error = `n${node} did not become or stay the leader of ${log.topic}/${log.partition}, so its replica was not read`
+      this.#recordError(UNREAD_REPLICA, error, {leader: node, final: true})
+    })
+  }
+
   #calls(): Context['calls'] {
     const {name} = this.definition
     return this.#environment.history.calls.filter(call => call.workload === name && call.f !== WORKLOAD_ERROR) as never
   }
 
-  #recordError(process: string, error: string): void {
+  #recordError(process: string, error: string, details: Pick<Call, 'leader' | 'final'> = {}): void {
     const {history} = this.#environment
-    const invocation = history.invoke({workload: this.definition.name, process, f: WORKLOAD_ERROR, request: {}})
+    const {name: workload} = this.definition
+    const invocation = history.invoke({workload, process, f: WORKLOAD_ERROR, request: {}, ...details})
     history.complete(invocation, {result: 'info', error})
   }
 }

@@ -78,7 +78,11 @@ export interface WorkloadContext<Client> {
   /** Ends early when `signal` is aborted. */
   pause(ms: number): Promise<void>
   now(): number
-  /** Makes each replica of a partition its leader in turn, and yields its node. Skips those that cannot be made so. */
+  /**
+   * Makes each replica of a partition its leader in turn, and yields its node. Skips those that cannot be made so. In
+   * the final read of a healed cluster, it yields a node again if that has lost the leadership meanwhile, and an intact
+   * replica that never leads throughout makes the result unknown, unless the brokers cannot move leaders.
+   */
   eachLeader(log: LogAddress): AsyncIterable<NodeId>
 }
 

@@ -1,5 +1,7 @@
 // Reads of a whole topic in a final read, and their records for a check.
 import * as z from 'zod/mini'
+import type {NodeId} from '../../base/ids.ts'
+import {count} from '../../base/plural.ts'
 import type {ReadResult} from '../../contracts/log-client.ts'
 import type {CallOf, Method, Process, WorkloadContext} from './definition.ts'
 
@@ -35,8 +37,14 @@ export async function readEachReplica(
   accepts: (read: ReadResult) => boolean,
 ): Promise<void> {
   if (!(await readWhole(context.process(topic), topic, accepts))) return
-  for await (const node of context.eachLeader({topic, partition: 0}))
-    if (!(await readWhole(context.process(`${topic} n${node}`, {leader: node}), topic, accepts))) return
+  const leaders: NodeId[] = []
+  for await (const node of context.eachLeader({topic, partition: 0})) {
+    // A repeated read gets a process of its own, so that it does not replace what the earlier one has shown.
+    const earlier = leaders.filter(leader => leader === node).length
+    const name = earlier === 0 ? `${topic} n${node}` : `${topic} n${node}, read ${earlier + 1}`
+    leaders.push(node)
+    if (!(await readWhole(context.process(name, {leader: node}), topic, accepts))) return
+  }
 }
 
 /** False: it did not reach an end that `accepts`. It waits for one only once, and not for each page. */
@@ -69,6 +77,12 @@ export function wholeReads(reads: readonly Read[], topic: string): WholeRead[] {
     const records = all.flatMap(({value}) => (value && 'records' in value ? value.records : []))
     return [{records: 'missing' in last.value ? undefined : records, node: last.leader, last}]
   })
+}
+
+/** `5 replicas read as leader` */
+export function replicasRead(reads: readonly WholeRead[]): string {
+  const replicas = new Set(reads.flatMap(({node, last}) => (node === undefined ? [] : `${last.request.topic} ${node}`)))
+  return replicas.size === 0 ? 'read only from the leaders' : `${count(replicas.size, 'replica')} read as leader`
 }
 
 /** Has none of the replicas this value? Otherwise they differ, which no loss explains. */

@@ -7,8 +7,9 @@ import type {About, Call, Evidence} from '../../judge/evidence.ts'
 import {permittedLoss} from '../../judge/promise/assess.ts'
 import {type Decision, Permissions} from '../../judge/promise/permissions.ts'
 import {fail, type Judgement, notApplicable, pass, unknown, type VerdictLine} from '../../judge/verdict.ts'
-import {WORKLOAD_ERROR} from './defined-workload.ts'
+import {UNREAD_REPLICA, WORKLOAD_ERROR} from './defined-workload.ts'
 import type {Anomaly, AnyWorkload, FaultEffects, Findings} from './definition.ts'
+import {lastFinalRead} from './whole-reads.ts'
 
 const ANOMALIES_SHOWN = 3
 const CALLS_SHOWN = 6
@@ -40,7 +41,8 @@ export function checkOf(definition: AnyWorkload & {description?: string}, {mayBe
 function judgeCalls(definition: AnyWorkload, evidence: Evidence, about: About, mayBeEmpty: boolean): Judgement {
   const {name, title: expected} = definition
   const permissions = new Permissions(evidence, about)
-  const calls = evidence.calls.filter(call => call.workload === name).sort((a, b) => a.number - b.number)
+  const recorded = evidence.calls.filter(call => call.workload === name).sort((a, b) => a.number - b.number)
+  const calls = recorded.filter(call => !isUnreadReplica(call))
   const error = calls.find(call => call.f === WORKLOAD_ERROR)?.error
   // Without a complete final read, everything would seem lost.
   const whyIncomplete = error ?? (mayBeEmpty || calls.some(call => call.final) ? undefined : 'there was no final read')
@@ -61,10 +63,22 @@ function judgeCalls(definition: AnyWorkload, evidence: Evidence, about: About, m
   if (undecided.length > 0)
     return {...failure(expected, undecided, calls), result: 'unknown', because: reasonsOf(undecided), loss}
   const {seen} = findings
-  const because = (mayBeEmpty ? undefined : findings.insufficient) ?? findings.unknown
-  if (findings.unknown !== undefined) return {...unknown({expected, seen, because}), loss}
+  const whyUnknown = findings.unknown ?? unreadReplicaIn(recorded, permissions)
+  const because = (mayBeEmpty ? undefined : findings.insufficient) ?? whyUnknown
+  if (whyUnknown !== undefined) return {...unknown({expected, seen, because}), loss}
   if (because !== undefined) return {...nothingToCheck({expected, seen, because}, about), loss}
   return loss ? {...notApplicable(why), loss} : pass({expected, seen})
+}
+
+function isUnreadReplica({f, process}: Call): boolean {
+  return f === WORKLOAD_ERROR && process === UNREAD_REPLICA
+}
+
+/** Why the last final read has left out a replica. One whose files are damaged need not be able to lead. */
+function unreadReplicaIn(calls: readonly Call[], permissions: Permissions): string | undefined {
+  return lastFinalRead(calls)
+    .filter(isUnreadReplica)
+    .find(({leader, endedAtMs}) => leader === undefined || !permissions.mayStayBehind(leader, endedAtMs))?.error
 }
 
 /** A built-in workload names the lost writes wherever a loss can explain an anomaly. A user's need not. */

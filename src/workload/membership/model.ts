@@ -3,7 +3,7 @@ import type {About} from '../../judge/evidence.ts'
 import type {Placement} from '../../judge/promise/lost-write.ts'
 import {valueWords} from '../../judge/words.ts'
 import type {Anomaly, CallOf, FaultEffects, Findings} from '../calls/definition.ts'
-import {isInNone, lastFinalRead, type WholeRead, wholeReads} from '../calls/whole-reads.ts'
+import {isInNone, lastFinalRead, replicasRead, type WholeRead, wholeReads} from '../calls/whole-reads.ts'
 import type {MembershipCalls, ReplicaSet} from './client.ts'
 import {prematureCompletions} from './completion.ts'
 import {placementsOf} from './placements.ts'
@@ -45,6 +45,7 @@ export function checkMembership(
   const final = lastFinalRead(calls)
   const history = calls.filter(call => call.number <= final[final.length - 1].number)
   const anomalies: Anomaly[] = []
+  const allCopies: WholeRead[] = []
   let unread: string | undefined
   for (const topic of new Set(history.map(call => call.request.topic))) {
     const own = history.filter(call => call.request.topic === topic)
@@ -55,6 +56,7 @@ export function checkMembership(
       final.filter(call => call.f === 'read'),
       topic,
     )
+    allCopies.push(...copies)
     const found = [
       ...copies.flatMap(read => recordAnomalies(appends, read, copies, placements)),
       ...prematureCompletions(own),
@@ -67,7 +69,7 @@ export function checkMembership(
   const acknowledged = history.filter(call => call.result === 'ok')
   const changes = acknowledged.filter(call => isChange(call) && call.f !== 'create').length
   const records = acknowledged.filter(call => call.f === 'append').length
-  const seen = `${count(changes, 'change')} of replicas, ${count(records, 'record')}`
+  const seen = `${count(changes, 'change')} of replicas, ${count(records, 'record')}, ${replicasRead(allCopies)}`
   const insufficient = changes === 0 || records === 0 ? 'too little was acknowledged' : undefined
   return {anomalies, seen, unknown: unread, insufficient}
 }

@@ -2,7 +2,7 @@ import type {ClientFactory} from '../../../src/contracts/log-client.ts'
 import {runCheck} from '../../../src/judge/check.ts'
 import type {About, Call} from '../../../src/judge/evidence.ts'
 import {CallHistory} from '../../../src/workload/calls/call-history.ts'
-import {DefinedWorkload} from '../../../src/workload/calls/defined-workload.ts'
+import {DefinedWorkload, type WorkloadEnvironment} from '../../../src/workload/calls/defined-workload.ts'
 import type {AnyWorkload, WorkloadClient} from '../../../src/workload/calls/definition.ts'
 import {checkOf, effectsOf} from '../../../src/workload/calls/workload-check.ts'
 import {ClientSource} from '../../../src/workload/clients/guarded-client.ts'
@@ -19,6 +19,7 @@ export async function runWorkload(
     finalReadMs = 0,
     seed = 1,
     isHealed = true,
+    eachLeader = async function* () {} as WorkloadEnvironment['eachLeader'],
   } = {},
 ) {
   const calls: Call[] = []
@@ -34,7 +35,7 @@ export async function runWorkload(
     signal: new AbortController().signal,
     brokers: () => [1, 2, 3],
     isHealed: () => isHealed,
-    async *eachLeader() {},
+    eachLeader,
   })
   await workload.setup()
   const stop = new AbortController()
