@@ -16,10 +16,15 @@ const READ_MS = 2_000
 /** An election takes up to 9 s. */
 const CHANGE_MS = 11_000
 const NOT_FOUND = {stream: 10_059, consumer: 10_014}
+/**
+ * "Temporarily unavailable". Every server gets each request, and any one that knows no metadata leader responds with
+ * this (isLeaderless in jetstream_cluster.go). A leader that it has not yet heard of may still carry out the request.
+ */
+const LEADERLESS = 10_008
+const PROBE_MS = 500
 /** The metadata leader returns these before it proposes anything (jetstream_api.go, jetstream_cluster.go). */
 const REJECTIONS: ReadonlySet<number> = new Set([
   10_005, // no suitable peers
-  10_008, // temporarily unavailable
   10_123, // a move together with a change of the replica count
   10_124, // a move is in progress
   10_226, // a reconfiguration is in progress
@@ -52,6 +57,8 @@ export async function change(
   subject: string,
   body?: object,
 ): Promise<Rejected | undefined> {
+  // Otherwise each change during an election would have an unknown outcome, and excuse many states.
+  if (await isLeaderless(connection)) return {rejected: 'not sent, because JetStream has no metadata leader'}
   try {
     const payload = body ? JSON.stringify(body) : ''
     const {error} = (await connection.request(`$JS.API.${subject}`, payload, {timeout: CHANGE_MS})).json<Response>()
@@ -60,6 +67,12 @@ export async function change(
   } catch (error) {
     return rejection(error)
   }
+}
+
+/** Does a server say so? Without a response, the leader may only be paused, and should get the change. */
+async function isLeaderless(connection: NatsConnection): Promise<boolean> {
+  const response = await connection.request('$JS.API.INFO', '', {timeout: PROBE_MS}).catch(() => undefined)
+  return response?.json<Response>().error?.err_code === LEADERLESS
 }
 
 /** "No responders" means that the server did not deliver the request. Throws any other error again. */
