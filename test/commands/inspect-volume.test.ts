@@ -30,6 +30,15 @@ describe('the volumes of several brokers', () => {
     expect(stdout).toMatch(/from 0 to 19; DIVERGED at offset 20\n +a\/data.* epoch \d .*\n +b\/data.* epoch 6\d /)
   })
 
+  it('wal diff does not call what it cannot read identical, or compacted', async () => {
+    const copy = new Volume(join(projectRoot, 'test/fixtures/kafka-volume'), join(home.dir, 'unreadable'))
+    copy.flip(orders(20), 70, 0x40)
+    const {code, stdout} = await home.run(['wal', 'diff', a.path('orders-0'), copy.path('orders-0')])
+    expect(code).toBe(3)
+    expect(stdout).toContain('where both can be read; offset 20')
+    expect(stdout).not.toContain('compacted')
+  })
+
   it('wal verify compares a single index with its segment', async () => {
     const copy = new Volume(join(projectRoot, 'test/fixtures/kafka-volume'), join(home.dir, 'index'))
     const index = copy.path(copy.write(orders(0).replace('.log', '.index'), Buffer.of(0, 0, 0, 1, 0, 0, 0, 7)))

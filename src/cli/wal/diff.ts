@@ -73,7 +73,8 @@ function replicaLine(unit: string, {label, first, last, commit, damage}: Side): 
 
 function pairLines(comparison: Comparison): string[] {
   const {unit, sides, same, at, caveat} = comparison
-  const shared = same ? `${unit} identical from ${same.from} to ${same.to}` : `no ${unit} in common`
+  const where = sides.some(side => side.damage) ? ', where both can be read' : ''
+  const shared = same ? `${unit} identical from ${same.from} to ${same.to}${where}` : `no ${unit} in common`
   const result = [shared, verdictText(comparison), caveat].filter(Boolean).join('; ')
   const details = at === undefined ? [] : sides.map(side => `    ${side.label}  ${side.differing ?? 'missing'}`)
   return [`  ${sides[0].label} and ${sides[1].label}: ${result}`, ...details]

@@ -53,8 +53,9 @@ function comparisonOf([a, b]: KafkaSource[], diff: ReplicaDiff): Comparison {
 }
 
 function caveatOf({left, right, unmatched}: ReplicaDiff): string | undefined {
-  if (unmatched !== undefined) return `only one has offset ${unmatched}, and the topic is not known to be compacted`
-  return differentTopics(left.topicId, right.topicId)
+  if (unmatched === undefined) return differentTopics(left.topicId, right.topicId)
+  if (left.damage || right.damage) return `offset ${unmatched} could be read from only one`
+  return `only one has offset ${unmatched}, and the topic is not known to be compacted`
 }
 
 /** `--json` has the fields of the WAL's diff, with offsets as indexes and leader epochs as terms. */
