@@ -63,6 +63,8 @@ describe('options of verify app', () => {
     ['--port runs one instance', {port: 9092, instances: 2}],
     ['write NAME=TEXT', {env: ['A']}],
     ['write TOPIC=FILE', {schema: ['typo=a.avsc']}],
+    ['--output TOPIC or --done', {feed: 'true', input: [], output: []}],
+    ['inputs of --feed', {feed: 'true', input: [], schema: ['a.avsc']}],
     ['need --schema', {'schema-id': ['1']}],
   ])('refuses with "%s"', (message, options) => {
     expect(() => specOf(options)).toThrow(message)
@@ -142,6 +144,19 @@ describe('--schema', () => {
     expect((await roundTrip({schema: [avro]}, '{"id":"a","n":{"int":3}}'))[0]).toBe('02610206')
     for (const schema of [avro, proto])
       await expect(roundTrip({schema: [schema]}, '{"id":1}')).rejects.toMatchObject({exitCode: 2})
+  })
+
+  it.each([
+    ['{"idd":"a"}', '"id"'],
+    ['{"id":"a","n":"x"}', '"n"'],
+    ['{"id":"a","inner":{"id":1}}', '"inner.id"'],
+    ['order-1', '--value'],
+  ])('says where the Avro template %s is wrong', async (value, place) => {
+    const inner = {name: 'inner', type: {type: 'record', name: 'Inner', fields}, default: {id: 'b'}}
+    const schema = [file('n.avsc', JSON.stringify({type: 'record', name: 'Outer', fields: [...fields, inner]}))]
+    const error = await roundTrip({schema}, value).catch(thrown => thrown)
+    expect(error.exitCode).toBe(2)
+    expect(error.message.split('cannot be encoded')[1]).toContain(place)
   })
 
   it.each(['{"n":3000000000}', '{"e":"Y"}', '{"a":{"typo":1}}'])('refuses the Protobuf template %s', async value => {

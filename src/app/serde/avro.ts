@@ -1,4 +1,5 @@
-import type {Schema as Definition, Type} from 'avsc'
+import type {Schema as Definition, Type, types} from 'avsc'
+import {messageOf} from '../../base/errors.ts'
 import {parseWithLongs} from './json.ts'
 import {isObject, type Schema, UNKNOWN_FIELD, withField} from './schema.ts'
 
@@ -45,7 +46,7 @@ export async function avroSchema(text: string, isFramed: boolean): Promise<Schem
   return {
     type: 'AVRO',
     encode(data) {
-      const value = fromJson(writer, data)
+      const value = fromJsonNamingField(writer, data)
       const kept = new Set(fieldNames(JSON.parse(JSON.stringify(value))))
       const unknown = fieldNames(data).find(name => !kept.has(name))
       if (unknown !== undefined) throw new Error(`the schema has no field "${unknown}"`)
@@ -67,6 +68,21 @@ function fromJson(type: Type, data: unknown): unknown {
   } catch {
     // No public method does both: `fromString` converts strings (`coerce`), and `clone` wraps unions (`wrap`).
     return (type as Type & {_copy(data: unknown, how: object): unknown})._copy(data, {coerce: 2, wrap: 1})
+  }
+}
+
+/** The errors of avsc name a value, but not its field. */
+function fromJsonNamingField(type: Type, data: unknown, path: readonly string[] = []): unknown {
+  try {
+    return fromJson(type, data)
+  } catch (error) {
+    if ('fields' in type && isObject(data))
+      for (const field of (type as types.RecordType).fields) {
+        const fieldPath = [...path, field.name]
+        if (Object.hasOwn(data, field.name)) fromJsonNamingField(field.type, data[field.name], fieldPath)
+        else if (field.defaultValue() === undefined) throw new Error(`the field "${fieldPath.join('.')}" is missing`)
+      }
+    throw path.length === 0 ? error : new Error(`the field "${path.join('.')}" does not fit: ${messageOf(error)}`)
   }
 }
 

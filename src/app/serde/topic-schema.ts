@@ -45,7 +45,7 @@ export class TopicSchema {
   }
 
   encode(json: string): Buffer {
-    return Buffer.concat([this.#header, this.#schema.encode(parseWithLongs(json))])
+    return Buffer.concat([this.#header, this.#schema.encode(parseTemplate(json))])
   }
 
   /** Avro data has no field tags, so it needs the schema that it was written with. */
@@ -78,4 +78,12 @@ export class TopicSchema {
 
 function schemaIdOf(value: Uint8Array): number | undefined {
   return value.length >= HEADER_BYTES && value[0] === 0 ? viewOf(value).getInt32(1) : undefined
+}
+
+function parseTemplate(json: string): unknown {
+  try {
+    return parseWithLongs(json)
+  } catch (error) {
+    throw new Error(`with --schema, the template of --value must be JSON (${messageOf(error)})`)
+  }
 }

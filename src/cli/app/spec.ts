@@ -26,8 +26,10 @@ export function appSpecOf(o: AppOptions): AppSpec {
   const outputs = [...new Set([...(o.output ?? []), ...aggregates])]
   const isFed = feed !== undefined || o.hasFeedFunction === true
   if (command.length === 0) throw new UsageError("Give the service's command after --", EXAMPLE)
-  if (inputs.length + outputs.length === 0 && done === undefined)
+  if (inputs.length + outputs.length === 0 && done === undefined) {
+    if (isFed) throw new UsageError('With --feed, also give --output TOPIC or --done CMD')
     throw new UsageError('Name the topics of the service with --input, --output or both', EXAMPLE)
+  }
   const problem = problemOf(o, {inputs, outputs, isFed})
   if (problem !== undefined) throw new UsageError(oneLine(problem))
   return {
@@ -107,6 +109,8 @@ function forTopic(topic: string, topics: readonly string[], values: readonly str
 function schemasOf(o: AppOptions, inputs: readonly string[], outputs: readonly string[]): SchemaSpec[] {
   const topics = [...inputs, ...outputs]
   const unnamed = o.schema?.find(value => !topics.some(topic => value.startsWith(`${topic}=`)))
+  if (unnamed !== undefined && (o.feed !== undefined || o.hasFeedFunction))
+    throw new UsageError('--schema does not encode the inputs of --feed. For an output, write --schema TOPIC=FILE')
   if (unnamed !== undefined && (inputs.length === 0 || /^[\w.-]+=/.test(unnamed)))
     throw new UsageError(`--schema ${oneLine(unnamed)}: write TOPIC=FILE, with one of ${topics.join(', ')}`)
   return topics.flatMap(topic => {
