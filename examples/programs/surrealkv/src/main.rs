@@ -37,9 +37,16 @@ async fn handle(slot: &mut Option<Tree>, request: &[&str]) -> protocol::Response
 }
 
 fn main() -> std::io::Result<()> {
-    let runtime = tokio::runtime::Runtime::new()?;
+    // On one thread, a flush happens at the same point of the workload in every run.
+    let runtime = tokio::runtime::Builder::new_current_thread().enable_all().build()?;
     // A tree that is dropped needs the runtime.
     let _context = runtime.enter();
     let mut tree = None;
-    protocol::serve(|request| runtime.block_on(handle(&mut tree, request)))
+    protocol::serve(|request| {
+        runtime.block_on(async {
+            // Lets the background tasks do the work that the previous request has left.
+            tokio::task::yield_now().await;
+            handle(&mut tree, request).await
+        })
+    })
 }
