@@ -15,6 +15,7 @@ const CHECKS_PASSED: Record<string, number> = {
   '1fc9a1e1': 11,
   '7c97355f': 101,
   '723a57a1': 101,
+  '2892b6ff': 101,
 }
 
 const VERSIONS = readdirSync(released)
