@@ -51,8 +51,9 @@ describe('the second client library', {timeout: 60_000}, () => {
       const refused = await producer.send({...record, value: large, acks: -1}).catch(classifyFailure)
       expect(refused).toEqual({result: 'fail', error: 'MESSAGE_TOO_LARGE'})
       const reader = await kafkajs.reader('test')
-      const {records} = await reader.fetch('second', 0, 0, 1_000)
-      expect(records.map(r => r.value)).toEqual(['a', 'b', 'c'])
+      const readValues = async () => (await reader.fetch('second', 0, 0, 1_000)).records.map(r => r.value)
+      // A send with acks=0 or acks=1 may return before its record is committed, and so before it can be read.
+      await expect.poll(readValues, {timeout: 10_000}).toEqual(['a', 'b', 'c'])
       const child = nodes.children.get(1)
       const ended = new Promise(resolve => child?.once('exit', resolve))
       child?.kill('SIGKILL')
