@@ -49,7 +49,7 @@ export function appSpecOf(o: AppOptions): AppSpec {
     ignore,
     ignoredTopics: o['ignore-topic'] ?? [],
     deadLetterTopics: o['dead-letters'],
-    schemas: schemasOf(o, inputs, outputs),
+    schemas: schemasOf(o, inputs, outputs, isFed),
     registry,
     port,
     instances: o.instances ?? (port === undefined ? INSTANCES : 1),
@@ -106,10 +106,10 @@ function forTopic(topic: string, topics: readonly string[], values: readonly str
 }
 
 /** A schema without a topic is that of the inputs. */
-function schemasOf(o: AppOptions, inputs: readonly string[], outputs: readonly string[]): SchemaSpec[] {
+function schemasOf(o: AppOptions, inputs: readonly string[], outputs: readonly string[], isFed: boolean): SchemaSpec[] {
   const topics = [...inputs, ...outputs]
   const unnamed = o.schema?.find(value => !topics.some(topic => value.startsWith(`${topic}=`)))
-  if (unnamed !== undefined && (o.feed !== undefined || o.hasFeedFunction))
+  if (unnamed !== undefined && isFed)
     throw new UsageError('--schema does not encode the inputs of --feed. For an output, write --schema TOPIC=FILE')
   if (unnamed !== undefined && (inputs.length === 0 || /^[\w.-]+=/.test(unnamed)))
     throw new UsageError(`--schema ${oneLine(unnamed)}: write TOPIC=FILE, with one of ${topics.join(', ')}`)
