@@ -1,6 +1,6 @@
 // `npm start`: set up what is missing, then show a real cluster. Needs nothing but Node.js.
 import {spawn} from 'node:child_process'
-import {mkdtempSync, rmSync} from 'node:fs'
+import {existsSync, mkdtempSync, rmSync} from 'node:fs'
 import {tmpdir} from 'node:os'
 import {join} from 'node:path'
 import {root, setUp} from './setup.mjs'
@@ -24,14 +24,16 @@ async function live() {
 /** No terminal: a scratch cluster, its status, the proof, nothing left. */
 async function once() {
   const dir = mkdtempSync(join(tmpdir(), 'chronik-start-'))
-  const here = ['--dir', join(dir, 'cluster')]
+  const cluster = join(dir, 'cluster')
+  const here = ['--dir', cluster]
   const own = flags.filter((flag, i) => !isClusterFlag(flag) && !isClusterFlag(flags[i - 1]))
   let code = 70
   try {
     code = await run(['cluster', 'up', '--new-ports', ...own, ...here])
     if (code === 0) code = await run(['cluster', 'status', ...here])
   } finally {
-    const purged = await run(['cluster', 'purge', '--yes', '--quiet', ...here])
+    // After a usage error, there is no cluster to purge.
+    const purged = existsSync(cluster) ? await run(['cluster', 'purge', '--yes', '--quiet', ...here]) : 0
     if (purged === 0) rmSync(dir, {recursive: true, force: true})
     if (code === 0) code = purged
   }

@@ -1,4 +1,4 @@
-import {existsSync, readdirSync, readFileSync, writeFileSync} from 'node:fs'
+import {existsSync, mkdtempSync, readdirSync, readFileSync, writeFileSync} from 'node:fs'
 import {dirname, join} from 'node:path'
 import {execa} from 'execa'
 import {afterAll, beforeAll, expect, it} from 'vitest'
@@ -17,7 +17,6 @@ const filesBelow = (folder: string, name: RegExp): string[] =>
 const IN_CI = ['test', 'test:e2e', 'test:brokers', 'build', 'lint', 'types']
 /** The cheapest call that loads each other script. Node.js exits 1 for a module that it cannot load. */
 const STARTS: Array<[script: string, args: string[], exitCode: number]> = [
-  ['start', ['--no-such-flag'], EXIT.usage],
   ['bench', ['no-such-benchmark'], EXIT.usage],
   ['binaries', ['no-such-folder'], EXIT.usage],
   ['docs', [join(home.dir, 'pages')], EXIT.ok],
@@ -49,9 +48,17 @@ for (const [script, args, exitCode] of STARTS)
     expect(done.exitCode, done.all).toBe(exitCode)
   })
 
+it('npm start refuses an unknown flag, and removes its temporary folder', async () => {
+  const temporary = mkdtempSync(join(home.dir, 'tmp-'))
+  const env = {...home.env, PATH: process.env.PATH, TMPDIR: temporary, npm_config_update_notifier: 'false'}
+  const done = await execa('npm', ['start', '-s', '--', '--no-such-flag'], {cwd: projectRoot, env, reject: false})
+  expect(done.exitCode, done.stderr).toBe(EXIT.usage)
+  expect(readdirSync(temporary).filter(name => name.startsWith('chronik-start-'))).toEqual([])
+})
+
 it('every script that the manual names is started', () => {
   const manual = ['README.md', ...filesBelow('docs', /\.md$/)].map(read).join('\n')
-  const started = [...IN_CI, ...STARTS.map(([script]) => script)]
+  const started = [...IN_CI, 'start', ...STARTS.map(([script]) => script)]
   expect(
     [...manual.matchAll(/npm run ([a-z][\w:]*)/g)].map(([, name]) => name).filter(name => !started.includes(name)),
   ).toEqual([])
