@@ -84,7 +84,19 @@ describe.concurrent('the generator', () => {
 })
 
 describe.concurrent('the final read', () => {
-  /** One topic with two records and a purge without a response. `ofReplica` changes what n2 returns. */
+  /** One topic with two records, and a purge of the first. */
+  const definition: typeof removal = {
+    ...removal,
+    setup: ({process}) => process('p').call('create', {topic: 't', replicas: 3, limits: {}}),
+    async run({process}) {
+      for (const value of ['v0', 'v1'])
+        await process('p').call('append', {topic: 't', key: 'a', value, bytes: 2, timestamp: 0})
+      await process('p').call('purge', {topic: 't', before: 1})
+    },
+    finalRead: context => removal.finalRead(Object.assign(context, {pause: () => new Promise(setImmediate)})),
+  }
+
+  /** The purge gets no response. `ofReplica` changes what n2 returns. */
   async function verdictWith(ofReplica: (offsets: number[]) => number[], isHealed = true, nodes = [2]) {
     const values: string[] = []
     const read = (offsets: number[]) => ({
@@ -100,16 +112,6 @@ describe.concurrent('the final read', () => {
         read(nodes.includes(brokers[0].id) ? ofReplica([...values.keys()]) : [...values.keys()].slice(1)),
       close() {},
     })
-    const definition: typeof removal = {
-      ...removal,
-      setup: ({process}) => process('p').call('create', {topic: 't', replicas: 3, limits: {}}),
-      async run({process}) {
-        for (const value of ['v0', 'v1'])
-          await process('p').call('append', {topic: 't', key: 'a', value, bytes: 2, timestamp: 0})
-        await process('p').call('purge', {topic: 't', before: 1})
-      },
-      finalRead: context => removal.finalRead(Object.assign(context, {pause: () => new Promise(setImmediate)})),
-    }
     const {verdict} = await runWorkload(definition, connect, {failoverTimeoutMs: 50, finalReadMs: 5_000, isHealed})
     return [verdict.result, verdict.anomalies?.[0].kind, ...verdict.nodes]
   }
@@ -130,8 +132,57 @@ describe.concurrent('the final read', () => {
     expect(await verdictWith(offsets => offsets)).toEqual(['fail', 'returned', 2])
   })
 
+  it('is unknown if each read of a replica lacks a different record', async () => {
+    let nth = 0
+    const withoutOne = (offsets: number[]) => offsets.slice(1).toSpliced(nth++ % 2, 1)
+    expect(await verdictWith(offsets => (offsets.length > 3 ? withoutOne(offsets) : offsets))).toEqual([
+      'unknown',
+      undefined,
+    ])
+  })
+
   it('passes one that applies the purge before the next record', async () => {
     expect(await verdictWith(offsets => offsets.slice(offsets.length > 3 ? 1 : 0))).toEqual(['pass', undefined])
+  })
+
+  /** For each node that becomes the leader: the offset that its nth read lacks. */
+  type Leadership = [node: number, absentOffset?: (nth: number) => number]
+
+  async function resultWithLeaders(...leaderships: Leadership[]) {
+    const values: string[] = []
+    let absentOffset: Leadership[1]
+    let nth = 0
+    const connect = (): RemovalClient => ({
+      create: async () => ({limits: {}, isExact: true}),
+      append: async ({value}) => ({offset: values.push(value ?? '') - 1}),
+      purge: async () => ({}),
+      async read() {
+        const absent = [0, absentOffset?.(++nth)]
+        const records = values.map((value, offset) => ({offset, value}))
+        return {end: values.length, records: records.filter(({offset}) => !absent.includes(offset))}
+      },
+      close() {},
+    })
+    async function* eachLeader() {
+      for (const [node, absent] of leaderships) {
+        absentOffset = absent
+        yield node
+      }
+    }
+    const {verdict} = await runWorkload(definition, connect, {finalReadMs: 5_000, eachLeader})
+    return [verdict.result, ...verdict.nodes]
+  }
+
+  it('passes if each leader has all records', async () => {
+    expect(await resultWithLeaders([1], [2])).toEqual(['pass'])
+  })
+
+  it('fails for a loss that a repeated read no longer shows', async () => {
+    expect(await resultWithLeaders([1, () => 1], [1])).toEqual(['fail', 1])
+  })
+
+  it('is unknown if each read of one leader lacks a different record, although the next leader has all', async () => {
+    expect(await resultWithLeaders([1, nth => 1 + (nth % 2)], [2])).toEqual(['unknown'])
   })
 })
 

@@ -4,7 +4,7 @@ import type {About} from '../../judge/evidence.ts'
 import type {LostWrite} from '../../judge/promise/lost-write.ts'
 import type {Anomaly, FaultEffects, Findings} from '../calls/definition.ts'
 import type {RemovalCall} from './expected-log.ts'
-import {checkersOf, isRead, type Read, type RemovalAnomaly, type TopicChecker} from './topic-checker.ts'
+import {checkersOf, isRead, type Read, type RemovalAnomaly, sourceOf, type TopicChecker} from './topic-checker.ts'
 
 const REMOVALS: ReadonlySet<string> = new Set(['purge', 'purgeKey', 'keepLast', 'deleteRecord', 'rollup'])
 
@@ -31,8 +31,10 @@ export function checkRemoval(
       if (damaged !== undefined) unknown = `${text}, which may be that of the damaged n${damaged}`
       else anomalies.push({kind: 'behind', text, calls: [read], nodes: read.node === undefined ? [] : [read.node]})
     }
-    const last = calls.findLast(call => call.final && call.f === 'read' && call.request.topic === topic)
-    if (last?.f !== 'read' || last.result !== 'ok' || checker.isInDoubt(last)) unknown = `${topic} could not be read`
+    const finalReads = calls.filter(isRead).filter(read => read.final && read.request.topic === topic)
+    if (endsInDoubt(finalReads, checker)) unknown = `the reads of a replica of ${topic} kept changing`
+    const last = finalReads.findLast(read => read.f === 'read')
+    if (last?.result !== 'ok' || checker.isInDoubt(last)) unknown = `${topic} could not be read`
     else if (checker.isBehind(last)) {
       const text = `${topic} ends at offset ${last.value.end}, before its last acknowledged record`
       anomalies.push({kind: 'truncated', text, calls: [last], nodes: last.node === undefined ? [] : [last.node]})
@@ -49,6 +51,14 @@ export function checkRemoval(
     ...(permitted > 0 ? [`${formatCount(permitted)} returned or expired early, as the faults permit`] : []),
   ].join(', ')
   return {anomalies, seen, unknown, insufficient: appends === 0 ? 'no record was acknowledged' : undefined}
+}
+
+/** Has a reader stopped while a replica that had caught up showed an anomaly that was not confirmed yet? */
+function endsInDoubt(reads: readonly Read[], checker: TopicChecker): boolean {
+  const lastOfEachReader = new Map(reads.map(read => [sourceOf(read), read]))
+  return [...lastOfEachReader.values()].some(
+    read => read.result === 'ok' && !checker.isBehind(read) && checker.isInDoubt(read),
+  )
 }
 
 /** The reads that still lack the last record after the time to catch up, apart from those through a damaged node. */

@@ -208,7 +208,7 @@ function keyOf(record: ExpectedRecord | undefined): string | undefined {
   return record?.append?.request.key
 }
 
-function sourceOf({f, process, node}: Read): string {
+export function sourceOf({f, process, node}: Read): string {
   return `${f} ${process} ${node}`
 }
 
