@@ -10,7 +10,7 @@ import {cacheDir} from '../../src/engines/releases.ts'
 import {Home, outcome, projectRoot} from '../helpers/chronik.ts'
 import {installedKafka} from '../helpers/installed-kafka.ts'
 import {hasPseudoTerminal, PseudoTerminal} from '../helpers/pseudo-terminal.ts'
-import {abridged, TRANSCRIPT_COLUMNS, turnsOf} from '../helpers/transcripts.ts'
+import {abridged, TRANSCRIPT_COLUMNS, turnsOf, unwrapped} from '../helpers/transcripts.ts'
 
 const rewrite = process.env.CHRONIK_REWRITE === '1'
 
@@ -61,9 +61,12 @@ function expectExitCode(command: string, code: number | null, output: string): v
   expect(code, `${command}\n${output}`).toBe(Number(/# exits (\d+)$/.exec(command)?.[1] ?? 0))
 }
 
-/** Removes what differs between runs: paths, seeds, numbers, column widths, and how elections end. */
+/**
+ * Removes what differs between runs: paths, seeds, numbers, how elections end, and the column widths and line wraps that
+ * depend on the length of a number.
+ */
 function masked(text: string): string {
-  return text
+  return unwrapped(text)
     .replace(/missed: it hit (n\d) as leader/, '$1 as candidate')
     .replace(/~?\/[\w./~-]+/g, 'PATH')
     .replace(/\bseed [0-9a-f]+/g, 'seed SEED')
@@ -136,6 +139,14 @@ const isLinux = process.platform === 'linux'
 
 /** The lines of a crash search that count its work, name its files, or repeat a finding. */
 const BOOKKEEPING = /^(NOTE |report |rerun:)|^ +(files|see|next) |\(see above\)$/
+
+it('compares the words of a line that a longer number has wrapped', () => {
+  const fullLine = `9 ${'x'.repeat(TRANSCRIPT_COLUMNS - 7)} tail\n`
+  const wrapped = fullLine.replace('9', '10').replace(' tail', '\ntail')
+  expect(masked(wrapped)).toBe(masked(fullLine))
+  expect(masked(wrapped.replace('tail', 'head'))).not.toBe(masked(fullLine))
+  expect(masked('no torn\ntail\n')).not.toBe(masked('no torn tail\n'))
+})
 
 describe('guides', {timeout: 900_000}, () => {
   beforeEach(({skip}) => skip(!hasPseudoTerminal, 'needs script or Python 3 for a pseudo-terminal'))

@@ -14,6 +14,13 @@ export function turnsOf(transcript: string): Turn[] {
   return [...turns].map(([, command, shown]) => ({command, shown}))
 }
 
+/** Joins a line with the next if that begins with a plain word for which the line had no room. */
+export function unwrapped(output: string): string {
+  return output.replace(/^(.+)\n(?= *([a-z]+)[ ,.\n])/gm, (whole, line: string, word: string) =>
+    `${line} ${word}`.length > TRANSCRIPT_COLUMNS ? `${line} ` : whole,
+  )
+}
+
 /**
  * Replaces each run of `omitted` lines, with the more deeply indented lines that continue them, by `…`. It also cuts
  * off the lines that are too wide: chronik does not wrap a path or a command, so that they can be copied.
