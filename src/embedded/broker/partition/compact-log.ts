@@ -122,7 +122,11 @@ export async function compactLog(
  */
 export function beginning(state: PartitionState, logStart: number): PartitionState {
   if (!state.compaction && !state.kept?.length) return {...state, aborted: []}
-  return {...state, aborted: [], logStart: Math.min(Math.max(state.logStart, logStart), state.nextOffset)}
+  const storedStart = Math.min(Math.max(state.logStart, logStart), state.nextOffset)
+  // The command is for entries that this log no longer has, so its log start is not used again. It must not be stored,
+  // because a replica that has replayed the command from an earlier snapshot may have seen a later log start.
+  const compaction = state.compaction && {...state.compaction, logStart: storedStart}
+  return {...state, aborted: [], logStart: storedStart, compaction}
 }
 
 const isBatch = ({context, type}: Entry): boolean => type === EntryType.Normal && context[0] === CONTEXT_BATCH[0]

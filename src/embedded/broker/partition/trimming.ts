@@ -108,7 +108,22 @@ export class Trimming {
       return {index: applied, term: appliedTerm, confState: raft.status().confState, state: this.#applied.state()}
     let found: AtSegmentEnd | undefined
     for (const end of this.#ends)
-      if (end.state.nextOffset <= logStartOffset && end.index >= log.firstIndex()) found = end
+      if (
+        end.state.nextOffset <= logStartOffset &&
+        end.index >= log.firstIndex() &&
+        !this.#conflictsWithCompaction(end)
+      )
+        found = end
     return found
+  }
+
+  /**
+   * This replica may have abandoned a compaction that the others have executed, and may repeat it later. So its log must
+   * not start where theirs start with kept records, and must not lose the records that the compaction would keep.
+   */
+  #conflictsWithCompaction({index, state: {nextOffset}}: AtSegmentEnd): boolean {
+    const command = this.#applied.compaction
+    if (!command || index > command.index) return false
+    return nextOffset > command.logStart || command.passed.some(({offset}) => offset === nextOffset)
   }
 }
