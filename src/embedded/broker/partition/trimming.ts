@@ -118,8 +118,8 @@ export class Trimming {
   }
 
   /**
-   * This replica may have abandoned a compaction that the others have executed, and may repeat it later. So its log must
-   * not start where theirs start with kept records, and must not lose the records that the compaction would keep.
+   * This replica may have abandoned a compaction that the others have executed, and may repeat it later. So its log
+   * must not start where theirs start with kept records, and must not lose the records that the compaction would keep.
    */
   #conflictsWithCompaction({index, state: {nextOffset}}: AtSegmentEnd): boolean {
     const command = this.#applied.compaction
