@@ -1,6 +1,6 @@
 import {execFileSync, spawnSync} from 'node:child_process'
 import {once} from 'node:events'
-import {copyFileSync, mkdtempSync, readFileSync, realpathSync, rmSync, writeFileSync} from 'node:fs'
+import {copyFileSync, mkdtempSync, readFileSync, realpathSync, rmSync, statSync, writeFileSync} from 'node:fs'
 import {tmpdir} from 'node:os'
 import {basename, join} from 'node:path'
 import {fileURLToPath} from 'node:url'
@@ -105,7 +105,12 @@ describe.for(['preload', 'ptrace'] as const)('%s', mechanism => {
     const stack = (await trace(mechanism, [program, program])).get('first')!
     const functions = () => linesOf({...stack}).frames.flatMap(frame => (frame.line ? frame.function : []))
     expect(functions()).toEqual(['inner', 'outer', 'main'])
-    copyFileSync(compile('other-lines', 'calls.c', '-g', '-O0'), program)
+    const replace = (): number => {
+      copyFileSync(compile('other-lines', 'calls.c', '-g', '-O0'), program)
+      return statSync(program).ctimeMs
+    }
+    // The clock of the file system lags by up to a tick, so an immediate change may seem to precede the trace.
+    await expect.poll(replace).toBeGreaterThan(stack.firstSeenMs!)
     expect(functions()).toEqual([])
   })
 
