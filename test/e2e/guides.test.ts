@@ -62,8 +62,8 @@ function expectExitCode(command: string, code: number | null, output: string): v
 }
 
 /**
- * Removes what differs between runs: paths, seeds, numbers, how elections end, and the column widths and line wraps that
- * depend on the length of a number.
+ * Removes what differs between runs: paths, seeds, numbers, how elections end, and the column widths and line wraps
+ * that depend on the length of a number.
  */
 function masked(text: string): string {
   return unwrapped(text)
