@@ -62,6 +62,19 @@ export const KAFKA: readonly Finding[] = [
     },
   },
   {
+    id: 'kafka-reused-offsets',
+    program: 'Kafka 4.4.0',
+    kind: 'new',
+    text: 'All records of a partition are deleted, and its replicas are killed soon afterwards. New records can then get offsets that were already acknowledged.',
+    reproduction: {
+      command: example(
+        'kafka-reused-offsets',
+        'kafka@4.4.0 --set broker.session.timeout.ms=20000 --set replica.high.watermark.checkpoint.interval.ms=600000',
+      ),
+      shows: /^FAIL .*the next record gets a new offset +offset \d+/m,
+    },
+  },
+  {
     id: 'kafka-last-replica',
     program: 'Kafka 3.9.1',
     kind: 'known',

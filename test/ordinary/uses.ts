@@ -47,6 +47,7 @@ export function impossible(use: Partial<Use>): string | undefined {
   }
   if (engine === 'kafka') {
     if (what === 'durability') return 'it fails with the default settings; test/findings runs it'
+    if (what === 'compaction') return 'some runs find kafka-reused-offsets; test/findings runs the lab of that finding'
     if (what === 'crash-points') return 'it takes ten minutes; test/findings runs the lab of one of its findings'
     if (what && EMBEDDED_ONLY.has(what)) return 'the suite is about the embedded broker'
     if (nodes === 9) return 'nine Java processes are too many for a small machine'
