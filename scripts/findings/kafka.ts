@@ -161,7 +161,8 @@ export const KAFKA: readonly Finding[] = [
     upstream: 'KAFKA-20322 (fixed by rreddy-22)',
     reproduction: {
       command: 'verify upgrade -e kafka@4.1.1 --to kafka@4.2.0 --fail-fast',
-      shows: /^FAIL .*committed with new coordinators and old leaders/m,
+      // The suite moves the coordinators to the new release, unless the restart of n2 has already done so.
+      shows: /^FAIL .*transactions are committed (with new coordinators and old leaders|after the upgrade of n2)/m,
     },
     control: {text: '4.2.1', command: 'verify upgrade -e kafka@4.1.1 --to kafka@4.2.1'},
   },
