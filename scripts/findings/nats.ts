@@ -126,6 +126,13 @@ export const NATS: readonly Finding[] = [
     reproduction: {command: example('nats-purge-not-replayed', 'nats@2.15.3'), shows: /A\/messages\/1: absent before/},
   },
   {
+    id: 'nats-rejected-assignment',
+    program: 'NATS 2.15.3',
+    kind: 'new',
+    text: 'One server fails to write its replica of a new stream. The cluster then deletes the stream on all servers, even if it has acknowledged the creation.',
+    search: 'verify crash-points -e nats@2.15.3',
+  },
+  {
     id: 'nats-scale-up-loss',
     program: 'NATS 2.12.15',
     kind: 'new',
