@@ -35,6 +35,8 @@ export default class Crash extends RunCommand {
     'file-system': {...shared('file-system', 'ext4 (default), xfs or posix'), helpValue: 'NAME'},
     'command-timeout': shared('command-timeout', 'time limit of each command (default: 30s)'),
     'allow-data-loss': shared('allow-data-loss', 'the check may accept empty files, as for a cache'),
+    'same-file-system': shared('same-file-system', 'files are moved in from the same file system'),
+    'no-shortcuts': shared('no-shortcuts', 'turn off every speed-up'),
     accepted: shared('accepted', 'the findings in this file do not fail the run'),
     'write-accepted': shared('write-accepted', 'add the new findings to that file'),
     jobs: shared('jobs', 'number of parallel checks'),

@@ -38,6 +38,10 @@ export interface RunOptions {
   accepted?: string
   /** The crash search may pass although its test accepts an emptied disk. */
   allowDataLoss?: boolean
+  /** A file that is moved in from outside the simulated disk comes from the same file system. */
+  sameFileSystem?: boolean
+  /** The crash search uses none of its speed-ups. */
+  noShortcuts?: boolean
   /** Only the brief form of the suite. */
   brief?: boolean
   /** Only the rapid faults of `raft`, until the leader has changed so many times. */

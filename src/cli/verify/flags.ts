@@ -124,6 +124,10 @@ export const runFlags = {
     'allow-data-loss': Flags.boolean({
       summary: 'let a crash search pass whose check accepts the loss of all data, as that of a cache does',
     }),
+    'same-file-system': Flags.boolean({
+      summary: "files that a program moves into its directory come from that directory's file system",
+    }),
+    'no-shortcuts': Flags.boolean({summary: 'turn off every speed-up of a crash search, such as reused processes'}),
     promise: Flags.option({
       options: PROMISES,
       helpValue: 'NAME',
