@@ -12,7 +12,7 @@ jobs:
         with:
           node-version: 22
       - run: npm ci
-      - run: npx --no-install chronik verify recovery --strict --out chronik-report
+      - run: npx --no-install chronik verify recovery --out chronik-report
       - if: ${{ !cancelled() && hashFiles('chronik-report/report.md') != '' }}
         run: cat chronik-report/report.md >> "$GITHUB_STEP_SUMMARY"
       - if: ${{ !cancelled() }}

@@ -53,8 +53,8 @@ jobs:
           pattern: shard-*
           path: shards
           merge-multiple: true
-      # Each shard is partial. The merge fails while required work is open.
-      - run: npx --no-install chronik report merge shards/* --out merged --strict
+      # The merge exits 3 while required work is open.
+      - run: npx --no-install chronik report merge shards/* --out merged
       - if: ${{ !cancelled() && hashFiles('merged/report.md') != '' }}
         run: cat merged/report.md >> "$GITHUB_STEP_SUMMARY"
       - if: ${{ !cancelled() && hashFiles('merged/runs/*/search-progress.json') != '' }}

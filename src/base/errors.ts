@@ -14,10 +14,10 @@ export const EXIT = {
 export type ExitCode = (typeof EXIT)[keyof typeof EXIT]
 
 export const EXIT_MEANINGS: ReadonlyArray<{code: ExitCode; meaning: string}> = [
-  {code: EXIT.ok, meaning: 'success; for a test, a pass or a partial result'},
-  {code: EXIT.failed, meaning: 'a check failed (never used for other errors)'},
+  {code: EXIT.ok, meaning: 'success; for a test, a pass, or a shard that has done its part'},
+  {code: EXIT.failed, meaning: 'a check failed, or warned with --strict (never another error)'},
   {code: EXIT.usage, meaning: 'invalid usage'},
-  {code: EXIT.unknown, meaning: 'unknown result: required work is open, or no check ran'},
+  {code: EXIT.unknown, meaning: 'unknown or partial result: required work is open, or no check ran'},
   {code: EXIT.environment, meaning: 'environment error: port, engine, Java, Node.js or disk'},
   {code: EXIT.labState, meaning: 'cluster missing, down, busy or set up otherwise; suite not applicable'},
   {code: EXIT.bug, meaning: 'internal error in chronik'},

@@ -1,5 +1,7 @@
-import {Flags, type Interfaces} from '@oclif/core'
+// The flags that decide which results exit 0.
+import {Flags} from '@oclif/core'
 
-export function strictFlag(): Interfaces.BooleanFlag<boolean> {
-  return Flags.boolean({summary: 'exit 3 if required work is open, even where --for or --shard allows that'})
+export const exitFlags = {
+  'allow-partial': Flags.boolean({summary: 'exit 0, and not 3, if the time limit leaves required work open'}),
+  strict: Flags.boolean({summary: 'fail on a warning'}),
 }

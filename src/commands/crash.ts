@@ -1,4 +1,3 @@
-import {Flags} from '@oclif/core'
 import {type ExitCode, UsageError} from '../base/errors.ts'
 import {BaseCommand} from '../cli/base.ts'
 import {requireQuotedCommands, requireValidCommand} from '../cli/verify/command-flags.ts'
@@ -31,6 +30,8 @@ export default class Crash extends RunCommand {
     check: shared('check', 'exits 0 if they are right; reads what --run printed'),
     setup: shared('setup', 'a command that prepares the directory'),
     for: shared('for', 'time limit; an unfinished search exits 3'),
+    'allow-partial': shared('allow-partial', 'with --for: an unfinished search exits 0'),
+    strict: shared('strict', 'fail on a warning'),
     'fail-fast': shared('fail-fast', 'stop at the first finding'),
     'file-system': {...shared('file-system', 'ext4 (default), xfs or posix'), helpValue: 'NAME'},
     'command-timeout': shared('command-timeout', 'time limit of each command (default: 30s)'),
@@ -44,19 +45,16 @@ export default class Crash extends RunCommand {
     continue: {...verifyFlags.continue, hidden: true},
     'or-start': {...verifyFlags['or-start'], hidden: true},
     seed: {...verifyFlags.seed, hidden: true},
-    strict: Flags.boolean({hidden: true}),
   }
 
-  protected async execute(given: VerifyFlags): Promise<ExitCode> {
-    requireQuotedCommands(given, this.words)
-    if (this.words.length > 0 || (given.adapter ?? given.run ?? given.check) === undefined)
+  protected async execute(flags: VerifyFlags): Promise<ExitCode> {
+    requireQuotedCommands(flags, this.words)
+    if (this.words.length > 0 || (flags.adapter ?? flags.run ?? flags.check) === undefined)
       throw new UsageError(
         `Specify --adapter, or --run and --check. For a server or a cluster, use chronik verify ${CRASH_POINTS} -e ENGINE.`,
         'chronik crash --help',
       )
-    requireValidCommand(given, CRASH_POINTS, this.placeTyped)
-    // An unfinished search never exits 0.
-    const flags = {...given, strict: true}
+    requireValidCommand(flags, CRASH_POINTS, this.placeTyped)
     const planned = await planCommandSearch(flags)
     const continuation = continuationFor(flags, {isOneSearch: true})
     const {report} = await this.runOne(

@@ -10,7 +10,7 @@ import {findingText, reduceFlags, reduceOptions} from '../cli/findings.ts'
 import {clearLine, showProgress, showRunEvent} from '../cli/progress.ts'
 import {rateFlag} from '../cli/rate.ts'
 import {seedFlag} from '../cli/seed.ts'
-import {strictFlag} from '../cli/strict.ts'
+import {exitFlags} from '../cli/strict.ts'
 import {painted} from '../cli/terminal.ts'
 import {WORKLOAD_NAMES} from '../contracts/workload-names.ts'
 import {contractOf, DEFAULT_ENGINE} from '../engines/index.ts'
@@ -20,6 +20,7 @@ import {Search} from '../explore/search.ts'
 import {enabledFaults, RAPID, searchSpace} from '../explore/space.ts'
 import {parseWorkloads} from '../explore/workload-choice.ts'
 import {FAULT_NAMES} from '../faults/catalogue.ts'
+import {STRICT_WORDS} from '../report/run-work.ts'
 import {openWorkLine} from '../report/text.ts'
 import {jobsOf, parseShard} from '../runner/batch/schedule.ts'
 import {plantNamed} from '../runner/plants.ts'
@@ -35,7 +36,7 @@ const WAIT_SHOWN_MS = 5_000
 export default class Explore extends BaseCommand {
   static override summary = 'Search for a sequence of faults that breaks a broker, and shrink it to a short lab.'
   static override usage =
-    '[-e ENGINE] [--for DUR] [--faults LIST] [--seed S] [-j N] [--shard I/N] [--fail-fast] [--strict] [--out DIR]'
+    '[-e ENGINE] [--for DUR] [--faults LIST] [--seed S] [-j N] [--shard I/N] [--fail-fast] [--allow-partial] [--out DIR]'
   static override examples = [
     'chronik explore --engine kafka@3.9.1 --for 15m',
     'chronik explore --plant acks-all-below-min-insync --fail-fast',
@@ -68,7 +69,11 @@ export default class Explore extends BaseCommand {
     shard: Flags.string({helpValue: 'I/N', summary: 'run only every Nth schedule of the seed, starting with number I'}),
     rate: rateFlag({helpValue: 'R/s', max: 100_000, summary: 'writes per second (default: 25/s, 100/s or 1000/s)'}),
     'fail-fast': Flags.boolean({summary: 'stop searching at the first finding'}),
-    strict: strictFlag(),
+    ...exitFlags,
+    'allow-partial': {
+      ...exitFlags['allow-partial'],
+      summary: 'exit 0, and not 3, if a type of fault never took effect',
+    },
     ...reduceFlags,
   }
 
@@ -101,6 +106,7 @@ export default class Explore extends BaseCommand {
       forMs,
       runsMax: flags.runs ?? Number.POSITIVE_INFINITY,
       failFast: flags['fail-fast'],
+      allowsPartial: flags['allow-partial'],
       isStrict: flags.strict,
       progress: text => {
         activity = `; ${text}`
@@ -151,6 +157,7 @@ export default class Explore extends BaseCommand {
     this.#print(coverageText(search, enabledFaults(space)))
     const line = `${totals(search)} in ${formatDuration(elapsedMs())}${runner.isInterrupted ? ' (interrupted)' : ''}`
     this.#print(conclusion.result === 'unknown' && conclusion.open?.length ? openWorkLine(conclusion, line) : line)
+    if (conclusion.result === 'fail' && findings.length === 0) this.#print(`FAIL: ${STRICT_WORDS}`)
     return conclusion.exitCode
   }
 

@@ -1,4 +1,5 @@
 import {ChronikError, EXIT} from '../base/errors.ts'
+import {oneLine} from '../base/one-line.ts'
 import {type Random, SeededRandom} from '../base/random.ts'
 import type {WorkItem} from '../contracts/work.ts'
 import type {WorkloadName} from '../contracts/workload-names.ts'
@@ -30,6 +31,7 @@ export interface SearchOptions extends Omit<ReduceOptions, 'jobs'> {
   runsMax: number
   shard: Shard
   failFast: boolean
+  allowsPartial?: boolean
   isStrict?: boolean
   outDir: string
   found(run: number, finding: ScheduleFinding): void
@@ -62,6 +64,8 @@ export class Search {
   #reducing: Promise<void> = Promise.resolve()
   #shrinkMsLeft: number
   readonly #kinds = new RunKinds()
+  /** What the runs have shown as WARN about the settings. */
+  readonly #warnings = new Set<string>()
   #falseStarts = 0
   #keptInconclusive = false
 
@@ -84,7 +88,9 @@ export class Search {
   get conclusion(): Concluded {
     return concluded(this.#work, {
       hasTimeLimit: true,
+      allowsPartial: this.#o.allowsPartial,
       isStrict: this.#o.isStrict,
+      hasWarning: this.#warnings.size > 0,
       interrupted: this.#runner.isInterrupted && this.findings.length === 0,
       error: this.error === undefined ? undefined : {exitCode: EXIT.unknown},
     })
@@ -163,6 +169,10 @@ export class Search {
     const seed = random.u32().toString(16)
     const testCase = kind === 'rapid' ? rapidTestCase(this.#space) : this.#drawSchedule(number, random)
     const first = await this.#runner.run(testCase, seed, result => this.#keeps(result), finish)
+    for (const warning of first.report.cluster?.warnings ?? []) {
+      if (!this.#warnings.has(warning)) this.#o.warn(`WARN  ${oneLine(warning)}`)
+      this.#warnings.add(warning)
+    }
     if (first.report.interrupted || this.#withdrawsPowerLoss(testCase, first)) return
     const result = await this.#confirmed(testCase, await this.#decided(testCase, first))
     this.coverage.add(testCase, first, result)

@@ -8,8 +8,12 @@ export interface Circumstances {
   hasTimeLimit?: boolean
   /** `--shard` */
   isShard?: boolean
+  /** `--allow-partial` */
+  allowsPartial?: boolean
   /** `--strict` */
   isStrict?: boolean
+  /** Something is shown as WARN. */
+  hasWarning?: boolean
   interrupted?: boolean
   /** What has ended the command before its work was done. */
   error?: {exitCode: number}
@@ -29,9 +33,9 @@ export interface Conclusion {
 const WITH_TIME_LIMIT: readonly OpenReason[] = ['out of time', 'not reached']
 const IN_SHARD: readonly OpenReason[] = [...WITH_TIME_LIMIT, 'other shard']
 
-/** Exit code 1 means a failed check and nothing else. */
+/** Exit code 1 means a failed check, or a warning with `--strict`, and nothing else. */
 export function conclude(items: readonly WorkItem[], circumstances: Circumstances = {}): Conclusion {
-  const {hasTimeLimit, isShard, isStrict, interrupted, error} = circumstances
+  const {hasTimeLimit, isShard, allowsPartial, isStrict, hasWarning, interrupted, error} = circumstances
   const open = items.filter(item => item.result === 'open')
   const [passed, failed] = (['pass', 'fail'] as const).map(result =>
     totalOf(items.filter(one => one.result === result)),
@@ -45,11 +49,13 @@ export function conclude(items: readonly WorkItem[], circumstances: Circumstance
   })
   if (failed > 0) return ended('fail', EXIT.failed)
   if (error) return ended('unknown', error.exitCode === EXIT.failed ? EXIT.unknown : error.exitCode || EXIT.unknown)
+  if (isStrict && hasWarning) return ended('fail', EXIT.failed)
   if (interrupted || passed === 0) return ended('unknown', EXIT.unknown)
   if (open.length === 0) return ended('pass', EXIT.ok)
   const accepted = isShard ? IN_SHARD : hasTimeLimit ? WITH_TIME_LIMIT : []
   const isPartial = open.every(({reason, isEssential}) => accepted.includes(reason) && !isEssential)
-  return ended('unknown', isPartial && !isStrict ? EXIT.ok : EXIT.unknown, isPartial)
+  const isOwnPartDone = open.every(({reason}) => reason === 'other shard')
+  return ended('unknown', isPartial && (allowsPartial || isOwnPartDone) ? EXIT.ok : EXIT.unknown, isPartial)
 }
 
 /** Would `--for` let this item stay open? */

@@ -7,6 +7,7 @@ import type {AcceptedFinding} from '../contracts/accepted-findings.ts'
 import type {CrashCoverage, CrashFinding, CrashProgram} from '../contracts/crash-search.ts'
 import type {FileSystemModel} from '../contracts/power-loss.ts'
 import type {OpenItem} from '../contracts/work.ts'
+import {outcomeOf} from '../judge/verdict.ts'
 import type {Report} from '../report/report.ts'
 
 export type CrashCommandOptions = CrashProgram & CrashSearchOptions
@@ -18,7 +19,9 @@ export interface CrashSearchOptions {
   env?: Record<string, string | undefined>
   /** The time for the search. What it leaves open makes the result partial. */
   forMs?: number
-  /** A partial result is a problem, and has the exit code 3. */
+  /** A partial result is no problem, and has the exit code 0. */
+  allowPartial?: boolean
+  /** A warning is a problem, and makes the result `fail`. */
   strict?: boolean
   /** Default: ext4. */
   fileSystem?: FileSystemModel
@@ -39,11 +42,11 @@ export interface CrashCommandResult {
   result: 'pass' | 'fail' | 'unknown'
   /** With `unknown`: nothing failed, and `forMs` accepts all that is open. */
   partial?: true
-  /** That of the command. It is 0 for a pass, and for a partial result without `strict`. */
+  /** That of the command. It is 0 for a pass, and for a partial result with `allowPartial`. */
   exitCode: number
   /** The required work that has no verdict. */
   open: OpenItem[]
-  /** One sentence for each check that has failed or has no verdict. Empty if the exit code is 0. */
+  /** One sentence for each check that has failed, is unknown, or warns with `strict`. Empty if the exit code is 0. */
   problems: string[]
   /** The bugs that fail the run. Their `dir` is relative to the one below. */
   findings: CrashFinding[]
@@ -55,7 +58,7 @@ export interface CrashCommandResult {
   dir: string
 }
 
-/** Does what `chronik crash` does, but is `strict` only on request. Rejects only if the run could not be made. */
+/** Does what `chronik crash` does. Rejects only if the run could not be made. */
 export async function crashCommand(options: CrashCommandOptions): Promise<CrashCommandResult> {
   const {cwd = process.cwd(), env = process.env, signal, out} = options
   const args = [join(packageRoot(), 'bin', 'run.js'), 'verify', 'crash-points', '--json', ...flagsOf(options)]
@@ -67,7 +70,8 @@ export async function crashCommand(options: CrashCommandOptions): Promise<CrashC
   const report: Partial<Report> = JSON.parse(ended.stdout)
   const {error, steps = [], result, partial, exitCode = EXIT.unknown, open = [], coverage, run = ''} = report
   if (error) throw new ChronikError(error.code, (error.exitCode ?? EXIT.unknown) as ExitCode, error.message)
-  const checks = steps.flatMap(step => step.checks).filter(one => one.result === 'fail' || one.result === 'unknown')
+  const outcomes = ['fail', 'unknown', 'partial', ...(options.strict ? ['warning'] : [])]
+  const checks = steps.flatMap(step => step.checks).filter(one => outcomes.includes(outcomeOf(one)))
   return {
     result: result === 'pass' || result === 'fail' ? result : 'unknown',
     ...(partial && {partial}),
@@ -77,7 +81,7 @@ export async function crashCommand(options: CrashCommandOptions): Promise<CrashC
       exitCode === EXIT.ok
         ? []
         : checks.map(({title, seen, because}) => [title, seen, because].filter(Boolean).join(': ')),
-    findings: checks.flatMap(one => (one.result === 'fail' && one.crash) || []),
+    findings: checks.flatMap(one => (one.result !== 'unknown' && one.crash) || []),
     accepted: steps.flatMap(step => step.checks).flatMap(one => (one.accepted && one.crash) || []),
     gone: report.acceptedFindings?.gone ?? [],
     coverage,
@@ -97,6 +101,7 @@ function flagsOf({
   jobs,
   out,
   failFast,
+  allowPartial,
   strict,
   allowDataLoss,
 }: CrashCommandOptions): string[] {
@@ -113,6 +118,11 @@ function flagsOf({
     ...durations,
   })
   const given = values.flatMap(([name, value]) => (value === undefined ? [] : `--${name}=${value}`))
-  const switches = Object.entries({'fail-fast': failFast, strict, 'allow-data-loss': allowDataLoss})
+  const switches = Object.entries({
+    'fail-fast': failFast,
+    'allow-partial': allowPartial,
+    strict,
+    'allow-data-loss': allowDataLoss,
+  })
   return [...given, ...switches.flatMap(([name, isSet]) => (isSet ? `--${name}` : []))]
 }

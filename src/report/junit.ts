@@ -5,7 +5,7 @@ import {outcomeOf} from '../judge/verdict.ts'
 import {recordsLine} from './records-line.ts'
 import {type Report, type SummaryReport, verdictsOf} from './report.ts'
 import type {NumberedVerdict} from './results.ts'
-import type {Concluded} from './run-work.ts'
+import {type Concluded, STRICT_WORDS} from './run-work.ts'
 import {WORD} from './text.ts'
 
 /** How a test case ends: the name of its element. */
@@ -29,6 +29,10 @@ export function junitReport(report: Report): string {
     endings.push(ending)
     suites.push(...workSuite(report.suite, report))
   }
+  if (report.result === 'fail' && !endings.includes('failure')) {
+    endings.push('failure')
+    suites.push(...warningSuite(report.suite, report.cluster?.warnings))
+  }
   return document(
     `name="${attribute(`chronik ${report.suite}`)}" ${totals(endings)} time="${inSeconds(report.tookMs)}"`,
     suites,
@@ -37,7 +41,10 @@ export function junitReport(report: Report): string {
 
 /** Each run has its own file, so that of several runs has only the test case of their required work. */
 export function junitSummary(summary: SummaryReport): string {
-  return document(`name="chronik" ${totals([endingOfWork(summary)])}`, workSuite('verify', summary))
+  const isWarned = summary.result === 'fail' && summary.runs.every(run => run.result !== 'fail')
+  const endings: Ending[] = isWarned ? [endingOfWork(summary), 'failure'] : [endingOfWork(summary)]
+  const suites = [...workSuite('verify', summary), ...(isWarned ? warningSuite('verify') : [])]
+  return document(`name="chronik" ${totals(endings)}`, suites)
 }
 
 function document(attributes: string, suites: readonly string[]): string {
@@ -51,8 +58,10 @@ function totals(endings: readonly Ending[]): string {
   return `tests="${endings.length}" failures="${of('failure')}" errors="${of('error')}" skipped="${of('skipped')}"`
 }
 
-function endingOf({request}: Report, {result, partial}: NumberedVerdict): Ending {
-  if (result === 'unknown') return partial && !request?.strict ? 'skipped' : 'error'
+function endingOf({request, exitCode}: Report, verdict: NumberedVerdict): Ending {
+  const {result, partial} = verdict
+  if (result === 'unknown') return partial && (exitCode === EXIT.ok || request?.allowPartial) ? 'skipped' : 'error'
+  if (request?.strict && outcomeOf(verdict) === 'warning') return 'failure'
   return result === 'pass' ? 'passed' : result === 'fail' ? 'failure' : 'skipped'
 }
 
@@ -69,6 +78,16 @@ function workSuite(name: string, of: Concluded): string[] {
   return [
     `  <testsuite name="required work" ${totals([ending])}>`,
     `    <testcase classname="${attribute(`chronik.${name}`)}" name="${REQUIRED_WORK}">${element}</testcase>`,
+    '  </testsuite>',
+  ]
+}
+
+/** For a warning that fails the run with `--strict`, and that no other test case shows as a failure. */
+function warningSuite(name: string, warnings: readonly string[] = []): string[] {
+  const failure = `<failure message="${attribute([STRICT_WORDS, ...warnings].join('\n'))}"/>`
+  return [
+    `  <testsuite name="warnings" ${totals(['failure'])}>`,
+    `    <testcase classname="${attribute(`chronik.${name}`)}" name="there is no warning">${failure}</testcase>`,
     '  </testsuite>',
   ]
 }

@@ -55,7 +55,9 @@ export interface RunOptions {
   /** Writes per second. */
   rate?: number
   seed?: string
-  /** A partial result exits 3. */
+  /** A partial result exits 0. */
+  allowPartial?: boolean
+  /** A warning fails the run. */
   strict?: boolean
 }
 
@@ -123,11 +125,12 @@ export function redactRequest(request: RunRequest): Redaction<RunRequest> {
 /** The command that repeats a run, without its secrets. */
 export function rerunCommand(request: RunRequest, {hasSeed = true} = {}): string {
   const {suite, seed, app, ...options} = redactRequest(request).shown
+  // A suite of `verify all --for` is repeated without a time limit.
+  if (options.for === undefined) options.allowPartial = undefined
   const appFlags = Object.entries(app?.flags ?? {}).flatMap(([name, values]) => values.flatMap(v => [`--${name}`, v]))
-  const {strict, ...ofCrash} = options
   // A command has no seed.
-  if (suite === 'crash-points' && strict && hasCommand(options) && !options.powerLoss)
-    return `chronik crash ${optionArguments(ofCrash).map(shellArgument).join(' ')}`
+  if (suite === 'crash-points' && hasCommand(options) && !options.powerLoss)
+    return `chronik crash ${optionArguments(options).map(shellArgument).join(' ')}`
   const words = [
     suite,
     ...optionArguments(options),
@@ -136,6 +139,12 @@ export function rerunCommand(request: RunRequest, {hasSeed = true} = {}): string
     ...(app ? ['--', ...app.command] : []),
   ]
   return `chronik verify ${words.map(shellArgument).join(' ')}`
+}
+
+/** Up to version 0.6.0, `crash` stored `strict` although the user had not given it, and its command left it out. */
+export function withoutImpliedStrict(request: RunRequest, again: string): RunRequest {
+  const {strict, ...typed} = request
+  return strict && again === rerunCommand(typed) ? typed : request
 }
 
 /** Quotes an argument for a shell. Unlike in the first word of a command, NAME=VALUE needs no quotes. */

@@ -2,13 +2,18 @@
 import type {CrashCoverage} from '../contracts/crash-search.ts'
 import type {WorkItem} from '../contracts/work.ts'
 import {type Circumstances, conclude} from '../judge/conclusion.ts'
-import type {Verdict} from '../judge/verdict.ts'
+import {outcomeOf, type Verdict} from '../judge/verdict.ts'
 import {workOf} from '../judge/work-of-verdicts.ts'
 import type {Report} from './report.ts'
 
 export type Concluded = Pick<Report, 'result' | 'partial' | 'exitCode' | 'required' | 'closed' | 'open'>
 
-type Run = Partial<Pick<Report, 'coverage' | 'request' | 'interrupted' | 'error' | 'leftOpen' | 'timeLimitMs'>>
+type Run = Partial<
+  Pick<Report, 'cluster' | 'coverage' | 'request' | 'interrupted' | 'error' | 'leftOpen' | 'timeLimitMs'>
+>
+
+/** For a last line, if the result is a failure although no check has failed. */
+export const STRICT_WORDS = '--strict fails on a warning'
 
 export function concluded(work: readonly WorkItem[], circumstances: Circumstances): Concluded {
   const {result, isPartial, exitCode, required, closed, open} = conclude(work, circumstances)
@@ -21,24 +26,32 @@ export function workOfRun(verdicts: readonly Verdict[], {coverage, leftOpen = []
   return [...workOf(verdicts), ...unlisted.filter(item => item.result === 'open'), ...leftOpen]
 }
 
-export function circumstancesOf({coverage, request, interrupted, error, timeLimitMs}: Run): Circumstances {
+/** Is a verdict or a setting of the run shown as WARN? */
+export function hasWarning(verdicts: readonly Verdict[], {cluster}: Run): boolean {
+  return verdicts.some(verdict => outcomeOf(verdict) === 'warning') || (cluster?.warnings ?? []).length > 0
+}
+
+export function circumstancesOf(verdicts: readonly Verdict[], run: Run): Circumstances {
+  const {coverage, request, interrupted, error, timeLimitMs} = run
   return {
     hasTimeLimit: request?.for !== undefined || timeLimitMs !== undefined,
     isShard: coverage?.shard !== undefined,
+    allowsPartial: request?.allowPartial,
     isStrict: request?.strict,
+    hasWarning: hasWarning(verdicts, run),
     interrupted,
     error,
   }
 }
 
 export function concludeRun(verdicts: readonly Verdict[], run: Run): Concluded {
-  return concluded(workOfRun(verdicts, run), circumstancesOf(run))
+  return concluded(workOfRun(verdicts, run), circumstancesOf(verdicts, run))
 }
 
 /** Up to version 0.4.0, a search had no list, and passed with any part of its sites under `--for` or `--shard`. */
 export function workOfStoredRun(verdicts: readonly Verdict[], run: Run): WorkItem[] {
   const {coverage} = run
-  const {hasTimeLimit, isShard} = circumstancesOf(run)
+  const {hasTimeLimit, isShard} = circumstancesOf(verdicts, run)
   const work = workOfRun(verdicts, run)
   if (!coverage || coverage.work || !(hasTimeLimit || isShard)) return work
   return [...work, ...workOfSites(coverage)]

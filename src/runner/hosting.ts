@@ -17,7 +17,6 @@ export type HostEnd = Omit<Extract<HostLine, {say: 'end'}>, 'say'>
 /** A finding's lab has its own size, length and commands, and fails for its bug even if that is accepted. */
 const SET_BY_LAB = {
   for: undefined,
-  strict: undefined,
   nodes: undefined,
   setup: undefined,
   run: undefined,

@@ -20,6 +20,7 @@ import {FINDINGS_DIR} from '../contracts/restart-case.ts'
 import {LOG_CAPTURES_FILE} from '../evidence/log-captures/file.ts'
 import {makeFolder} from '../io/node/make-folder.ts'
 import type {Report, SummaryReport} from '../report/report.ts'
+import {withoutImpliedStrict} from '../report/request.ts'
 import type {NumberedVerdict, StepReport} from '../report/results.ts'
 import {runsRoot} from '../supervisor/registry.ts'
 
@@ -231,7 +232,8 @@ export function readReport(dir: string): Report | undefined {
   try {
     const value = JSON.parse(savedText(readFileSync(join(dir, 'report.json')))) as Report
     // The summary of several runs has a report too, but no steps.
-    return value?.schema === 1 && Array.isArray(value.steps) && value.steps.every(isStep) ? value : undefined
+    if (value?.schema !== 1 || !Array.isArray(value.steps) || !value.steps.every(isStep)) return undefined
+    return value.request?.strict ? {...value, request: withoutImpliedStrict(value.request, value.again)} : value
   } catch {
     return undefined
   }

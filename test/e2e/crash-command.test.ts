@@ -85,17 +85,23 @@ describe.runIf(canTrace)('verify crash-points --run', () => {
     expect(await merge('--write-accepted', file)).toBe(1)
     writeFileSync(file, readFileSync(file, 'utf8').replaceAll('"reason": ""', '"reason": "known"'))
     await shards('--accepted', file)
-    expect(await merge('--strict')).toBe(0)
+    expect(await merge()).toBe(0)
   })
 
-  it('has a problem with `strict` if its time ends first', async () => {
+  it('has a problem if its time ends first', async () => {
     const {home} = newHome()
     // Each check takes a third of the time, and more than three are required.
     const slow = {run: 'echo a > f; echo b > g', check: 'sleep 1', forMs: 3_000, jobs: 1}
-    const ended = await crashCommand({...slow, strict: true, cwd: home.dir, env: home.env})
+    const ended = await crashCommand({...slow, cwd: home.dir, env: home.env})
     expect(ended).toMatchObject({result: 'unknown', exitCode: 3, problems: [expect.any(String)]})
-    expect(JSON.parse(readFileSync(join(ended.dir, 'report.json'), 'utf8')).request.strict).toBe(true)
     expect(ended.open).toContainEqual(expect.objectContaining({kind: 'state', reason: 'out of time'}))
+  })
+
+  it('has none with `allowPartial`', {tags: 'long'}, async () => {
+    const {home} = newHome()
+    const slow = {run: 'for n in $(seq 99); do echo $n >> f; done', check: 'sleep 0.2', forMs: 15_000, jobs: 1}
+    const ended = await crashCommand({...slow, allowPartial: true, cwd: home.dir, env: home.env})
+    expect(ended).toMatchObject({result: 'unknown', partial: true, exitCode: 0, problems: []})
   })
 
   it('gets the environment, and keeps secrets out of the run folder', async () => {
@@ -131,6 +137,6 @@ describe.runIf(canTrace)('verify crash-points --run', () => {
     ['sqlite', 0],
   ])('runs the example %s', {tags: 'long'}, async (name, code) => {
     const example = join(projectRoot, 'examples', 'commands', `${name}.ts`)
-    expect((await newHome().verify([example, '--fail-fast', '--for', '30s'])).code).toBe(code)
+    expect((await newHome().verify([example, '--fail-fast', '--for', '30s', '--allow-partial'])).code).toBe(code)
   })
 })

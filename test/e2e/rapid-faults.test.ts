@@ -70,7 +70,17 @@ it.for(['3', '5'])('the same server passes without a mistake on %s nodes', {
 it('verify all --for requires leader changes, and counts them', {tags: 'long', timeout: 900_000}, async () => {
   const out = join(home.dir, 'out')
   // In less time, the crash search may not get through its first trace beside other tests, and the result is unknown.
-  const {code, stdout} = await home.run(['verify', 'all', '-e', './engine.ts', '--for', '4m', '--out', out])
+  const {code, stdout} = await home.run([
+    'verify',
+    'all',
+    '-e',
+    './engine.ts',
+    '--for',
+    '4m',
+    '--allow-partial',
+    '--out',
+    out,
+  ])
   const {
     reach = [],
     open = [],

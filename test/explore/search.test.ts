@@ -23,6 +23,7 @@ async function searched(runner: Runner, options: Partial<SearchOptions> = {}): P
     space: searchSpace({who: WHO, options: {}}, 'default', {isCounted: true}),
     seed: '1',
     forMs: Number.POSITIVE_INFINITY,
+    allowsPartial: true,
     shrinkMs: Number.POSITIVE_INFINITY,
     runsMax: 30,
     replays: 5,
@@ -187,9 +188,9 @@ describe('search', () => {
   })
 
   it.each([
-    [false, 0],
-    [true, 3],
-  ])('is partial until each fault has taken effect; strict: %s, exit code %i', async (isStrict, exitCode) => {
+    [true, 0],
+    [false, 3],
+  ])('is partial until each fault has taken effect; --allow-partial: %s, exit code %i', async (allowsPartial, exitCode) => {
     const space = searchSpace({who: WHO, options: {}}, 'kill,pause')
     const fake = new FakeRunner(() => reportWith([]))
     const run: Runner['run'] = async (testCase, seed) => {
@@ -199,9 +200,9 @@ describe('search', () => {
         steps: result.steps.filter(({incident, step}) => testCase.incidents[incident][step].do !== 'pause'),
       }
     }
-    const {conclusion} = await searched({isInterrupted: false, command: fake.command, run}, {space, isStrict})
+    const {conclusion} = await searched({isInterrupted: false, command: fake.command, run}, {space, allowsPartial})
     expect(conclusion).toMatchObject({partial: true, exitCode, open: [{name: 'pause', reason: 'not reached'}]})
-    expect((await searched(fake, {space, isStrict})).conclusion).toMatchObject({result: 'pass', exitCode: 0})
+    expect((await searched(fake, {space, allowsPartial})).conclusion).toMatchObject({result: 'pass', exitCode: 0})
   })
 
   it('runs that --for leaves out of --runs are open', async () => {

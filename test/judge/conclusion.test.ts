@@ -8,6 +8,7 @@ import {workOf} from '../../src/judge/work-of-verdicts.ts'
 const PASSED: WorkItem = {kind: 'state', name: 'a', result: 'pass'}
 const FAILED: WorkItem = {...PASSED, result: 'fail'}
 const open = (reason: OpenReason): WorkItem => ({kind: 'state', name: 'b', result: 'open', reason})
+const CUT_SHORT = {hasTimeLimit: true, allowsPartial: true}
 const exitOf = (results: Result[], circumstances?: Circumstances): number =>
   conclude(workOf(results.map(result => ({result}))), circumstances).exitCode
 
@@ -23,22 +24,28 @@ describe('the exit code', () => {
     [['pass'], {error: {exitCode: 1}}, 3],
     [['pass'], {error: {exitCode: 0}}, 3],
     [['fail'], {error: {exitCode: 4}}, 1],
+    [['pass'], {hasWarning: true}, 0],
+    [['pass'], {isStrict: true}, 0],
+    [['pass'], {hasWarning: true, isStrict: true}, 1],
+    [['pass', 'unknown'], {hasWarning: true, isStrict: true}, 1],
   ])('of the verdicts %j with %j is %i', (results, circumstances, exitCode) => {
     expect(exitOf(results, circumstances)).toBe(exitCode)
   })
 
   it.each<[Circumstances, OpenReason[]]>([
     [{}, []],
-    [{hasTimeLimit: true}, ['out of time', 'not reached']],
-    [{isShard: true}, ['out of time', 'other shard', 'not reached']],
-    [{hasTimeLimit: true, isShard: true, isStrict: true}, []],
+    [{hasTimeLimit: true}, []],
+    [{allowsPartial: true}, []],
+    [{hasTimeLimit: true, allowsPartial: true}, ['out of time', 'not reached']],
+    [{hasTimeLimit: true, isShard: true}, ['other shard']],
+    [{isShard: true, allowsPartial: true}, ['out of time', 'other shard', 'not reached']],
   ])('with %j is 0 only for the open reasons %j', (flags, accepted) => {
     expect(OPEN_REASONS.filter(reason => conclude([PASSED, open(reason)], flags).exitCode === 0)).toEqual(accepted)
   })
 
   it('is 3 if an essential item is open, or nothing has passed', () => {
     for (const items of [[PASSED, {...open('out of time'), isEssential: true as const}], [open('out of time')]])
-      expect(conclude(items, {hasTimeLimit: true})).toMatchObject({exitCode: 3, isPartial: false})
+      expect(conclude(items, CUT_SHORT)).toMatchObject({exitCode: 3, isPartial: false})
   })
 })
 
@@ -50,7 +57,7 @@ describe('a verdict with a list of its own', () => {
     ['pass', [PASSED, open('no verdict')], 3],
     ['fail', [PASSED], 1],
   ])('that is %s with %j has the exit code %i beside a passed check', (result, work, exitCode) => {
-    expect(conclude(workOf([{result: 'pass'}, {result, work}]), {hasTimeLimit: true}).exitCode).toBe(exitCode)
+    expect(conclude(workOf([{result: 'pass'}, {result, work}]), CUT_SHORT).exitCode).toBe(exitCode)
   })
 })
 
@@ -64,9 +71,9 @@ describe('for any list and flags', () => {
     ),
     {maxLength: 6},
   )
-  const flags = fc.record({hasTimeLimit: fc.boolean(), isShard: fc.boolean(), isStrict: fc.boolean()})
+  const flags = fc.record({hasTimeLimit: fc.boolean(), isShard: fc.boolean(), allowsPartial: fc.boolean()})
 
-  it('a failure that is dropped, late or interrupted never becomes a pass, nor exits 0 with --strict', () => {
+  it('a failure that is dropped, late or interrupted never becomes a pass, nor exits 0 by default', () => {
     const fates = fc.infiniteStream(fc.option(reasons, {freq: 2}))
     fc.assert(
       fc.property(items, flags, fates, fc.boolean(), (others, given, fate, interrupted) => {
@@ -76,7 +83,7 @@ describe('for any list and flags', () => {
         })
         const {result, exitCode} = conclude(work, {...given, interrupted})
         expect(result).not.toBe('pass')
-        if (given.isStrict || !(given.hasTimeLimit || given.isShard)) expect(exitCode).not.toBe(0)
+        if (!given.allowsPartial && !given.isShard) expect(exitCode).not.toBe(0)
       }),
       SEEDED,
     )

@@ -4,13 +4,14 @@ import {htmlReport, htmlSummary} from '../../src/report/html/page.ts'
 import {junitReport, junitSummary} from '../../src/report/junit.ts'
 import {markdownReport, markdownSummary} from '../../src/report/markdown.ts'
 import type {Report} from '../../src/report/report.ts'
+import {rerunCommand, withoutImpliedStrict} from '../../src/report/request.ts'
 import {reportLines} from '../../src/report/tty.ts'
 import {summaryOf, totalsLine, workOfFinished} from '../../src/runner/batch/summary.ts'
 import {reportSchema} from './report-schema.ts'
 import {sample} from './sample-report.ts'
-import {coverageOf, FINDING, partialSearch, searchReport} from './sample-search.ts'
+import {coverageOf, FINDING, partialSearch, RECOVERED, searchReport} from './sample-search.ts'
 
-const TIMED = {for: '1m'}
+const TIMED = {for: '1m', allowPartial: true}
 const terminal = (report: Report, columns?: number): string[] =>
   reportLines(report, {paint: text => text, runPath: 'run', columns})
 const heading = (html: string): string => /<h1>.*?<\/h1>/.exec(html)?.[0] ?? ''
@@ -18,11 +19,12 @@ const heading = (html: string): string => /<h1>.*?<\/h1>/.exec(html)?.[0] ?? ''
 describe('a search that has left work open', () => {
   const report = searchReport([partialSearch()], {flags: TIMED})
 
-  it('is unknown and partial in JSON, and exits 0 with --for', () => {
+  it('is unknown and partial in JSON, and exits 0 with --allow-partial, which its rerun keeps', () => {
     expect(reportSchema.parse(report)).toMatchObject({
       result: 'unknown',
       partial: true,
       exitCode: 0,
+      again: expect.stringContaining(' --allow-partial'),
       required: 243,
       closed: 31,
       open: [{name: 'rename manifest', reason: 'out of time', count: 212}],
@@ -44,10 +46,10 @@ describe('a search that has left work open', () => {
     expect(terminal(report, 80).at(-1)).toContain('8 of 82 sites')
   })
 
-  it('exits 3 with --strict, which its rerun keeps, and has a JUnit error', () => {
-    const strict = searchReport([partialSearch()], {flags: {...TIMED, strict: true}})
-    expect(strict).toMatchObject({partial: true, exitCode: 3, again: expect.stringContaining(' --strict')})
-    expect(junitReport(strict)).toContain('tests="1" failures="0" errors="1" skipped="0"')
+  it('exits 3 by default, and has a JUnit error', () => {
+    const usual = searchReport([partialSearch()], {flags: {for: '1m'}})
+    expect(usual).toMatchObject({partial: true, exitCode: 3})
+    expect(junitReport(usual)).toContain('tests="1" failures="0" errors="1" skipped="0"')
   })
 
   it('lists the open work of its coverage if it has no verdict', () => {
@@ -57,7 +59,9 @@ describe('a search that has left work open', () => {
 
   it('makes several runs partial', () => {
     const runs = [report, sample('pass')].map(one => ({dir: 'a', report: one}))
-    const summary = summaryOf('.', runs, [...workOfFinished(report), ...workOfFinished(sample('pass'))])
+    const summary = summaryOf('.', runs, [...workOfFinished(report), ...workOfFinished(sample('pass'))], {
+      allowsPartial: true,
+    })
     expect(summary).toMatchObject({result: 'unknown', partial: true, exitCode: 0})
     for (const text of [totalsLine(summary), markdownSummary(summary).split('\n')[0], heading(htmlSummary(summary))]) {
       expect(text).toMatch(/partial/i)
@@ -71,6 +75,36 @@ describe('a search that has left work open', () => {
     const work = [unknown, sample('pass')].flatMap(workOfFinished)
     expect(summaryOf('.', [{dir: 'a', report: unknown}], work, {isShard: true}).exitCode).toBe(3)
   })
+})
+
+describe('a run with a warning', () => {
+  const WARNING = {...FINDING, result: 'not applicable', warning: true} as const
+  const strict = {flags: {strict: true}}
+
+  it('fails only with --strict, also in JUnit', () => {
+    expect(searchReport([RECOVERED, WARNING])).toMatchObject({result: 'pass', exitCode: 0})
+    const report = searchReport([RECOVERED, WARNING], strict)
+    expect(report).toMatchObject({result: 'fail', exitCode: 1, counts: {failed: 0, warnings: 1}})
+    expect(junitReport(report)).toContain('tests="2" failures="1"')
+  })
+
+  it('fails several runs with --strict', () => {
+    const report = searchReport([RECOVERED, WARNING])
+    const summary = summaryOf('.', [{dir: 'a', report}], workOfFinished(report), {isStrict: true})
+    expect(summary).toMatchObject({result: 'fail', exitCode: 1})
+    expect(junitSummary(summary)).toContain('failures="1"')
+    expect(totalsLine(summary)).toContain('--strict')
+  })
+
+  it('passes with --strict if that is an accepted finding', () => {
+    expect(searchReport([RECOVERED, {...WARNING, accepted: 'known'}], strict).exitCode).toBe(0)
+  })
+})
+
+it('only the --strict that `crash` of 0.6.0 has implied is taken out of a stored request', () => {
+  const request = {suite: 'crash-points', seed: '1', run: 'tsc --strict', check: 'true', strict: true}
+  expect(withoutImpliedStrict(request, "chronik crash --run 'tsc --strict' --check true").strict).toBeUndefined()
+  expect(withoutImpliedStrict(request, rerunCommand(request)).strict).toBe(true)
 })
 
 it('a run in which no check applies has a JUnit error', () => {

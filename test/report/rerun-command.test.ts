@@ -5,6 +5,6 @@ import {rerunCommand} from '../../src/report/request.ts'
 it('keeps a command of several lines on one, which a shell reads back', () => {
   const run = 'echo \'a\\n\'\necho "$b"'
   const line = rerunCommand({suite: 'crash-points', seed: '1', run})
-  const printed = execFileSync('bash', ['-c', `chronik() { printf %s "$4"; }; ${line}`], {encoding: 'utf8'})
+  const printed = execFileSync('bash', ['-c', `chronik() { printf %s "$3"; }; ${line}`], {encoding: 'utf8'})
   expect([line.includes('\n'), printed]).toEqual([false, run])
 })

@@ -95,8 +95,8 @@ describe('merging shards', () => {
 
   it.each([
     [{}, 3],
-    [{for: '1m'}, 0],
-    [{for: '1m', strict: true}, 3],
+    [{for: '1m'}, 3],
+    [{for: '1m', allowPartial: true}, 3],
   ])('names a site that its own shard did not see; with %o, it exits %i', (flags, exitCode) => {
     const summary = mergeShards([searchShard(1, ['a'], ['rarefile'], flags), searchShard(2, ['b'], [], flags)], out)
     expect(summary).toMatchObject({result: 'unknown', exitCode, partial: 'for' in flags || undefined})
@@ -105,13 +105,13 @@ describe('merging shards', () => {
   })
 
   it.each([
-    [false, 0],
-    [true, 3],
-  ])('stays partial with a partial run; strict: %s, exit code %i', (isStrict, exitCode) => {
+    [true, 0],
+    [false, 3],
+  ])('stays partial with a partial run; --allow-partial: %s, exit code %i', (allowsPartial, exitCode) => {
     const flags = {for: '1m'}
     const shards = [shard(1, sample('pass'), flags), shard(2, searchReport([partialSearch()], {flags}), flags)]
-    expect(mergeShards(shards, out, {isStrict})).toMatchObject({partial: true, exitCode, open: [{count: 212}]})
-    expect(readFileSync(join(out, 'report.xml'), 'utf8')).toContain(isStrict ? '<error ' : '<skipped ')
+    expect(mergeShards(shards, out, {allowsPartial})).toMatchObject({partial: true, exitCode, open: [{count: 212}]})
+    expect(readFileSync(join(out, 'report.xml'), 'utf8')).toContain(allowsPartial ? '<skipped ' : '<error ')
   })
 
   it('is partial with a search of an earlier release that passed with a part of its sites', () => {
@@ -119,9 +119,18 @@ describe('merging shards', () => {
     const {open: _, ...earlier} = searchReport([RECOVERED], {flags})
     expect(mergeShards([shard(1, sample('pass'), flags), shard(2, earlier, flags)], out)).toMatchObject({
       partial: true,
-      exitCode: 0,
+      exitCode: 3,
       open: [{kind: 'state', count: 74}],
     })
+  })
+
+  it('takes the shards of 0.6.0, whose partial runs exited 0, and whose warnings passed with --strict', () => {
+    const flags = {for: '1m'}
+    const partial = {...searchReport([partialSearch()], {flags}), exitCode: 0}
+    const warned = searchReport([RECOVERED, {...RECOVERED, result: 'not applicable', warning: true}])
+    const strict = {...warned, request: {...warned.request, strict: true}}
+    const summary = mergeShards([shard(1, strict, flags), shard(2, partial, flags)], out)
+    expect(summary).toMatchObject({partial: true, exitCode: 3, missing: undefined})
   })
 
   it('closes the work that each shard of a search has left to the other', () => {

@@ -19,8 +19,8 @@ function reportOf(suite: string, verdicts: Judgement[], interrupted = false): Re
 }
 
 describe('a suite that is stopped at the deadline', () => {
-  function stopped(verdicts: Judgement[], isStrict = false) {
-    const required = new RequiredSuites(SUITES.slice(2), {...COMMAND, isStrict})
+  function stopped(verdicts: Judgement[], allowsPartial = true) {
+    const required = new RequiredSuites(SUITES.slice(2), {...COMMAND, allowsPartial})
     required.ended(SUITES[2], {dir: 'a', report: reportOf('network', [RECOVERED])})
     required.ended(SUITES[3], {dir: 'b', report: reportOf('recovery', verdicts, true)})
     return {summary: required.summary('.'), reports: required.runs.map(run => run.report)}
@@ -35,7 +35,7 @@ describe('a suite that is stopped at the deadline', () => {
     const {summary} = stopped(verdicts)
     expect(summary).toMatchObject({exitCode, runs: [{suite: 'network'}, {suite: 'recovery'}]})
     expect(summary.open?.filter(item => item.kind === 'suite').map(item => item.name)).toEqual(['recovery', 'chaos'])
-    expect(stopped(verdicts, true).summary.exitCode).toBe(exitCode || 3)
+    expect(stopped(verdicts, false).summary.exitCode).toBe(exitCode || 3)
   })
 
   it('is in the last line, and the table shows how far it got', () => {
@@ -52,7 +52,7 @@ describe('an optional suite', () => {
   const CUT: OpenItem[] = [{kind: 'suite', name: 'chaos', result: 'open', reason: 'out of time', detail: 'step 2'}]
 
   function summaryWith(report: Report) {
-    const required = new RequiredSuites([SUITES[2]], {...COMMAND, isStrict: true})
+    const required = new RequiredSuites([SUITES[2]], COMMAND)
     required.ended(SUITES[2], {dir: 'a', report: reportOf('network', [RECOVERED])})
     required.ended(SUITES[4], {dir: 'b', report})
     return required.summary('.')
@@ -100,7 +100,7 @@ describe('at any speed, with any number of jobs, and whichever suites are stoppe
     tookMs: fc.array(fc.integer({min: 0, max: 60}), {minLength: NAMES.length, maxLength: NAMES.length}),
     stopped: fc.subarray(NAMES, {maxLength: 2}),
     interruptedAtMs: fc.option(fc.integer({min: 0, max: 200}), {freq: 2}),
-    isStrict: fc.boolean(),
+    allowsPartial: fc.boolean(),
   })
   type Machine = typeof machines extends fc.Arbitrary<infer T> ? T : never
 
@@ -108,7 +108,11 @@ describe('at any speed, with any number of jobs, and whichever suites are stoppe
   async function verifyAll(machine: Machine, faulty?: string) {
     let nowMs = 0
     const isInterrupted = (): boolean => nowMs > (machine.interruptedAtMs ?? Infinity)
-    const required = new RequiredSuites([search, ...brief], {...COMMAND, isInterrupted, isStrict: machine.isStrict})
+    const required = new RequiredSuites([search, ...brief], {
+      ...COMMAND,
+      isInterrupted,
+      allowsPartial: machine.allowsPartial,
+    })
     await runTimed(
       {search, brief, whole},
       {
@@ -131,11 +135,11 @@ describe('at any speed, with any number of jobs, and whichever suites are stoppe
     return {...required.summary('.'), isInterrupted: isInterrupted()}
   }
 
-  it('a failing required suite never gives a pass, nor exit code 0 with --strict', async () => {
+  it('a failing required suite never gives a pass, nor exit code 0 without --allow-partial', async () => {
     const property = fc.asyncProperty(machines, fc.constantFrom(...REQUIRED), async (machine, faulty) => {
       const {result, exitCode, open = []} = await verifyAll(machine, faulty)
       expect(result === 'fail' || (result === 'unknown' && open.some(item => item.name === faulty))).toBe(true)
-      if (machine.isStrict) expect(exitCode).not.toBe(0)
+      if (!machine.allowsPartial) expect(exitCode).not.toBe(0)
     })
     await fc.assert(property, {seed: 1, numRuns: 300})
   })

@@ -141,6 +141,8 @@ function summarise(
   const dir = outDir ?? (engines.length > 0 ? makeRunDir('side-by-side', {atWallMs: Date.now()}) : undefined)
   const summary = summaryOf(dir ?? '.', runs, workOf(tasks, finished, shard), {
     isShard: shard !== undefined,
+    // A run that is repeated has the flags that were stored with it.
+    allowsPartial: runs.every(({report}) => !report.partial || report.request?.allowPartial),
     isStrict: flags.strict,
     interrupted: isInterrupted() && notStarted.length > 0,
   })

@@ -14,7 +14,7 @@ import {flagValue} from '../errors.ts'
 import {fileSystemFlag} from '../file-system.ts'
 import {rateFlag} from '../rate.ts'
 import {seedFlag} from '../seed.ts'
-import {strictFlag} from '../strict.ts'
+import {exitFlags} from '../strict.ts'
 
 function withProperties<T extends Record<string, object>>(properties: object, flags: T): T {
   const entries = Object.entries(flags).map(([name, flag]) => [name, {...flag, ...properties}])
@@ -137,7 +137,7 @@ export const runFlags = {
     rate: rateFlag({helpValue: 'R/s', max: 100_000, summary: 'writes per second (default: 600/s)'}),
     seed: seedFlag(),
   }),
-  ...group('Output', {strict: strictFlag()}),
+  ...group('Output', exitFlags),
 } satisfies Record<KebabCase<keyof RunOptions>, unknown>
 
 /** They are no part of a run's request, because a rerun begins anew. */

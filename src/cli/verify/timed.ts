@@ -26,6 +26,9 @@ const OVERTIME_SHARE = 0.2
 /** A brief form is required, so it may plan to use this share of overtime. */
 const BRIEF_OVERTIME_SHARE = 0.1
 
+/** An optional run may be cut short. Its warnings count in the summary, so that they start no repeats. */
+const OPTIONAL = {allowPartial: true, strict: undefined}
+
 export interface TimedCommand {
   planned: readonly PlannedRun[]
   applicable: readonly PlannedRun[]
@@ -74,12 +77,13 @@ class TimedVerification {
     this.#search = applicable.find(({lab}) => lab.isCrashSearch)
     const suites = applicable.filter(one => one !== this.#search)
     this.#brief = suites.flatMap(one => (one.lab.hasBriefForm ? {...one, options: {...one.options, brief: true}} : []))
-    this.#whole = suites.map(one => ({...one, options: {...one.options, strict: undefined}}))
+    this.#whole = suites.map(one => ({...one, options: {...one.options, ...OPTIONAL}}))
     this.#endsAtMs = this.#beganWallMs + parseDuration(flags.for ?? '')
     const raft = suites.find(({lab}) => lab.typed === RAFT)
     const takesRapid = raft !== undefined && !unmetNeed(lacksOfEngine(contractOf(raft)), RAPID_FAULTS_NEED)
     this.#rapid = takesRapid ? {suite: raft, runs: this.#rapidRuns(raft)} : undefined
     this.#required = new RequiredSuites(this.#requiredRuns, {
+      allowsPartial: flags['allow-partial'],
       isStrict: flags.strict,
       isInterrupted,
       isEndedByFailure: () => this.#failure.signal.aborted,
@@ -118,7 +122,7 @@ class TimedVerification {
     const seeds = flags.seed === undefined ? undefined : new SeededRandom(`${flags.seed} rapid`)
     const planned = (leaderChanges: number, seed: string | undefined): PlannedRun => ({
       ...raft,
-      options: {...raft.options, strict: undefined, leaderChanges, seed},
+      options: {...raft.options, ...OPTIONAL, leaderChanges, seed},
     })
     const stop = AbortSignal.any([this.#failure.signal, this.#overtime.signal])
     const runs: RapidRuns = new RapidRuns({

@@ -5,7 +5,7 @@ import {hanging, wrapText} from '../../base/wrap.ts'
 import {BaseCommand} from '../../cli/base.ts'
 import {withInvocation} from '../../cli/invocation.ts'
 import {tildePath} from '../../cli/status-table.ts'
-import {strictFlag} from '../../cli/strict.ts'
+import {exitFlags} from '../../cli/strict.ts'
 import {painted, terminalColumns} from '../../cli/terminal.ts'
 import type {CrashCoverage} from '../../contracts/crash-search.ts'
 import {readEvidence, type StoredEvidence} from '../../evidence/stored-evidence.ts'
@@ -44,7 +44,7 @@ export default class ReportCheck extends BaseCommand {
       multiple: true,
       multipleNonGreedy: true,
     }),
-    strict: strictFlag(),
+    ...exitFlags,
   }
 
   protected async execute(flags: Interfaces.InferredFlags<typeof ReportCheck.flags>): Promise<ExitCode> {
@@ -52,6 +52,7 @@ export default class ReportCheck extends BaseCommand {
       throw new UsageError(`Unexpected argument "${this.words[1]}".`, 'chronik report check -h')
     const run = findRun(this.words[0])
     const judged = judgeAgain(run, await Promise.all((flags.workload ?? []).map(loadWorkload)), {
+      allowsPartial: flags['allow-partial'],
       isStrict: flags.strict,
     })
     if (this.asJson) this.json(recheckedJson(judged))
@@ -61,7 +62,11 @@ export default class ReportCheck extends BaseCommand {
 }
 
 /** Evaluates a stored run again. Throws if the run has no evidence. */
-export function judgeAgain(run: RunEntry, own: readonly AnyWorkload[] = [], {isStrict = false} = {}): RecheckedRun {
+export function judgeAgain(
+  run: RunEntry,
+  own: readonly AnyWorkload[] = [],
+  {allowsPartial = false, isStrict = false} = {},
+): RecheckedRun {
   const stored = evidenceOf(run.dir)
   // The search of a command stores no history, so its verdicts are carried over.
   const hasEvidence = stored !== undefined || run.report?.cluster?.command !== undefined
@@ -81,7 +86,8 @@ export function judgeAgain(run: RunEntry, own: readonly AnyWorkload[] = [], {isS
     dir: run.dir,
     checks,
     ...concluded(workOfStoredRun(verdicts, run.report), {
-      ...circumstancesOf(run.report),
+      ...circumstancesOf(verdicts, run.report),
+      allowsPartial,
       ...(isStrict && {isStrict}),
       interrupted: false,
       error: endedEarly ? {exitCode: EXIT.unknown} : undefined,

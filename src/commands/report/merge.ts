@@ -4,7 +4,7 @@ import {type ExitCode, UsageError} from '../../base/errors.ts'
 import {oneLine} from '../../base/one-line.ts'
 import {BaseCommand} from '../../cli/base.ts'
 import {tildePath} from '../../cli/status-table.ts'
-import {strictFlag} from '../../cli/strict.ts'
+import {exitFlags} from '../../cli/strict.ts'
 import {columns, painted, terminalColumns} from '../../cli/terminal.ts'
 import {gapsOf} from '../../crash/summary/coverage-words.ts'
 import {outcomeOf} from '../../judge/verdict.ts'
@@ -18,12 +18,12 @@ import {readReport} from '../../runner/runs.ts'
 
 export default class ReportMerge extends BaseCommand {
   static override summary = 'Merge the --out folders of verify --shard into one report and exit code.'
-  static override usage = 'SHARD... --out DIR [--strict] [--write-accepted FILE]'
-  static override examples = ['chronik report merge shard-1 shard-2 --out merged --strict']
+  static override usage = 'SHARD... --out DIR [--allow-partial] [--strict] [--write-accepted FILE]'
+  static override examples = ['chronik report merge shard-1 shard-2 --out merged']
   static override strict = false
   static override flags = {
     out: Flags.string({helpValue: 'DIR', summary: 'folder for the summary and a copy of every run'}),
-    strict: strictFlag(),
+    ...exitFlags,
     'write-accepted': Flags.string({
       helpValue: 'FILE',
       summary: 'add the new findings of shards that ran with --accepted to this file',
@@ -32,12 +32,13 @@ export default class ReportMerge extends BaseCommand {
 
   protected async execute({
     out,
+    'allow-partial': allowsPartial,
     strict,
     'write-accepted': file,
   }: Interfaces.InferredFlags<typeof ReportMerge.flags>): Promise<ExitCode> {
     if (this.words.length === 0 || !out)
       throw new UsageError("Specify each shard's folder and --out DIR.", ReportMerge.examples[0])
-    const summary = mergeShards(this.words, out, {isStrict: strict, needsAccepted: file !== undefined})
+    const summary = mergeShards(this.words, out, {allowsPartial, isStrict: strict, needsAccepted: file !== undefined})
     if (file !== undefined) {
       this.inform([
         addAccepted(

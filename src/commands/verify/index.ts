@@ -43,7 +43,17 @@ export default class Verify extends VerifyCommand {
           '--from requires the recovery suite and two folders, each containing node1, node2, …',
           'chronik verify recovery --from BEFORE AFTER --log 1=node1.log',
         )
-      const other = flagOutside(flags, ['from', 'log', 'out', 'keep', 'fail-fast', 'strict', 'binary', 'kafka-home'])
+      const other = flagOutside(flags, [
+        'from',
+        'log',
+        'out',
+        'keep',
+        'fail-fast',
+        'allow-partial',
+        'strict',
+        'binary',
+        'kafka-home',
+      ])
       if (other) throw new UsageError(`--from only reads directories, so --${other} does not apply`)
       return this.checkDirectories(flags.from, words[1], flags)
     }

@@ -36,7 +36,7 @@ const manifestSchema: z.ZodType<ShardManifest> = z.object({
 export function mergeShards(
   dirs: readonly string[],
   out: string,
-  {isStrict = false, needsAccepted = false} = {},
+  {allowsPartial = false, isStrict = false, needsAccepted = false} = {},
 ): SummaryReport {
   const shards = dirs.map(readShard)
   checkSamePlan(shards)
@@ -73,6 +73,7 @@ export function mergeShards(
   const summary: SummaryReport = {
     ...summaryOf(top, runs, work, {
       hasTimeLimit: plan.flags.for !== undefined,
+      allowsPartial,
       isStrict: isStrict || plan.flags.strict === true,
     }),
     coverage,
@@ -91,7 +92,7 @@ export function mergeShards(
 function asMerged(report: Report): Report {
   const verdicts = verdictsOf(report)
   const own = workOfStoredRun(verdicts, report).filter(item => item.result !== 'open' || item.reason !== 'other shard')
-  const merged = concluded(own, circumstancesOf(report))
+  const merged = concluded(own, circumstancesOf(verdicts, report))
   const counts = countsOf(verdicts.map(v => (v.partial && merged.result === 'pass' ? merged : v)))
   return {...report, ...merged, counts}
 }
@@ -152,8 +153,9 @@ function checkSeparate(dirs: readonly string[], out: string): void {
 /** Whether the totals of a report follow from its checks. */
 function isConsistent(report: Report): boolean {
   const verdicts = verdictsOf(report)
-  const {result, exitCode} = concludeRun(verdicts, report)
-  return (
-    isDeepStrictEqual(report.counts, countsOf(verdicts)) && report.result === result && report.exitCode === exitCode
-  )
+  // The release that wrote it decides whether a warning fails it, and which exit code a partial result has.
+  const request = report.request && {...report.request, strict: report.request.strict && report.result === 'fail'}
+  const {result, partial, exitCode} = concludeRun(verdicts, {...report, request})
+  const isSameEnd = report.result === result && (partial === true || report.exitCode === exitCode)
+  return isSameEnd && isDeepStrictEqual(report.counts, countsOf(verdicts))
 }

@@ -10,6 +10,7 @@ import {concluded, workOfRun} from '../../report/run-work.ts'
 import {type FinishedRun, summaryOf, workOfFinished} from './summary.ts'
 
 interface Command {
+  allowsPartial?: boolean
   isStrict?: boolean
   /** By the user. */
   isInterrupted(): boolean
@@ -41,7 +42,7 @@ export class RequiredSuites<Suite extends Planned> {
     const work = workOf(suite, report)
     if (!isOptional) this.#work.set(suite, work)
     else this.#ofOptional.push(...work.filter(counts))
-    const circumstances = {...this.#circumstances, ...(isOptional && {isStrict: false})}
+    const circumstances = {...this.#circumstances, ...(isOptional && {allowsPartial: true})}
     const stored = report.interrupted ? {...report, ...concluded(work, circumstances)} : report
     this.runs.push({dir, report: stored, isOptional})
   }
@@ -84,7 +85,8 @@ export class RequiredSuites<Suite extends Planned> {
   }
 
   get #circumstances(): Circumstances {
-    return {hasTimeLimit: true, isStrict: this.#command.isStrict, interrupted: this.#command.isInterrupted()}
+    const {allowsPartial, isStrict} = this.#command
+    return {hasTimeLimit: true, allowsPartial, isStrict, interrupted: this.#command.isInterrupted()}
   }
 }
 

@@ -11,7 +11,7 @@ import {openWords} from '../../judge/open-work.ts'
 import {type Outcome, outcomeOf, worstLoss} from '../../judge/verdict.ts'
 import {distinctFailures} from '../../report/distinct-failures.ts'
 import {type Report, runName, type SideBySide, type SummaryReport, verdictsOf} from '../../report/report.ts'
-import {concluded, workOfStoredRun} from '../../report/run-work.ts'
+import {concluded, hasWarning, STRICT_WORDS, workOfStoredRun} from '../../report/run-work.ts'
 import {sideBySide} from '../../report/side-by-side.ts'
 import {hasOpenWork, openWorkLine} from '../../report/text.ts'
 
@@ -54,7 +54,9 @@ export function summaryOf(
       isShard: given.isShard,
       // Runs that are repeated have the flags that were stored with them.
       hasTimeLimit: given.hasTimeLimit || reports.some(({request}) => request?.for !== undefined),
-      isStrict: given.isStrict || reports.some(({partial, request}) => partial && request?.strict),
+      allowsPartial: given.allowsPartial,
+      isStrict: given.isStrict,
+      hasWarning: reports.some(report => hasWarning(verdictsOf(report), report)),
       interrupted: given.interrupted || reports.some(({exitCode}) => exitCode === EXIT.interrupted),
       error: reports.find(({error, exitCode}) => error && exitCode !== EXIT.unknown),
     }),
@@ -86,6 +88,10 @@ export function engineTables(runs: readonly FinishedRun[]): SideBySide[] {
   return suites.map(suite => sideBySide(reports.filter(r => r.suite === suite)))
 }
 
+function failsOnWarning({result, runs}: SummaryReport): boolean {
+  return result === 'fail' && runs.every(({counts}) => counts.failed === 0)
+}
+
 /** `36 runs: 35 passed, 1 failed, 0 unknown`. `ruledOut`: suites that were known not to apply. */
 export function totalsLine(summary: SummaryReport, ruledOut = 0, columns?: number): string {
   const {runs, missing, coverage, requiredDoneMs} = summary
@@ -99,6 +105,7 @@ export function totalsLine(summary: SummaryReport, ruledOut = 0, columns?: numbe
   const warnings = [
     accepted > 0 && count(accepted, 'accepted finding'),
     warningCount > 0 && count(warningCount, 'warning'),
+    failsOnWarning(summary) && STRICT_WORDS,
   ].filter(Boolean)
   const counts = [
     ...lost,
