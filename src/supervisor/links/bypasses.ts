@@ -11,6 +11,8 @@ import type {Dialler} from './shared-proxy.ts'
 
 /** A UDP socket on a higher port that the engine has not named is taken for a client's, such as a resolver's. */
 const EPHEMERAL_PORT_MIN = 32_768
+/** The name that the kernel gives a Unix socket which is bound to none (autobind in unix(7)). */
+const KERNEL_NAME = /^@[0-9a-f]{5}$/
 
 /** A port that chronik has given a node to bind. */
 export interface BoundPort {
@@ -71,11 +73,17 @@ function directConnection(
   return other && bypassAt(`${other.local}`, 'add a name for it to `ports`, and bind it to that address of node.listen')
 }
 
-/** An unconnected datagram socket does not show where it sends, so it counts if the other node has one to receive. */
+/**
+ * An unconnected datagram socket does not show where it sends, so it counts if the other node has one to receive.
+ * A socket that the kernel has named is a client's, such as that of journald's library: no peer knows its name.
+ */
 function unixConnection(from: NodeId, to: NodeId, {unixSockets = []}: Traffic): string | undefined {
   const of = (node: NodeId): typeof unixSockets => unixSockets.filter(({owner}) => owner === node)
-  const sends = of(from).some(({kind, peer}) => kind === 'datagram' || (kind === 'other' && peer === to))
-  const {name} = of(to).find(({name, kind, peer}) => name && (peer === from || (kind === 'datagram' && sends))) ?? {}
+  const isConnected = of(from).some(({peer}) => peer === to)
+  const sendsAnywhere = of(from).some(({kind}) => kind === 'datagram')
+  const receives = (name: string): boolean => isConnected || (sendsAnywhere && !KERNEL_NAME.test(name))
+  const {name} =
+    of(to).find(({name, kind, peer}) => name && (peer === from || (kind === 'datagram' && receives(name)))) ?? {}
   return name && `the Unix socket ${oneLine(name)} bypasses the proxy; configure the nodes to use TCP`
 }
 

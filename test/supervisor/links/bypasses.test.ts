@@ -62,9 +62,15 @@ it.for<[string, Unix[], boolean]>([
   ['a connection', [unix(2, 'other', '@raft', 1), unix(1, 'other', undefined, 2)], true],
   ['connected datagrams', [unix(2, 'datagram', '@raft'), unix(1, 'other', undefined, 2)], true],
   ['unconnected datagrams', [unix(2, 'datagram', '@raft'), unix(1, 'datagram')], true],
+  [
+    'datagrams from a socket that the kernel has named',
+    [unix(2, 'datagram', '@raft'), unix(1, 'datagram', '@47b10')],
+    true,
+  ],
   ['a listener', [unix(2, 'listener', '@raft'), unix(1, 'listener', '@admin')], false],
   ['a child or a client', [unix(2, 'other', '@raft', 2), unix(2, 'other', '@raft'), unix(1, 'other')], false],
   ['datagrams to syslog', [unix(2, 'datagram'), unix(1, 'datagram')], false],
+  ['datagrams to journald', [unix(2, 'datagram', '@47b10'), unix(1, 'datagram', '@0a3f2')], false],
 ])('Unix sockets: %s', ([, unixSockets, isBypass]) => {
   const expected = isBypass ? {bypassed: true, bypass: expect.stringContaining('@raft')} : {}
   expect([of(1, {unixSockets}), of(2, {unixSockets}), of('clients', {unixSockets})]).toEqual([expected, expected, {}])
@@ -74,4 +80,9 @@ it('a connect to ::1 that was not redirected counts if the peer listens with IPv
   const listening = (isIpv6: boolean) =>
     of(1, {directConnects: [{from: 1, port: 2_001}], sockets: [{...bound('listener', 2_001), isIpv6}]}).bypassed
   expect([listening(true), listening(false)]).toEqual([true, undefined])
+})
+
+it('counts a connection to a Unix socket that the kernel has named', () => {
+  const unixSockets = [unix(2, 'datagram', '@47b10'), unix(1, 'other', undefined, 2)]
+  expect(of(1, {unixSockets})).toEqual({bypassed: true, bypass: expect.stringContaining('@47b10')})
 })
