@@ -1,4 +1,5 @@
 // Finds and installs a broker that is one Go program.
+import {spawnSync} from 'node:child_process'
 import {existsSync, mkdirSync, mkdtempSync, readdirSync, renameSync, rmSync, writeFileSync} from 'node:fs'
 import {dirname, join} from 'node:path'
 import {ChronikError, EXIT} from '../base/errors.ts'
@@ -35,10 +36,9 @@ export function findProgram(program: GoProgram, {binary, release}: EngineOptions
   throw unavailable(`${executable} is not on PATH. Install it, or pass --binary PATH.`, install)
 }
 
-export async function releaseOfProgram(program: GoProgram, options: EngineOptions): Promise<string> {
+export function releaseOfProgram(program: GoProgram, options: EngineOptions): string {
   const path = findProgram(program, options)
-  const {execa} = await import('execa')
-  const {stdout} = await execa(path, ['--version'], {stdin: 'ignore', timeout: VERSION_MS, reject: false})
+  const {stdout} = spawnSync(path, ['--version'], {encoding: 'utf8', timeout: VERSION_MS})
   const release = program.version.exec(stdout)?.[1]
   if (!release)
     throw unavailable(`${path} is not ${program.executable}: its --version names no ${program.title} release.`)
@@ -46,8 +46,8 @@ export async function releaseOfProgram(program: GoProgram, options: EngineOption
   return release
 }
 
-export async function describeProgram(program: GoProgram, options: EngineOptions): Promise<string> {
-  return `${program.title} ${await releaseOfProgram(program, options)}, ${findProgram(program, options)}`
+export function describeProgram(program: GoProgram, options: EngineOptions): string {
+  return `${program.title} ${releaseOfProgram(program, options)}, ${findProgram(program, options)}`
 }
 
 export async function installProgram(

@@ -1,6 +1,7 @@
 import {UsageError} from '../../base/errors.ts'
-import {DEFAULT_SETTINGS, type EngineNode, type EngineOptions} from '../api.ts'
-import {SEGMENT_BYTES_VARIABLE} from './program.ts'
+import {DEFAULT_SETTINGS, type EngineNode, type EngineOptions, isOlder} from '../api.ts'
+import {releaseOfProgram} from '../go-program.ts'
+import {ETCD, SEGMENT_BYTES_VARIABLE} from './program.ts'
 
 /** The one setting that is for chronik's client, named after etcdctl's flag. */
 const CONSISTENCY = 'consistency'
@@ -79,6 +80,11 @@ function snapshotVariables({settings, options}: EngineNode): Record<string, numb
   const entries = settings['snapshot.interval.entries']
   if (entries === DEFAULT_SETTINGS['snapshot.interval.entries']) return {}
   const given = Object.keys(options.properties ?? {})
-  const flags = ['snapshot-count', 'snapshot-catchup-entries'].filter(flag => !given.some(name => name.endsWith(flag)))
-  return Object.fromEntries(flags.map(flag => [`ETCD_${flag.toUpperCase().replaceAll('-', '_')}`, entries]))
+  const variable = (flag: string, prefix = ''): Record<string, number> =>
+    given.some(name => name.endsWith(flag))
+      ? {}
+      : {[`ETCD_${prefix}${flag.toUpperCase().replaceAll('-', '_')}`]: entries}
+  // 3.5 knows the second flag only with the prefix, and 3.6 refuses to start with both names.
+  const prefix = isOlder(options.release ?? releaseOfProgram(ETCD, options), '3.6') ? 'EXPERIMENTAL_' : ''
+  return {...variable('snapshot-count'), ...variable('snapshot-catchup-entries', prefix)}
 }

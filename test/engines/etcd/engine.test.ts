@@ -11,13 +11,13 @@ const host = '127.0.0.1'
 const options = {signal: new AbortController().signal}
 vi.mock('../../../src/engines/etcd/http.ts')
 
-function node(properties: Record<string, string> = {}, settings: Partial<NodeSettings> = {}) {
+function node(properties: Record<string, string> = {}, settings: Partial<NodeSettings> = {}, release = '3.7.5') {
   const peers = [{node: 2, kafka: {host, port: 2_000}, raft: {host, port: 2_001}}]
   const config = {node: 1, kafka: {host, port: 1_000}, peers, dataDir: 'n1', clusterId: 'c'}
   return nodeOf(
     etcd.definition!,
     {...config, settings: {...DEFAULT_SETTINGS, ...settings}},
-    {dir: '.', options: {properties}},
+    {dir: '.', options: {properties, release}},
   )
 }
 
@@ -30,6 +30,14 @@ it("passes the user's flags in place of its own, but not the client's setting", 
   const n1 = node(given, {'snapshot.interval.entries': 20})
   expect(flagsOf(n1).filter(flag => /heartbeat|election|consistency/.test(flag))).toEqual(['--heartbeat-interval=200'])
   expect(variablesOf(n1)).toEqual({GOMAXPROCS: 8, ETCD_SNAPSHOT_CATCHUP_ENTRIES: 20})
+})
+
+it.each([
+  ['3.5.17', 'ETCD_EXPERIMENTAL_SNAPSHOT_CATCHUP_ENTRIES'],
+  ['3.6.0', 'ETCD_SNAPSHOT_CATCHUP_ENTRIES'],
+])('limits the entries that %s keeps for followers with %s', (release, variable) => {
+  const n1 = node({}, {'snapshot.interval.entries': 20}, release)
+  expect(variablesOf(n1)).toEqual({GOMAXPROCS: 8, ETCD_SNAPSHOT_COUNT: 20, [variable]: 20})
 })
 
 it("compacts at chronik's retention interval, unless the user has chosen a mode", () => {
