@@ -2,6 +2,7 @@
 import {setTimeout} from 'node:timers/promises'
 import pMap from 'p-map'
 import {ChronikError, EXIT, messageOf} from '../base/errors.ts'
+import {oneLine} from '../base/one-line.ts'
 import type {FieldDifference, FlatState, IgnoredField, Scope, Transition} from '../contracts/generated-calls.ts'
 import {type CallSequence, isCrash, type Restart, type ServerPlan} from '../contracts/restart-case.ts'
 import {timeoutClock} from '../io/node/timeout-clock.ts'
@@ -27,6 +28,8 @@ const UNREADABLE = 'read error'
 
 /** The state was quiet before the restart, and has differed from that in every read since. */
 export const UNSETTLED_AFTER_RESTART = 'the state does not settle after the restart'
+
+type Reader = 'state' | 'replicaState'
 
 export interface BatchOptions {
   /** Replaces the time that a running node may take to serve, except on empty disks. */
@@ -77,6 +80,7 @@ class Exited extends Error {
 export class Batches {
   readonly servers: Servers
   readonly #signal: AbortSignal
+  readonly #workingReaders = new Set<Reader>()
   #catalogue: Catalogue | undefined
 
   constructor(servers: Servers, signal: AbortSignal) {
@@ -95,7 +99,7 @@ export class Batches {
     options: BatchOptions = {},
   ): Promise<BatchResult> {
     const server = await this.servers.open(plan, this.#signal)
-    const batch = new Batch(this.servers, server, plan, options, this.#signal)
+    const batch = new Batch(this.servers, server, plan, options, this.#workingReaders, this.#signal)
     try {
       const client = await batch.connectFirst()
       const {calls} = this.servers.calls
@@ -120,10 +124,19 @@ class Batch {
   readonly #options: BatchOptions
   readonly #signal: AbortSignal
   readonly #quietMs: number
+  /** The engine's functions that have returned a state, on any server of the search. */
+  readonly #workingReaders: Set<Reader>
   readonly #result: BatchResult = {runs: [], compared: [], crashStarts: [], restartMs: 0}
   #clients: unknown[] = []
 
-  constructor(servers: Servers, server: Server, plan: ServerPlan, options: BatchOptions, signal: AbortSignal) {
+  constructor(
+    servers: Servers,
+    server: Server,
+    plan: ServerPlan,
+    options: BatchOptions,
+    workingReaders: Set<Reader>,
+    signal: AbortSignal,
+  ) {
     this.#calls = servers.calls
     this.#servesFirstWithinMs = servers.servesWithinMs
     this.#servesWithinMs = options.servesWithinMs ?? servers.servesWithinMs
@@ -131,6 +144,7 @@ class Batch {
     this.#server = server
     this.#plan = plan
     this.#options = options
+    this.#workingReaders = workingReaders
     this.#signal = signal
     this.#quietMs = (servers.calls.quietMs ?? QUIET_MS) * (plan.nodes > 1 ? CLUSTER_SLOWNESS : 1)
   }
@@ -362,15 +376,20 @@ class Batch {
 
   /** With `replica`, it reads what is compared between replicas, from that client. */
   async #read(scope: Scope, replica?: unknown): Promise<FlatState> {
-    const read = (replica !== undefined && this.#calls.replicaState) || this.#calls.state
+    const reader = replica !== undefined && this.#calls.replicaState ? 'replicaState' : 'state'
+    const read = this.#calls[reader] as EngineCalls['state']
     const once = (signal: AbortSignal): ReturnType<typeof read> =>
       limited(READ_MS, signal, limit => read.call(this.#calls, replica ?? this.#clients[0], scope, {signal: limit}))
     const withinMs = this.#plan.nodes > 1 ? this.#servesWithinMs / 2 : READ_MS
     try {
-      return flatten(await retried(withinMs, this.#signal, once, () => this.#requireNoExit()))
+      const state = flatten(await retried(withinMs, this.#signal, once, () => this.#requireNoExit()))
+      this.#workingReaders.add(reader)
+      return state
     } catch (error) {
       if (error instanceof Exited || this.#signal.aborted) throw error
-      return {[UNREADABLE]: messageOf(error)}
+      if (this.#workingReaders.has(reader)) return {[UNREADABLE]: messageOf(error)}
+      const message = `Nothing can be compared, because every call of generatedCalls.${reader} has failed: ${messageOf(error)}`
+      throw new ChronikError('CHRONIK_STATE_UNREADABLE', EXIT.unknown, oneLine(message), {cause: error})
     }
   }
 

@@ -193,6 +193,15 @@ it('narrows down a server that does not serve with short waits, and confirms the
   expect([waits.includes(125), waits.at(-1)]).toEqual([true, undefined])
 }, 30_000)
 
+it.for(['state', 'replicaState'])('ends on the first server, with the reason, if %s always fails', async reader => {
+  const read = () => Promise.reject(new Error('HTTP 404'))
+  let starts = 0
+  const search = searched({calls: {[reader]: read}, clusterPrints: '', started: () => void starts++})
+  const error = {code: 'CHRONIK_STATE_UNREADABLE', exitCode: 3, message: expect.stringContaining('HTTP 404')}
+  await expect(search).rejects.toMatchObject(error)
+  expect(starts).toBeLessThanOrEqual(1)
+})
+
 it('counts what it ignores', async () => {
   const ignored = [{path: /value$/, reason: 'documented', across: ['stop', 'kill'] as const}]
   const {exitCode, counts} = await searched({recover: losesSealed, calls: {ignored}})

@@ -1,6 +1,7 @@
 import {once} from 'node:events'
 import http from 'node:http'
-import type {AddressInfo} from 'node:net'
+import http2 from 'node:http2'
+import net, {type AddressInfo} from 'node:net'
 import {text} from 'node:stream/consumers'
 import {gzipSync} from 'node:zlib'
 import {describe, expect, it, onTestFinished} from 'vitest'
@@ -105,15 +106,30 @@ describe("etcd's generated calls", () => {
     expect(compaction).toEqual({value: {revision: '9'}, source: '{revision: revision(1)}'})
   })
 
-  it('reads a state without a request that commits the database', async () => {
+  it('reads a state from etcd 3.4, without a request that commits the database', async () => {
     const paths = new Set<string>()
-    const server = http.createServer(async (request, response) => {
+    const json = http.createServer(async (request, response) => {
       paths.add(`${request.url}`.replace('/v3/', ''))
+      if (/hashkv|auth\/status/.test(`${request.url}`)) return void response.writeHead(404).end('Not Found\n')
       const {role} = JSON.parse(await text(request))
       const isAbsent = role !== undefined && role !== 'q1z-r1'
       const absent = {code: 9, message: 'etcdserver: role name not found'}
       response.end(JSON.stringify(isAbsent ? absent : {header: {revision: '1'}, members: []}))
     })
+    // Revision 1, the hash 300, and -1 for no compaction.
+    const hash = Buffer.from('0000000012' + '0a021801' + '10ac02' + '18ffffffffffffffffff01', 'hex')
+    const grpc = http2.createServer((_, response) => {
+      response.addTrailers({'grpc-status': '0'})
+      response.end(hash)
+    })
+    const server = net.createServer(socket =>
+      socket.once('readable', () => {
+        const first: Buffer = socket.read()
+        socket.unshift(first)
+        const handler = first.includes('HTTP/2') ? grpc : json
+        handler.emit('connection', socket)
+      }),
+    )
     await once(server.listen(0, '127.0.0.1'), 'listening')
     const session = gateway.openSession(http, '127.0.0.1', (server.address() as AddressInfo).port, false)
     onTestFinished(() => {
@@ -121,7 +137,9 @@ describe("etcd's generated calls", () => {
       server.close()
     })
     const scope = {name: 'q1z', ownsServer: true, leases: [], keys: [], roles: ['q1z-r1', 'q1z-r2']}
-    expect((await gateway.readState(session, scope, [])).roles).toEqual({'q1z-r1': []})
+    const state = await gateway.readState(session, scope, [])
+    expect(state.roles).toEqual({'q1z-r1': []})
+    expect(state.server).toMatchObject({revision: 1, hash: 300, compacted: 0, auth: {enabled: false}})
     expect([...paths].filter(path => ['auth/role/list', 'maintenance/hash'].includes(path))).toEqual([])
   })
 

@@ -48,6 +48,12 @@ export async function* responses(
       .on('error', reject)
       .end(JSON.stringify(body)),
   )
+  // etcd's own refusals with this status are JSON.
+  if (response.statusCode === 404 && !/json/.test(`${response.headers['content-type']}`)) {
+    response.resume()
+    yield {refused: 'this release does not serve it', isUnknownPath: true}
+    return
+  }
   let rest = ''
   for await (const chunk of response.setEncoding('utf8')) {
     const lines = chunk.split('\n')
@@ -62,13 +68,60 @@ export function messageIn(line: string): Body {
   const parsed = JSON.parse(line)
   const status = typeof parsed.error === 'object' ? parsed.error : parsed
   const code = status.code ?? status.grpc_code
-  if (code === undefined) return parsed.result ?? parsed
-  // gRPC's Canceled, DeadlineExceeded and Unavailable.
-  if ([1, 4, 14].includes(code) || /timed out|deadline exceeded/.test(status.message)) throw new Error(status.message)
-  return {refused: status.message}
+  return code === undefined ? (parsed.result ?? parsed) : refusal(code, status.message)
+}
+
+/** Throws if the outcome is unknown: for gRPC's Canceled, DeadlineExceeded and Unavailable. */
+export function refusal(code: number, message: string): Body {
+  if ([1, 4, 14].includes(code) || /timed out|deadline exceeded/.test(message)) throw new Error(message)
+  return {refused: message}
+}
+
+/** Calls HashKV with gRPC, because the gateway has no path for it before etcd 3.5.10. */
+export async function hashKv({host, port}: Session, {signal, token}: RequestOptions): Promise<Body> {
+  const connection = process.getBuiltinModule('node:http2').connect(`http://${host}:${port}`)
+  // The stream reports the same error.
+  connection.on('error', () => undefined)
+  try {
+    const method = {':method': 'POST', ':path': '/etcdserverpb.Maintenance/HashKV'}
+    const headers = {...method, 'content-type': 'application/grpc', te: 'trailers', ...(token && {token})}
+    const status: Body = {}
+    const note = (received: Body): void => void Object.assign(status, received)
+    const stream = connection.request(headers, {signal}).on('response', note).on('trailers', note)
+    // Each message begins with a flag and its length. The request is empty.
+    const message = Buffer.concat(await stream.end(Buffer.alloc(5)).toArray()).subarray(5)
+    const code = Number(status['grpc-status'] ?? 14)
+    if (code !== 0) return refusal(code, decodeURIComponent(status['grpc-message'] ?? 'HashKV has no response'))
+    const {1: header, 2: hash, 3: compacted} = protobufFields(message)
+    return {header: {revision: protobufFields(header)[3]}, hash, compact_revision: compacted}
+  } finally {
+    connection.destroy()
+  }
+}
+
+/** The fields of a message that has only integers and messages, by their numbers. */
+export function protobufFields(bytes: Buffer): Body {
+  let at = 0
+  const integer = (): number => {
+    let value = 0n
+    for (let shift = 0n, more = true; more; shift += 7n) {
+      more = bytes[at] > 0x7f
+      value |= BigInt(bytes[at++] & 0x7f) << shift
+    }
+    return Number(BigInt.asIntN(64, value))
+  }
+  const fields: Body = {}
+  while (at < bytes.length) {
+    const [tag, value] = [integer(), integer()]
+    const hasLength = (tag & 7) === 2
+    fields[tag >> 3] = hasLength ? bytes.subarray(at, at + value) : value
+    if (hasLength) at += value
+  }
+  return fields
 }
 
 export async function post(session: Session, path: string, body: Body, options: RequestOptions): Promise<Body> {
+  if (path === 'HashKV') return hashKv(session, options)
   let last: Body | undefined
   for await (const message of responses(session, path, body, options)) last = message
   if (!last) throw new Error(`${path} has an empty response`)
@@ -185,10 +238,8 @@ export async function readState(
   }
 
   // etcd 3.4 has no AuthStatus.
-  const {header: _, ...auth} = await send(session, 'auth/status', {}, {signal}).catch(error => {
-    if (error instanceof SyntaxError) return {} as Body
-    throw error
-  })
+  const {header: _, isUnknownPath, ...status} = await send(session, 'auth/status', {}, {signal})
+  const auth = isUnknownPath ? {enabled: (await logIn(session, 'root', signal)).token !== undefined} : status
   const isOwn = (name: string): boolean => name.startsWith(scope.name) || (scope.ownsServer && name === 'root')
   for (const role of [...scope.roles, 'root'].filter(isOwn)) {
     const {perm = [], refused} = await send(session, 'auth/role/get', {role}, {signal})
@@ -222,7 +273,7 @@ export async function compactedStore(
   signal?: AbortSignal,
 ): Promise<{revision: number; compacted: number; hash: number}> {
   for (;;) {
-    const {header, compact_revision, hash} = await read(session, 'maintenance/hashkv', {}, signal)
+    const {header, compact_revision, hash} = await read(session, 'HashKV', {}, signal)
     const revision = Number(header.revision)
     const compacted = Math.max(0, Number(compact_revision ?? 0))
     if (!session.compactsItself || compacted === revision) return {revision, compacted, hash}
