@@ -1,8 +1,9 @@
-// The least that one check of a crash state costs: a directory in memory is restored, and an adapter that stays running
-// gets requests like those of chronik's check. Nothing is traced or judged.
+// The least that one check of a crash state costs: a directory is restored, and an adapter that stays running gets
+// requests like those of chronik's check. Nothing is traced or judged.
 import {spawn} from 'node:child_process'
 import {once} from 'node:events'
 import {mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync} from 'node:fs'
+import {tmpdir} from 'node:os'
 import {join} from 'node:path'
 import {createInterface} from 'node:readline'
 import {andUndo, machineCpuMs} from './measure.mjs'
@@ -12,7 +13,7 @@ const KEYS = Array.from({length: 36}, (_, n) => `key${n}`)
 
 /** Returns the CPU time for one state of a key-value store. `adapter` is a shell command that runs in `cwd`. */
 export function floorCpuMs(adapter, cwd, seconds) {
-  const top = mkdtempSync('/dev/shm/chronik-bench-')
+  const top = mkdtempSync(join(tmpdir(), 'chronik-bench-'))
   const dir = join(top, 'data')
   return andUndo(
     () => rmSync(top, {recursive: true, force: true}),

@@ -1,5 +1,6 @@
 // What the crash search reports: its coverage, and each finding.
 import type {NodeId} from '../base/ids.ts'
+import type {Limit} from './limits.ts'
 import type {FileSystemModel} from './power-loss.ts'
 import type {SourceExcerpt, SourceLines} from './source-lines.ts'
 import type {OpenReason, WorkItem} from './work.ts'
@@ -142,6 +143,8 @@ export interface Sensitivity {
   emptied?: ControlResult
   /** After power losses, as if the program had made no sync. */
   withoutSyncs?: ControlResult
+  /** For a command: on the disk from before its run, with what that run has printed. */
+  withoutChanges?: ControlResult
 }
 
 export interface SiteCoverage {
@@ -175,6 +178,8 @@ export interface CrashCoverage {
   /** Which crash states were required. Absent in the runs of earlier releases. */
   extent?: 'every state' | 'each kind of state'
   sensitivity?: Sensitivity
+  /** What the verdict does not cover. */
+  limits?: Limit[]
   /** The required scripts that were not traced, so that their sites are not listed. */
   untraced?: string[]
   /** The scripts that a pass does not need, and for which there was no time or no usable trace. */

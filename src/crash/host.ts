@@ -17,6 +17,10 @@ export interface SearchHost extends ReporterOptions {
   fileSystem?: FileSystemModel
   /** The program may lose all its data, so the test need not reject an emptied disk. */
   allowsDataLoss?: boolean
+  /** Every speed-up is off. */
+  noShortcuts?: boolean
+  /** A file that the program moves into its directory comes from the same file system. */
+  sameFileSystem?: boolean
   /** The number of workers. By default, it is what fits the CPUs and the memory. */
   jobs?: number
   /** The keys of the wider searches that earlier regression tests of the same command line have passed. */

@@ -22,6 +22,7 @@ import {TimeLeft} from './scheduling/time-left.ts'
 import {WorkerPool} from './scheduling/worker-pool.ts'
 import {LocalDamageLog} from './screen/local-damage.ts'
 import {isOptional} from './subject.ts'
+import type {Timeline} from './trace/timeline.ts'
 import {TraceLog} from './trace/trace-log.ts'
 
 export interface SearchOptions extends PlanRequest {
@@ -36,7 +37,8 @@ interface SharedChoices {
   secondStarts: SecondStarts
   /** The crashes in error handlers that have passed, and that later runs with an error leave out. */
   passedInHandlers: Set<string>
-  checks: SharedChecks
+  /** Absent if an equal state of another trace is checked again. */
+  checks: SharedChecks | undefined
   reuse: ProcessReuse
 }
 
@@ -78,7 +80,7 @@ export class SearchState {
       secondCrashes: ordersRecoveries ? new SecondCrashes(this.ledger, this.findings) : undefined,
       secondStarts: new SecondStarts(),
       passedInHandlers: new Set(),
-      checks: new Map(),
+      checks: options.noShortcuts ? undefined : new Map(),
       reuse: new ProcessReuse(),
     }
     this.shared.reuse.onDistrust(() => options.record?.forgetPassed())
@@ -94,6 +96,14 @@ export class SearchState {
   /** Lets each worker end after its present job. */
   stop(): void {
     this.#isStopped = true
+  }
+
+  /** Records what keeps a trace from showing all that the program may do. */
+  addGapsOf(timeline: Timeline): void {
+    const {script, whyUndecided: detail} = timeline
+    this.traces.addLimitsOf(timeline)
+    if (detail !== undefined)
+      this.ledger.note(detail, {kind: 'trace', name: script}, {result: 'open', reason: 'no verdict', detail})
   }
 
   /** `suspect`: the failure whose diagnosis the finding is. */

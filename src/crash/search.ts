@@ -54,7 +54,9 @@ export class CrashSearch {
 
   /** Stores the progress of this search, which continues an earlier one if that is wanted. */
   openRecord(identity: Identity, wanted: Continuation | undefined): void {
-    const {progress, note} = earlierProgress(identity, wanted)
+    // What has passed with a shortcut must not be skipped in a search without any.
+    const own = this.#host.noShortcuts ? {...identity, '--no-shortcuts': 'set'} : identity
+    const {progress, note} = earlierProgress(own, wanted)
     if (note) this.notes.push(note)
     this.record = new SearchRecord(progress, this.#host.runDir)
   }
@@ -66,7 +68,7 @@ export class CrashSearch {
 
   /** The regression tests of one command have the same wider search, so a folder of them needs it only once. */
   #hasHadWiderSearch({program}: Subject, selector: CrashSelector): boolean {
-    if (!program.command) return false
+    if (!program.command || this.#host.noShortcuts) return false
     const parts = [program.command, selector.finding?.fileSystem]
     const key = createHash('sha1').update(JSON.stringify(parts)).digest('hex')
     const hasHadIt = this.#host.passedSearches?.includes(key) ?? false
@@ -76,7 +78,7 @@ export class CrashSearch {
   }
 
   #optionsFor(first: FirstTrace, selector: CrashSelector | undefined): SearchOptions {
-    const {signal, endsAtWallMs, shard, failFast, accepted, allowsDataLoss} = this.#host
+    const {signal, endsAtWallMs, shard, failFast, accepted, allowsDataLoss, noShortcuts} = this.#host
     // The time limit includes the first trace.
     const forMs = endsAtWallMs === undefined ? this.#host.forMs : first.tookMs + Math.max(0, endsAtWallMs - Date.now())
     const fileSystem = selector?.finding?.fileSystem ?? this.#host.fileSystem ?? DEFAULT_FILE_SYSTEM
@@ -88,6 +90,7 @@ export class CrashSearch {
       failFast,
       accepted,
       allowsDataLoss,
+      noShortcuts,
       signal,
       record: this.record,
     }

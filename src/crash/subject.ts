@@ -43,6 +43,8 @@ export interface Subject {
    */
   repeatWithHooks?(original: Timeline, limits: HookedRunLimits): Promise<HookedRun>
   readonly canPreload?: true
+  /** The user has written the check, so it may ignore what the program has acknowledged. */
+  readonly hasUserCheck?: true
   /** Present if chronik supplies the workload, so that it can try a shorter one. */
   readonly workloads?: Workloads
   /** Checks a state only for the trace of its recovery, which it returns whatever the outcome is. */

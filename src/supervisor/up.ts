@@ -10,6 +10,7 @@ import type {NodeSettings} from '../contracts/node-config.ts'
 import type {ClusterSnapshot} from '../contracts/supervisor-protocol.ts'
 import {plannedSize} from '../engines/layout.ts'
 import {openChildLog} from '../io/node/child-log.ts'
+import {diskFolder} from '../io/node/disk-folder.ts'
 import {makeFolder, makeTemporaryFolder} from '../io/node/make-folder.ts'
 import {timeoutClock} from '../io/node/timeout-clock.ts'
 import {WRITE_TRACKING} from '../io/node/undo-journal/mechanism.ts'
@@ -131,7 +132,7 @@ export async function scratch(
   const begun = performance.now()
   r.signal?.throwIfAborted()
   if (r.controllers) plannedSize(r)
-  const dir = r.dir ?? realpathSync(makeTemporaryFolder(SCRATCH_PREFIX))
+  const dir = r.dir ?? realpathSync(makeTemporaryFolder(SCRATCH_PREFIX, diskFolder()))
   const request = {...r, place: {name: r.name ?? 'scratch', dir}, newPorts: r.basePort === undefined}
   const {logDir, traced} = r
   const supervisorOptions = {...supervisorOptionsOf(request, dir), ownerPid: process.pid, logDir, traced}

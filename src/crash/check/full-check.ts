@@ -76,7 +76,8 @@ export class FullCheck {
   async run(group: TaskGroup, task: Task, isRequired: boolean): Promise<Ending | undefined> {
     const action = task.action()
     // The few tasks on which a regression test depends always get a new process.
-    const purpose = {group, key: isRequired ? task.key : undefined, reusesProcess: !group.isEssential}
+    const reusesProcess = !group.isEssential && !this.#search.options.noShortcuts
+    const purpose = {group, key: isRequired ? task.key : undefined, reusesProcess}
     if ('rule' in action) return this.inject(action, purpose)
     if (!isRequired && action.variant && this.#stateOf(action, group).losses.size === 0) return undefined
     this.#search.results.addSuspicion(group, task)

@@ -68,7 +68,7 @@ export class Injector {
 
   async #runInNewProcess(injection: Injection, purpose: OfGroup): Promise<Ending> {
     const {group, key} = purpose
-    const ending = await (injection.needsOneRun
+    const ending = await (injection.needsOneRun && !this.#search.options.noShortcuts
       ? this.#runUntilReached(waysToReach(injection), purpose)
       : this.#runFromBothStarts(injection, purpose))
     if (key === undefined && ending.result === 'open' && ending.reason === 'no verdict')
@@ -82,7 +82,8 @@ export class Injector {
 
   /** Tries a fault from the first start, and then from a saved state, because a bug may need the restart. */
   async #runFromBothStarts(injection: Injection, purpose: OfGroup): Promise<Ending> {
-    const attempts = Array.from({length: purpose.key === undefined ? 1 : ATTEMPTS}, () => injection)
+    const retry = injection.needsOneRun ? atAnyOperation(injection) : injection
+    const attempts = [injection, ...Array.from({length: purpose.key === undefined ? 0 : ATTEMPTS - 1}, () => retry)]
     const ending = await this.#runUntilReached(attempts, purpose)
     const restarted = fromSavedState(injection)
     if (!restarted || !(ending.result === 'pass' || isMiss(ending)) || !this.#hasTime) return ending
@@ -102,6 +103,7 @@ export class Injector {
   /** Returns no crash if the trace does not show the fault. */
   #crashesOf(run: Timeline, {key}: Purpose): CrashAfterFault[] {
     const {plan, options, traces} = this.#search
+    this.#search.addGapsOf(run)
     if (run.injected?.fault === 'all-nodes')
       return crashesAfterKills(run, options).map(crash => ({crash, needsCluster: true}))
     if (!run.failedStep) return []
@@ -180,8 +182,13 @@ function fromSavedState(injection: Injection): Injection | undefined {
   return atMs === undefined ? undefined : {...injection, from: killAt(source, node, atMs)}
 }
 
-/** The shortest run comes first. Which node reaches a site, and how often, differs between runs. */
+/** Which node reaches a site, and how often, differs between runs. */
+function atAnyOperation(injection: Injection): Injection {
+  return {...injection, rule: {...injection.rule, skip: 0}, isOnAnyNode: true}
+}
+
+/** The shortest run comes first. */
 function waysToReach(injection: Injection): Injection[] {
-  const anywhere = {...injection, rule: {...injection.rule, skip: 0}, isOnAnyNode: true} as const
+  const anywhere = atAnyOperation(injection)
   return [fromSavedState(injection) ?? injection, fromSavedState(anywhere) ?? anywhere, anywhere]
 }

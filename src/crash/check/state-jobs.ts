@@ -45,6 +45,7 @@ export class StateJobs {
   /** Without `isRequired`, the timeline adds no required work, but helps with what other timelines have added. */
   async add(timeline: Timeline, isRequired: boolean): Promise<void> {
     const {coverage, pairs} = this.#search.results
+    this.#search.addGapsOf(timeline)
     const {groups} = this.#plans.of(timeline)
     const hasOptional = !timeline.origin || this.#canKeepRecovery
     if (timeline.origin && hasOptional) this.#plans.markSeen(timeline)
@@ -78,7 +79,7 @@ export class StateJobs {
     if (groups.some(isNew)) return true
     // These tasks depend on more than the shape: on the output, or on the first crash of a regression test.
     const hasOwnTasks = extent === 'every state' || groups.some(({isEssential}) => isEssential)
-    if (!hasOwnTasks) this.#plannedShapes.set(shape, rank)
+    if (!hasOwnTasks && !options.noShortcuts) this.#plannedShapes.set(shape, rank)
     return false
   }
 

@@ -1,11 +1,10 @@
 // Remembers what a restore has left in a directory, so that files that have not changed since need not be read.
 import {type BigIntStats, chmodSync, statfsSync, statSync} from 'node:fs'
+import {isInMemory} from '../../io/node/disk-folder.ts'
 import type {SparseFile} from './sparse-file.ts'
 
 /** ext4, XFS and Btrfs. They set a file's times at the first write through a mapping. */
 const RELIABLE_TIMES = [0xef53, 0x58465342, 0x9123683e]
-/** It sets them only for other writes. */
-export const TMPFS = 0x01021994
 
 /** Each file's inode number and contents, by its path. */
 export type FilesByPath = Map<string, {ino: bigint; contents: SparseFile}>
@@ -17,24 +16,23 @@ export type FilesByPath = Map<string, {ino: bigint; contents: SparseFile}>
 export class RestoredFiles {
   /** A file there has had extended attributes. Each restore then replaces those of all files. */
   hasAttributes = false
-  /** False: it is known that no program has mapped a file there, so the times of tmpfs show every change. */
-  hasMappedFiles: boolean
-  #type: number | undefined
+  #isInMemory: boolean | undefined
+  #hasReliableTimes: boolean | undefined
   #last: {files: FilesByPath; mtimeMs: number; dev: bigint; endedNs: bigint} | undefined
 
-  /** `seesMappings`: the owner keeps `hasMappedFiles` up to date. */
-  constructor({seesMappings = false} = {}) {
-    this.hasMappedFiles = !seesMappings
+  isInMemory(root: string): boolean {
+    this.#isInMemory ??= isInMemory(root)
+    return this.#isInMemory
   }
 
-  isInMemory(root: string): boolean {
-    this.#type ??= statfsSync(root).type
-    return this.#type === TMPFS
+  /** The next restore reads every file. */
+  forget(): void {
+    this.#last = undefined
   }
 
   /** `mtimeMs`: the time that all files were given. It shows a write even if the clock is set back. */
   record(root: string, files: FilesByPath, mtimeMs: number): void {
-    this.#type ??= statfsSync(root).type
+    this.#hasReliableTimes ??= RELIABLE_TIMES.includes(statfsSync(root).type)
     if (!this.#hasReliableTimes) return
     // This reads the file system's own clock.
     chmodSync(root, statSync(root).mode)
@@ -46,11 +44,7 @@ export class RestoredFiles {
   contentsOf(path: string, {dev, ino, ctimeNs, mtimeMs}: BigIntStats): SparseFile | undefined {
     const last = this.#last
     const file = this.#last?.files.get(path)
-    if (!this.#hasReliableTimes || last?.dev !== dev || file?.ino !== ino) return undefined
+    if (last?.dev !== dev || file?.ino !== ino) return undefined
     return ctimeNs < last.endedNs && Math.abs(Number(mtimeMs) - last.mtimeMs) <= 1 ? file.contents : undefined
-  }
-
-  get #hasReliableTimes(): boolean {
-    return this.#type === TMPFS ? !this.hasMappedFiles : RELIABLE_TIMES.includes(this.#type ?? 0)
   }
 }

@@ -40,7 +40,7 @@ export function selectedSites(subject: PlannedSubject, request: PlanRequest, sel
       },
     },
     // A site has few states, so the whole program checks them in full.
-    checks: {...checks, usesLoneNodes: !namesSite, samples: false},
+    checks: {...checks, usesLoneNodes: checks.usesLoneNodes && !namesSite, samples: false},
     workers: {...workers, most: subject.planner.withSelector.workersMax},
     failures: {...failures, endsAtFirstFailure: true, treatsSiblingsAlike: false, warnsOfDirectories: true},
   }

@@ -17,12 +17,13 @@ export interface PlanRequest extends PlanOptions {
   failFast?: boolean
   accepted?: AcceptedList
   allowsDataLoss?: boolean
+  noShortcuts?: boolean
   /** For a regression test: the search that follows its own crash has passed in an earlier test of the same command. */
   hasHadWiderSearch?: boolean
 }
 
 export function wholeSearch({planner, scripts = [], events = []}: PlannedSubject, request: PlanRequest): SearchPlan {
-  const {forMs, shard, failFast = false, accepted} = request
+  const {forMs, shard, failFast = false, noShortcuts = false} = request
   const optional = forMs === undefined ? planner.optional : 'all'
   const options = {...request, omitsWarnings: optional !== 'all'}
   return {
@@ -45,15 +46,15 @@ export function wholeSearch({planner, scripts = [], events = []}: PlannedSubject
       evidence: {counts: () => true, isNeeded: ({hasSites}) => hasSites || shard === undefined},
     },
     checks: {
-      usesLoneNodes: true,
-      samples: planner.checks.samples,
+      usesLoneNodes: !noShortcuts,
+      samples: planner.checks.samples && !noShortcuts,
       sensitivityStatesMax: planner.checks.sensitivityStatesMax,
       secondCrashGoesTo: planner.checks.hasDigests ? 'earliest crash' : 'first traced',
     },
     workers: planner.workers,
     failures: {
       endsAtFirstFailure: failFast,
-      skipsKnownBugs: skipsKnownBugsWith(accepted),
+      skipsKnownBugs: skipsKnownBugsWith(request),
       limitsDuplicates: true,
       treatsSiblingsAlike: true,
       warnsOfDirectories: false,
@@ -62,7 +63,7 @@ export function wholeSearch({planner, scripts = [], events = []}: PlannedSubject
 }
 
 /** A list that is being written must get every finding, even after the first failure. */
-function skipsKnownBugsWith(accepted: AcceptedList | undefined): FailurePolicy['skipsKnownBugs'] {
-  if (!accepted) return 'always'
+function skipsKnownBugsWith({accepted, noShortcuts}: PlanRequest): FailurePolicy['skipsKnownBugs'] {
+  if (!accepted) return noShortcuts ? 'after a failure' : 'always'
   return accepted.isWritten ? 'never' : 'after a failure'
 }

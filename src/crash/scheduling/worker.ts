@@ -190,19 +190,13 @@ export class Worker {
 
   async #add(timeline: Timeline, isRequired: boolean): Promise<void> {
     const {ledger, options, plan} = this.#search
-    const {script, whyPartial, whyUndecided} = timeline
+    const {script, whyPartial} = timeline
     this.#search.traces.add(timeline)
     if (whyPartial !== undefined && isRequired)
       ledger.note(
         `rest of ${script}`,
         {kind: 'trace', name: script},
         {result: 'open', reason: 'inexact trace', detail: whyPartial},
-      )
-    if (whyUndecided !== undefined)
-      ledger.note(
-        whyUndecided,
-        {kind: 'trace', name: script},
-        {result: 'open', reason: 'no verdict', detail: whyUndecided},
       )
     await this.#states.add(timeline, isRequired)
     if (!plan.work.coversProgram) return

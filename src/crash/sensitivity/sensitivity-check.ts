@@ -6,7 +6,13 @@ import type {Screen} from '../screen/screen.ts'
 import type {SearchState} from '../search-state.ts'
 import type {Subject} from '../subject.ts'
 import type {CrashState, Timeline} from '../trace/timeline.ts'
-import {emptiedState, statesWithoutAtomicWrites, statesWithoutSyncs, syncSitesOf} from './states.ts'
+import {
+  emptiedState,
+  statesWithoutAtomicWrites,
+  statesWithoutChanges,
+  statesWithoutSyncs,
+  syncSitesOf,
+} from './states.ts'
 
 export class SensitivityCheck {
   readonly #subject: Subject
@@ -41,6 +47,7 @@ export class SensitivityCheck {
       results.hasTriedControls = this.#hasTime('required')
     })
     if (isFirst) this.#jobs.add({priority: 'control', activity: 'check', categories: [], jobs: [controls]})
+    if (isFirst && this.#subject.hasUserCheck) this.#addDurabilityControl(timeline)
     const jobs = sites.map(site =>
       afterPass(`without ${site}`, async () => {
         const result = await this.#resultOf(statesWithoutSyncs(timeline, options, site), false)
@@ -48,6 +55,16 @@ export class SensitivityCheck {
       }),
     )
     this.#jobs.add({priority: 'optional', activity: 'sensitivity', categories: [], jobs})
+  }
+
+  /** An accepted finding shows that the check can fail, but not that it reads the acknowledgements. */
+  #addDurabilityControl(timeline: Timeline): void {
+    const {findings, results} = this.#search
+    const run = async (): Promise<undefined> => {
+      if (findings.hasFailure) return
+      results.sensitivity.withoutChanges = await this.#resultOf(statesWithoutChanges(timeline), true)
+    }
+    this.#jobs.add({priority: 'control', activity: 'check', categories: [], jobs: [{key: 'durability', run}]})
   }
 
   #hasTime(work: 'required' | 'optional'): boolean {

@@ -6,7 +6,7 @@ import {isChange, type Step} from '../model/step.ts'
 import {crashBeforeStop, lastMoment, momentAfter} from '../plan/crashes.ts'
 import type {PlanOptions} from '../plan/task.ts'
 import {isSync} from '../trace/sites.ts'
-import {type CrashState, cutOf, killAfter, type Timeline} from '../trace/timeline.ts'
+import {type CrashState, cutOf, endOf, killAfter, killAt, type Timeline} from '../trace/timeline.ts'
 
 /** The syncs of one site that are tried, and the changes on each side of one. */
 const SAMPLE = {syncs: 3, changes: 3}
@@ -20,6 +20,14 @@ export function syncSitesOf(timeline: Timeline): string[] {
 /** The end of the run, with every file empty. */
 export function emptiedState(timeline: Timeline, options: PlanOptions): CrashState {
   return {...crashBeforeStop(timeline, options).kill, isEmptied: true}
+}
+
+/** The disk from before the run, with the acknowledgements up to the last, the middle and the first one. */
+export function statesWithoutChanges(timeline: Timeline): CrashState[] {
+  const end = endOf(timeline)
+  const cuts = new Map([...end.cuts.keys()].map(node => [node, 0]))
+  const moments = timeline.acknowledgements().map(({atMs}) => atMs)
+  return spread(moments.length > 0 ? moments : [end.atMs]).map(atMs => ({...end, atMs, cuts, step: undefined}))
 }
 
 /** Power losses of all nodes, as if the program had made no sync at this site, or at any. */
@@ -46,6 +54,8 @@ export function* statesWithoutSyncs(timeline: Timeline, options: PlanOptions, si
       yield* [...lossAt(kill, {loses: 'everything', fileSystem}), ...single(kill, 'one', step)]
     }
     yield* lossAt(momentAfter(timeline, {node, step: sync}), {loses: 'everything', fileSystem})
+    const acknowledgement = timeline.acknowledgements().find(({atMs}) => atMs > sync.operation.endedMs)
+    if (acknowledgement) yield* lossAt(killAt(timeline, node, acknowledgement.atMs), {loses: 'everything', fileSystem})
     for (const step of real.steps
       .slice(sync.index + 1)
       .filter(isChange)

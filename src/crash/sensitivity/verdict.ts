@@ -1,6 +1,7 @@
 // Tells the user what the states of the sensitivity check have shown.
 import {some} from '../../base/lists.ts'
 import type {CrashCoverage, Sensitivity} from '../../contracts/crash-search.ts'
+import type {Limit} from '../../contracts/limits.ts'
 import type {WorkItem} from '../../contracts/work.ts'
 import {fail} from '../../judge/verdict.ts'
 import type {CheckResults} from '../check/check-results.ts'
@@ -11,6 +12,18 @@ const SITES_MAX = 8
 
 const IS_BLIND =
   'the test passes even with every file emptied, so it cannot fail; if any loss is acceptable, add --allow-data-loss'
+
+const ONLY_CONSISTENCY: Limit = {
+  id: 'durability',
+  what: 'durability (only consistency)',
+  why: 'The check also passes if all changes of the run are lost. To test durability, let --run print a line on standard output once a change is safe, as with "&& echo saved", and let --check read it and require that change.',
+}
+const ACCEPTS_ANY_LOSS: Limit = {...ONLY_CONSISTENCY, why: 'The test also passes with every file emptied.'}
+const ACCEPTS_MISSING_SYNCS: Limit = {
+  id: 'fsyncs',
+  what: 'missing fsyncs',
+  why: 'The test also passes after power losses as if the program had made no fsync.',
+}
 
 /** A test that rejects none of the control states proves nothing. */
 export function sensitivityItem({sensitivity, rejectsTornWrite, hasTriedControls}: CheckResults): WorkItem {
@@ -38,6 +51,13 @@ export function weakTestWarning(
   })
   const title = `this test cannot detect ${emptied === 'fails' ? 'a missing fsync' : 'a loss'}`
   return {title, judgement: {...judgement, result: 'not applicable', warning: true}}
+}
+
+/** What a test cannot show, although it has rejected one of the control states. */
+export function sensitivityLimits({emptied, withoutSyncs, withoutChanges}: Sensitivity): Limit[] {
+  if (emptied === 'passes' && withoutSyncs !== 'fails') return [ACCEPTS_ANY_LOSS]
+  if (withoutChanges === 'passes') return [ONLY_CONSISTENCY]
+  return withoutSyncs === 'passes' ? [ACCEPTS_MISSING_SYNCS] : []
 }
 
 /** Observations for the report that are no verdicts. */

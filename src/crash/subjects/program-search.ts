@@ -1,7 +1,5 @@
 // `crashStates` of a lab that tests a command.
 
-import {existsSync} from 'node:fs'
-import {some} from '../../base/lists.ts'
 import {optimiseNow} from '../../base/tuning/optimise-later.ts'
 import type {Continuation, CrashProgram, CrashSelector} from '../../contracts/crash-search.ts'
 import {DEFAULT_FILE_SYSTEM} from '../../contracts/power-loss.ts'
@@ -15,11 +13,8 @@ import {AdapterSubject, type Learned} from './adapter/adapter-subject.ts'
 import {WrittenFiles} from './adapter/written-files.ts'
 import {CommandSubject} from './command/command-subject.ts'
 import type {Calibration} from './directory/directory-subject.ts'
-import {memoryFolder} from './directory/memory-disk.ts'
 import {identityOf} from './directory/program.ts'
 import {TracedDirectory} from './directory/traced-directory.ts'
-
-const PATHS_MAX = 8
 
 export interface CommandContext extends Omit<SearchHost, 'known'> {
   env: NodeJS.ProcessEnv
@@ -36,10 +31,8 @@ export class CommandCrashStates implements CrashStates {
     names: new GeneratedNames(),
     longestMs: {setup: 0, run: 0, check: 0},
     background: {isEndless: false},
-    memory: {isUsable: false},
   }
-  readonly #learned: Learned = {longestResponseMs: 0, writtenFiles: new WrittenFiles(), notes: new Set()}
-  #first: CommandSubject | AdapterSubject | undefined
+  readonly #learned: Learned = {longestResponseMs: 0, writtenFiles: new WrittenFiles(), notes: new Set(), limits: []}
 
   constructor(command: CrashProgram, context: CommandContext) {
     optimiseNow()
@@ -55,15 +48,8 @@ export class CommandCrashStates implements CrashStates {
 
   /** Observations for the report that are no verdicts. */
   get findings(): string[] {
-    const outside = this.#first?.outside.filter(existsSync) ?? []
-    const note = `The run also changed ${some(outside, PATHS_MAX)}, outside its directory. No crash state reverts that.`
     const {writtenFiles, notes} = this.#learned
-    return [
-      ...(outside.length > 0 ? [note] : []),
-      ...(writtenFiles.note ? [writtenFiles.note] : []),
-      ...notes,
-      ...this.#search.notes,
-    ]
+    return [...(writtenFiles.note ? [writtenFiles.note] : []), ...notes, ...this.#search.notes]
   }
 
   trace(): Promise<boolean> {
@@ -80,30 +66,18 @@ export class CommandCrashStates implements CrashStates {
   }
 
   async #newSubject(): Promise<CommandSubject | AdapterSubject> {
-    const {signal, redact} = this.#context
+    const {signal, redact, env, noShortcuts, sameFileSystem} = this.#context
     const why = process.platform === 'linux' ? await whyNoTracing() : 'tracing needs Linux'
     if (why !== undefined) throw new Untraceable(`the run cannot be crashed: ${why}`)
     await this.#openRecord()
     signal.throwIfAborted()
-    const newDirectoryInMemory = (): TracedDirectory | undefined => {
-      const folder = memoryFolder(this.#context.env)
-      return folder === undefined ? undefined : this.#newDirectory(folder)
-    }
-    const directory = (this.#calibration.memory.isUsable && newDirectoryInMemory()) || this.#newDirectory()
-    const {command} = this
-    const options = {...this.#calibration, signal, redact, isFirst: !this.#first, newDirectoryInMemory}
-    const subject =
-      command.adapter === undefined
-        ? new CommandSubject(command, directory, options)
-        : new AdapterSubject(command, directory, options, this.#learned)
-    this.#first ??= subject
-    return subject
-  }
-
-  #newDirectory(parent?: string): TracedDirectory {
-    const directory = new TracedDirectory(this.#context.env, this.#calibration.names, parent)
+    const directory = new TracedDirectory(env, this.#calibration.names, {noShortcuts, sameFileSystem})
     this.#directories.push(directory)
-    return directory
+    const {command} = this
+    const options = {...this.#calibration, signal, redact, noShortcuts, isFirst: this.#directories.length === 1}
+    return command.adapter === undefined
+      ? new CommandSubject(command, directory, options)
+      : new AdapterSubject(command, directory, options, this.#learned)
   }
 
   async #openRecord(): Promise<void> {

@@ -7,6 +7,7 @@ import {restartKey} from '../scheduling/ledger.ts'
 import type {SearchState} from '../search-state.ts'
 import {weakTestWarning} from '../sensitivity/verdict.ts'
 import {describeCoverage} from './coverage-words.ts'
+import {limitsOfSearch} from './limits.ts'
 import {progressOf} from './progress.ts'
 import {coverageOf, judgeCoverage, notesOf, notesOnReuse, originalOf} from './summary.ts'
 
@@ -73,7 +74,9 @@ export class SearchReport {
     // The line of a step that fails shows no note.
     if (hasFailed) this.#notes.push(`${summary}${stopped}.`)
     else note(summary)
-    if (search.plan.work.coversProgram && !search.isOver) this.#notes.push(...notesOf(search))
+    if (search.isOver) return
+    this.#notes.push(...limitsOfSearch(search).map(({why}) => why))
+    if (search.plan.work.coversProgram) this.#notes.push(...notesOf(search))
   }
 
   #showProgress(): void {

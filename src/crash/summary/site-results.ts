@@ -40,12 +40,14 @@ export function addShards(shards: readonly CrashCoverage[], count: number): Cras
     const names = shards.at(0) && of(shards[0])?.filter(name => shards.every(shard => of(shard)?.includes(name)))
     return names?.length ? names : undefined
   }
+  const limits = new Map(shards.flatMap(shard => shard.limits ?? []).map(limit => [limit.id, limit]))
   return {
     states: sum(shard => shard.states),
     screened: sum(shard => shard.screened) || undefined,
     work: shards.every(shard => shard.work) ? addWork(shards, missing) : undefined,
     extent: (shards.find(shard => shard.extent === 'each kind of state') ?? shards.at(0))?.extent,
     sensitivity: shards.find(shard => shard.sensitivity)?.sensitivity,
+    limits: limits.size > 0 ? [...limits.values()] : undefined,
     sites,
     events: shards.some(shard => shard.events) ? shards.flatMap(shard => shard.events ?? []) : undefined,
     covered: sites.filter(isCovered).length,

@@ -18,9 +18,10 @@ import {nameOfBug} from '../finding/other-bug.ts'
 import type {SearchState} from '../search-state.ts'
 import {sensitivityItem, sensitivityNotes} from '../sensitivity/verdict.ts'
 import {isOptional} from '../subject.ts'
-import {UNOBSERVED_MAPPINGS} from '../trace/caveats.ts'
+import {UNOBSERVED_MAPPINGS} from '../trace/limits.ts'
 import {siteName, siteOf} from '../trace/sites.ts'
 import {describeCoverage, describeEvents, gapsOf, sitesTriedWith, timeAdvice} from './coverage-words.ts'
+import {limitsOfSearch} from './limits.ts'
 import {isOnlyScreenedSite} from './site-results.ts'
 
 const NOTES_MAX = 5
@@ -31,6 +32,7 @@ export function coverageOf(search: SearchState): CrashCoverage {
   const {syncs, ...sensitivity} = search.results.sensitivity
   const {coversProgram} = plan.work
   const work = workOf(search)
+  const limits = limitsOfSearch(search)
   const sites = coverage.sites.map(site => ({...site, withoutSync: syncs.get(siteName(site))}))
   const open = work.filter(item => item.result === 'open')
   const covered = sites.filter(isCovered).length
@@ -44,7 +46,8 @@ export function coverageOf(search: SearchState): CrashCoverage {
     screened: counts.screened || undefined,
     work,
     extent: coversProgram ? traces.extent : undefined,
-    sensitivity: (sensitivity.emptied ?? sensitivity.withoutSyncs) ? sensitivity : undefined,
+    sensitivity: Object.values(sensitivity).some(Boolean) ? sensitivity : undefined,
+    limits: limits.length > 0 ? limits : undefined,
     sites,
     events: eventsOf(search, work),
     covered,
@@ -162,7 +165,6 @@ export function notesOf(search: SearchState): string[] {
     screenedOnly > 0 && `${count(screenedOnly, 'site')} passed on a lone node, and had no check of the cluster.`,
     ...describeEvents(coverage),
     ...(findings.hasBug ? [] : sensitivityNotes(coverage)),
-    coverage.absent !== undefined && `No trace had ${coverage.absent.join('; ')}.`,
     coverage.extent === 'each kind of state' &&
       `Sites tried with each fault: ${describeFaults(coverage)}. A longer --for reaches further contexts.`,
     stacks !== undefined &&

@@ -2,6 +2,7 @@
 
 import type {NodeId} from '../../base/ids.ts'
 import type {CrashFault} from '../../contracts/crash-search.ts'
+import type {Limit} from '../../contracts/limits.ts'
 import {DiskHistory, isChange, type Step} from '../model/disk-history.ts'
 import type {Image} from '../model/image.ts'
 import {imageAfter, type Loss, type Variant} from '../model/power-loss.ts'
@@ -81,8 +82,10 @@ export abstract class Timeline {
   whyUndecided: string | undefined
   /** For each kind of operation that the program is expected to make, in words: whether this run has made one. */
   implied: ReadonlyMap<string, boolean> = new Map()
-  /** Sentences about the run that limit what a result shows, besides those of `caveatsOf`. */
+  /** Observations about the run that do not limit a verdict. */
   readonly caveats = new Set<string>()
+  /** What this run leaves untested, besides what `limitsOf` finds in its disks. */
+  readonly limits: Limit[] = []
   readonly #firstSteps: ReadonlyMap<NodeId, number>
 
   constructor(disks: ReadonlyMap<NodeId, DiskHistory>, origin?: CrashState) {

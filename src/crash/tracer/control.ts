@@ -80,7 +80,7 @@ const HEAD = {
   ignoresOutput: 254,
 }
 /** The bits of `enum notice`. */
-const NOTICE = {refusedIoUring: 1, setsAttributes: 2, mapsFiles: 4, redirectsOutput: 8}
+const NOTICE = {refusedIoUring: 1, setsAttributes: 2, redirectsOutput: 8}
 /** In the order of `enum unrecorded`, from 1. */
 const UNRECORDED: ReadonlyArray<(file: string) => string> = [
   file => `the trace could not be stored at an operation on ${file}; the disk may be full`,
@@ -190,11 +190,6 @@ export class TraceControl {
 
   get hasRefusedIoUring(): boolean {
     return (this.#number(HEAD.notices) & NOTICE.refusedIoUring) !== 0
-  }
-
-  /** The program may have written to a file through a shared mapping. */
-  get hasMappedFiles(): boolean {
-    return (this.#number(HEAD.notices) & NOTICE.mapsFiles) !== 0
   }
 
   /** A program whose standard output is not traced has redirected that to one of its files. */

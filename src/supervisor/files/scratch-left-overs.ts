@@ -1,6 +1,6 @@
 import {lstatSync, readdirSync} from 'node:fs'
-import {tmpdir} from 'node:os'
 import {join} from 'node:path'
+import {diskFolder} from '../../io/node/disk-folder.ts'
 import {SCRATCH_PREFIX} from '../up.ts'
 import {lockHolder} from './lock.ts'
 
@@ -8,7 +8,7 @@ import {lockHolder} from './lock.ts'
 const YOUNG_MS = 60_000
 
 /** The directories of this user's temporary clusters whose supervisor was killed. */
-export function scratchLeftOvers(now: number, root = tmpdir()): string[] {
+export function scratchLeftOvers(now: number, root = diskFolder()): string[] {
   const me = process.getuid?.()
   return readdirSync(root)
     .filter(name => name.startsWith(SCRATCH_PREFIX))

@@ -5,7 +5,7 @@ import {DiskHistory} from '../../../src/crash/model/disk-history.ts'
 import {ROOT} from '../../../src/crash/model/image.ts'
 import {differenceOnDisk, readImage, writeImage} from '../../../src/crash/model/image-files.ts'
 import {RestoredFiles} from '../../../src/crash/model/restored-files.ts'
-import {caveatsOf} from '../../../src/crash/trace/caveats.ts'
+import {limitsOf} from '../../../src/crash/trace/limits.ts'
 import {describeOperation} from '../../../src/crash/trace/sites.ts'
 import {TraceControl} from '../../../src/crash/tracer/control.ts'
 import {Machine, type Tree, UNAVAILABLE} from '../../io/node/undo-journal/machine.ts'
@@ -79,7 +79,7 @@ describe.for(['preload', 'ptrace'] as const)('%s', mechanism => {
 for _ in range(100): os.pwrite(log, b'x', 0)
 large[0] = m[0] = 1; sync('.'); large.flush()`,
     )
-    expect([[...history.unobserved.values()], caveatsOf([history]).length, difference]).toEqual([
+    expect([[...history.unobserved.values()], limitsOf([history]).length, difference]).toEqual([
       ['large'],
       1,
       undefined,

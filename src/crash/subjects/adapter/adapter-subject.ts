@@ -2,6 +2,7 @@
 import {type Explanation, explainCommand, shownLine, withLastLines} from '../../../base/program-output.ts'
 import {formatCount, formatDuration} from '../../../base/units.ts'
 import type {CrashAdapter} from '../../../contracts/crash-search.ts'
+import type {Limit} from '../../../contracts/limits.ts'
 import type {Image} from '../../model/image.ts'
 import {ADAPTER_PLAN} from '../../plan/command-plan.ts'
 import {type Failed, FailedByItself, type Program, type TraceScript, Untraceable} from '../../subject.ts'
@@ -55,6 +56,7 @@ export interface Learned {
   hasHung?: boolean
   writtenFiles: WrittenFiles
   notes: Set<string>
+  limits: Limit[]
 }
 
 /** How a conversation has ended. */
@@ -88,6 +90,7 @@ export class AdapterSubject extends DirectorySubject<AdapterTimeline> {
   override async trace(script?: string): Promise<AdapterTimeline> {
     const timeline = await super.trace(script)
     this.#learned.writtenFiles.add(timeline)
+    timeline.limits.push(...this.#learned.limits)
     return timeline
   }
 
@@ -116,7 +119,11 @@ export class AdapterSubject extends DirectorySubject<AdapterTimeline> {
     const {kind, supports} = store
     const lacking = optionalRequests(kind).filter(name => !supports.has(name))
     if (lacking.length > 0)
-      this.#learned.notes.add(`Not tested, because the adapter lacks them: ${lacking.join(', ')}.`)
+      this.#learned.limits.push({
+        id: 'unsupported-requests',
+        what: lacking.join(', '),
+        why: `Not tested, because the adapter lacks them: ${lacking.join(', ')}.`,
+      })
   }
 
   protected async testAfterRun(end: AdapterState): Promise<void> {
@@ -189,7 +196,11 @@ export class AdapterSubject extends DirectorySubject<AdapterTimeline> {
       if (!isWrite(request) || request[0] === 'pop' || tried.run.isLate || hasCrashed(tried.run))
         throw new FailedByItself('exit', `${whoIsWrong(tried)}: ${mistakeIn(tried)}`)
       if (valueBytesMax === LARGEST_VALUE_BYTES)
-        this.#learned.notes.add(`Values of ${formatCount(valueBytesMax)} bytes were not used: ${mistakeIn(tried)}.`)
+        this.#learned.limits.push({
+          id: 'large-values',
+          what: 'large values',
+          why: `Values of ${formatCount(valueBytesMax)} bytes were not used: ${mistakeIn(tried)}.`,
+        })
     }
     return SMALL_VALUE_BYTES
   }
@@ -224,7 +235,8 @@ export class AdapterSubject extends DirectorySubject<AdapterTimeline> {
     if (this.directory.hasMetFault && waitedMs > stallMs) {
       if (store?.mayBlock) return true
       this.directory.freeSpace()
-      if ((hasHung || reusesProcess) && waitedMs > 2 * stallMs) return true
+      const hasLessTime = reusesProcess || (hasHung && !this.options.noShortcuts)
+      if (hasLessTime && waitedMs > 2 * stallMs) return true
     }
     return waitedMs > this.timeLimitOf('check')
   }

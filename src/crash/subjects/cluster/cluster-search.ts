@@ -10,7 +10,7 @@ import type {NewCluster} from '../../../lab/new-cluster.ts'
 import {loadWorkload} from '../../../lab/own-workload.ts'
 import type {AnyWorkload} from '../../../workload/calls/definition.ts'
 import {CrashSearch, type SearchHost} from '../../search.ts'
-import {ClusterSubject, durabilityOf} from './cluster-subject.ts'
+import {ClusterSubject} from './cluster-subject.ts'
 import {identityOf} from './identity.ts'
 import {type ClosableLoneNodes, loneNodesOf} from './lone/index.ts'
 import {onSingleNode} from './one-replica.ts'
@@ -70,15 +70,6 @@ export class LabCrashStates implements CrashStates {
       this.#context.time('recoveryMs', recoveriesMs[0])
       this.#context.time('meanRecoveryMs', recoveriesMs.reduce((sum, ms) => sum + ms) / recoveriesMs.length)
     }
-    const about = this.#context.about()
-    const {powerLoss, hasUnsyncedMetadata} = durabilityOf(about)
-    const setting = about.promise?.unsynced?.setting
-    if (only || powerLoss === 'all-nodes') return
-    this.#search.notes.push(
-      hasUnsyncedMetadata
-        ? `Without ${setting}, a node may lose any data in a power loss. One at a time lost power, as time allowed.`
-        : `Without ${setting}, one node at a time lost power, and could lose the records that it had not fsynced.`,
-    )
   }
 
   /** Removes the clusters. */
@@ -101,7 +92,7 @@ export class LabCrashStates implements CrashStates {
   }
 
   async #newClusterSubject(variant?: ClusterVariant): Promise<ClusterSubject> {
-    const {newCluster, signal, about} = this.#context
+    const {newCluster, signal, about, noShortcuts} = this.#context
     if (!newCluster) throw new ChronikError('CHRONIK_LAB', EXIT.usage, 'crashStates needs a temporary cluster: omit -c')
     const cluster = await TracedCluster.of(await newCluster(variant), signal)
     this.#clusters.add(cluster)
@@ -113,6 +104,7 @@ export class LabCrashStates implements CrashStates {
     const options = {
       about: isSingleNode ? onSingleNode(about(), cluster.lab) : about(),
       signal,
+      noShortcuts,
       workloads,
       isSingleNode,
       learned: this.#learned,

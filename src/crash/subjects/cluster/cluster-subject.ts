@@ -30,6 +30,7 @@ import type {ClusterState, ClusterTimeline} from './cluster-timeline.ts'
 import {isOptionalEvent, whyUnreachable} from './events/index.ts'
 import {repeatWithHooks} from './hooked-session.ts'
 import {impliedSites} from './implied-sites.ts'
+import {limitsOfCluster} from './limits.ts'
 import {withOneReplica} from './one-replica.ts'
 import {recover, recoveryScript} from './recovery.ts'
 import {type ClusterInjection, ClusterReplay, savedMoments} from './replay.ts'
@@ -150,7 +151,8 @@ export class ClusterSubject implements Subject {
     return script
   }
 
-  #session(script: string, origin: ClusterState | undefined, usesShortTimeout: boolean, isSampled = false): Session {
+  #session(script: string, origin: ClusterState | undefined, mayEndWaits: boolean, isSampled = false): Session {
+    const usesShortTimeout = mayEndWaits && !this.#options.noShortcuts
     const hasOneReplica = this.#requireScript(script).oneReplicaOf !== undefined
     const about = hasOneReplica ? withOneReplica(this.#options.about) : this.#options.about
     const {learned, ...options} = this.#options
@@ -237,7 +239,7 @@ export class ClusterSubject implements Subject {
     if ([...session.timeline.disks.values()].every(disk => disk.steps.length === 0))
       why ??= 'the nodes changed no file in their directories'
     if (why !== undefined) throw new Untraceable(why)
-    if (cluster.refusal) session.timeline.caveats.add(`${cluster.refusal}. The program ran without it.`)
+    session.timeline.limits.push(...limitsOfCluster(cluster, this.#options.about))
     if (session.options.hasSmallValues) session.timeline.whyUndecided = SMALL_VALUES
     session.timeline.savedAtMs = savedMoments(session.timeline)
     const dirs = cluster.nodes.map(node => node.dataDir)

@@ -52,7 +52,8 @@ export async function recover(session: Session, options: CheckOptions): Promise<
   try {
     session.phase('recovery')
     // The restart after a clean stop keeps its real syncs, so that one traced recovery has the program's own timing.
-    if (timeline.origin && !isCleanStop(timeline.origin)) cluster.setTracking('trace-only')
+    if (timeline.origin && !isCleanStop(timeline.origin) && !session.options.noShortcuts)
+      cluster.setTracking('trace-only')
     await checkTerm(session)
     const firstLeader = options.startsFirst && (await electAmong(session, options.startsFirst))
     await session.start()

@@ -49,6 +49,8 @@ export interface SessionOptions {
   signal: AbortSignal
   /** The user's own. */
   workloads: readonly AnyWorkload[]
+  /** Syncs reach the real disk, each restore reads every file, and each wait has its whole time limit. */
+  noShortcuts?: boolean
   /** A wait may end once it is far longer than usual. */
   usesShortTimeout?: boolean
   /** It knows only a sample of the keys that were written before its origin. */
@@ -86,6 +88,7 @@ export class Session {
     this.options = options
     this.#acceptsLarge = !options.hasSmallValues
     this.timeline = cluster.restore(origin, options.isSampled)
+    if (options.noShortcuts) for (const {restored} of cluster.nodes) restored.forget()
     this.#sent = this.timeline.history.operations.reduce((last, {value}) => Math.max(last, +idOfValue(value)), 0)
   }
 
@@ -338,7 +341,8 @@ export class Session {
       errors.add(error)
       this.#checkpoint()
       this.requireNoExit()
-      const isShort = this.options.usesShortTimeout || (timeouts.isPermanent(error) && !isTimeout(error))
+      const isShort =
+        this.options.usesShortTimeout || (!this.options.noShortcuts && timeouts.isPermanent(error) && !isTimeout(error))
       const limitMs = Math.min(this.limitMs, isShort ? timeouts.shortMs('request') + graceMs : Infinity)
       // A refusal and a missing topic are other kinds of harm, and have limits of their own.
       if (tookMs <= limitMs || (tookMs <= this.limitMs && this.#isUndecided(tookMs))) continue

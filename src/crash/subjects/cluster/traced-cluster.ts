@@ -117,7 +117,7 @@ export class TracedCluster {
     const formatted = (): Map<NodeId, DiskHistory> =>
       new Map([...this.#formatted].map(([id, image]) => [id, new DiskHistory(image.copy())]))
     const timeline = state
-      ? ClusterTimeline.after(state, isSampled && this.#readsKeys)
+      ? ClusterTimeline.after(state, isSampled && this.readsKeys)
       : new ClusterTimeline(formatted())
     this.#followTerms(timeline)
     this.#forgetEarlierRuns()
@@ -130,13 +130,13 @@ export class TracedCluster {
   }
 
   /** Each record costs a request to read. A queue is read whole, because it delivers what it has. */
-  get #readsKeys(): boolean {
+  get readsKeys(): boolean {
     return !this.lab.has('offsets') && this.lab.has('repeatable-reads')
   }
 
   /** Later reads skip most of the older keys. True: there were such keys, and the history now has no read. */
   forgetMostKeys(timeline: ClusterTimeline): boolean {
-    if (!this.#readsKeys || !timeline.forgetMostWrites()) return false
+    if (!this.readsKeys || !timeline.forgetMostWrites()) return false
     this.#sets?.restore(timeline.history.operations)
     return true
   }

@@ -24,6 +24,7 @@ const SHORT_COMMAND = /^[\w./ =-]{1,40}$/
 
 export class CommandSubject extends DirectorySubject<CommandTimeline> {
   readonly planner = COMMAND_PLAN
+  readonly hasUserCheck = true
   readonly program: Program
   readonly #command: CrashCommand
 

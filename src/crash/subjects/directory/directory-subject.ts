@@ -7,6 +7,7 @@ import {explainCommand, linesOf, withLastLines} from '../../../base/program-outp
 import {withoutFrames} from '../../../base/stack-frames.ts'
 import {formatDuration} from '../../../base/units.ts'
 import type {CrashProgram} from '../../../contracts/crash-search.ts'
+import type {Limit} from '../../../contracts/limits.ts'
 import {timeoutClock} from '../../../io/node/timeout-clock.ts'
 import {isCrash, isCrashSignal} from '../../../supervisor/processes/crash.ts'
 import type {Image} from '../../model/image.ts'
@@ -31,11 +32,11 @@ import type {GeneratedNames} from '../../trace/generated-names.ts'
 import {hookedRun} from '../../trace/hooked-run.ts'
 import {type CrashState, endOf, type Injection, MAIN_SCRIPT} from '../../trace/timeline.ts'
 import {type CommandTimeline, NODE} from './command-timeline.ts'
-import {behavesAlike, suitsMemory} from './memory-disk.ts'
 import {type TracedDirectory, type TracedRun, WORK} from './traced-directory.ts'
 import type {ShellCall, ShellResult} from './traced-shell.ts'
 
 const TIMEOUT_MS = 30_000
+const PATHS_MAX = 8
 /** A command that has succeeded gets this multiple of its time, unless a failure by timeout is being confirmed. */
 const USUAL_TIME = {factor: 10, minMs: 1_000}
 /** The time for processes that a command leaves behind. Those of the run get its time limit, until they exceed that. */
@@ -50,8 +51,6 @@ export interface Calibration {
   longestMs: Record<Part, number>
   /** A process of the run has outlasted its time limit. */
   background: {isEndless: boolean}
-  /** The program works in memory as it does on a disk. */
-  memory: {isUsable: boolean}
 }
 
 export interface SubjectOptions extends Calibration {
@@ -59,8 +58,7 @@ export interface SubjectOptions extends Calibration {
   /** It tests the user's commands, and learns the generated names. */
   isFirst: boolean
   redact?(text: string): string
-  /** Returns undefined if no memory is available for that. */
-  newDirectoryInMemory(): TracedDirectory | undefined
+  noShortcuts?: boolean
 }
 
 export interface Performed extends TracedRun {
@@ -73,11 +71,6 @@ export interface Performed extends TracedRun {
   lacksOutput?: boolean
   /** It has stopped responding after the injected error, and was killed. */
   whyUndecided?: string
-}
-
-interface Traced<T> {
-  timeline: T
-  run: Performed
 }
 
 /** How a run or a check is made. */
@@ -100,9 +93,7 @@ export abstract class DirectorySubject<T extends CommandTimeline> implements Sub
   readonly canPreload = true
   abstract readonly planner: Planner
   abstract readonly program: Program
-  /** The paths outside the directory that the run has changed, first those that still exist. */
-  outside: string[] = []
-  protected directory: TracedDirectory
+  protected readonly directory: TracedDirectory
   protected readonly options: SubjectOptions
   readonly #given: CrashProgram
   #afterSetup: Image | undefined
@@ -126,13 +117,15 @@ export abstract class DirectorySubject<T extends CommandTimeline> implements Sub
 
   async trace(script = MAIN_SCRIPT): Promise<T> {
     const calibrates = this.options.isFirst && !this.#afterSetup
-    let inMemory: Traced<T> | undefined
     if (calibrates) {
       await this.testBeforeRun(await this.#setUp())
-      inMemory = await this.#tryMemory(await this.#learn(await this.#setUp()))
+      await this.#learn(await this.#setUp())
     }
-    const {timeline, run} = inMemory?.timeline.script === script ? inMemory : await this.#traceScript(script)
+    const timeline = this.newTimeline(await this.#setUp())
+    timeline.script = script
+    const run = await this.succeeding('run', limits => this.perform(timeline, {limits}))
     this.requireUsable(timeline, run)
+    timeline.limits.push(...outsideLimitOf(run))
     if (run.hasLeftProcesses)
       timeline.whyPartial =
         'background processes of the run did not end within --command-timeout, and were killed; let --run stop them'
@@ -175,7 +168,7 @@ export abstract class DirectorySubject<T extends CommandTimeline> implements Sub
   }
 
   replay(injection: Injection, {reusesProcess = false} = {}): Promise<Replay | MissedReplay> {
-    return this.#replay(injection, {reusesProcess, usesShortTimeout: true})
+    return this.#replay(injection, {reusesProcess, usesShortTimeout: !this.options.noShortcuts})
   }
 
   /** A run in a new process that takes far longer than usual is repeated with its whole time limit. */
@@ -265,8 +258,6 @@ export abstract class DirectorySubject<T extends CommandTimeline> implements Sub
   }
 
   protected requireUsable(timeline: T, run: TracedRun): void {
-    const paths = [...new Set(run.outside.map(({path}) => path))]
-    this.outside = [...new Set([...paths.filter(existsSync), ...this.outside, ...paths])]
     const why = this.#whyUnusable(timeline, run)
     if (why !== undefined) throw new Untraceable(`the run cannot be crashed: ${why}`)
   }
@@ -278,7 +269,7 @@ export abstract class DirectorySubject<T extends CommandTimeline> implements Sub
   protected limitsOf(part: Part, usesShortTimeout = false): Limits {
     const timeoutMs = this.timeLimitOf(part)
     const usualMs = Math.max(USUAL_TIME.minMs, USUAL_TIME.factor * this.options.longestMs[part])
-    const withinMs = usesShortTimeout ? Math.min(timeoutMs, usualMs) : timeoutMs
+    const withinMs = usesShortTimeout && !this.options.noShortcuts ? Math.min(timeoutMs, usualMs) : timeoutMs
     const backgroundMs = part === 'run' && !this.options.background.isEndless ? withinMs : BACKGROUND_MS[part]
     return {withinMs, backgroundMs}
   }
@@ -290,8 +281,8 @@ export abstract class DirectorySubject<T extends CommandTimeline> implements Sub
     return {...failed, violations}
   }
 
-  /** Learns the generated names from the run on this disk, or from the check of this state. Returns its last trace. */
-  async #learn(start: Image | CrashState<T>): Promise<T> {
+  /** Learns the generated names from the run on this disk, or from the check of this state. */
+  async #learn(start: Image | CrashState<T>): Promise<void> {
     let timeline = this.newTimeline(start)
     const existing = Array.from(timeline.disk(NODE).current.walk(), ({path}) => path)
     await this.options.names.learn(existing, async () => {
@@ -299,39 +290,6 @@ export abstract class DirectorySubject<T extends CommandTimeline> implements Sub
       await this.succeeding(timeline.origin ? 'check' : 'run', limits => this.perform(timeline, {limits}))
       return timeline.ownSteps(NODE).map(({operation}) => operation)
     })
-    return timeline
-  }
-
-  async #traceScript(script: string): Promise<Traced<T>> {
-    const timeline = this.newTimeline(await this.#setUp())
-    timeline.script = script
-    return {timeline, run: await this.succeeding('run', limits => this.perform(timeline, {limits}))}
-  }
-
-  /** Moves to a directory in memory, if a run there succeeds and is like this one on the disk. Returns that run. */
-  async #tryMemory(onDisk: T): Promise<Traced<T> | undefined> {
-    const inMemory = suitsMemory(onDisk.disk(NODE)) ? this.options.newDirectoryInMemory() : undefined
-    if (!inMemory) return undefined
-    const before = {directory: this.directory, afterSetup: this.#afterSetup}
-    this.directory = inMemory
-    this.#afterSetup = undefined
-    const traced = await this.#traceScript(MAIN_SCRIPT).catch(error => {
-      if (error instanceof Untraceable) return undefined
-      throw error
-    })
-    const isAlike =
-      traced !== undefined &&
-      this.#whyUnusable(traced.timeline, traced.run) === undefined &&
-      behavesAlike(onDisk.disk(NODE), traced.timeline.disk(NODE), this.options.names)
-    this.options.memory.isUsable = isAlike
-    if (isAlike) {
-      await before.directory.close()
-      return traced
-    }
-    this.directory = before.directory
-    this.#afterSetup = before.afterSetup
-    await inMemory.close()
-    return undefined
   }
 
   async #setUp(): Promise<Image> {
@@ -352,6 +310,19 @@ export abstract class DirectorySubject<T extends CommandTimeline> implements Sub
       .ownSteps(NODE)
       .flatMap(({operation: {path, to, kind}}) => (kind.endsWith('sync') ? [] : [path, to]))
     if (paths.some(path => path.startsWith(`${WORK}/`))) return this.directory.whyDataIsOutside(timeline, run)
-    return `it writes nothing in its directory${this.outside.length > 0 ? `, but changes ${some(this.outside)}` : ''}`
+    const outside = outsidePathsOf(run)
+    return `it writes nothing in its directory${outside.length > 0 ? `, but changes ${some(outside)}` : ''}`
   }
+}
+
+/** Those that still exist come first. */
+function outsidePathsOf({outside}: TracedRun): string[] {
+  const paths = outside.map(({path}) => path)
+  return [...new Set([...new Set(paths)].filter(existsSync).concat(paths))]
+}
+
+function outsideLimitOf(run: TracedRun): Limit[] {
+  const paths = outsidePathsOf(run).filter(existsSync)
+  const why = `The run also changed ${some(paths, PATHS_MAX)}, outside its directory. No crash state reverts that.`
+  return paths.length > 0 ? [{id: 'outside-files', what: 'files outside the directory', why}] : []
 }

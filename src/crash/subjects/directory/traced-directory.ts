@@ -2,10 +2,9 @@
 
 import {mkdirSync, realpathSync} from 'node:fs'
 import {join} from 'node:path'
-import {execaSync} from 'execa'
 import {systemCode} from '../../../base/errors.ts'
+import {diskFolder} from '../../../io/node/disk-folder.ts'
 import {makeTemporaryFolder} from '../../../io/node/make-folder.ts'
-import {executable} from '../../../io/node/on-path.ts'
 import {beginIncarnation, hasJournal, readHeader, removeJournal} from '../../../io/node/undo-journal/journal.ts'
 import {whyDataIsOutside} from '../../../io/node/undo-journal/outside-data.ts'
 import type {DiskHistory} from '../../model/disk-history.ts'
@@ -14,12 +13,14 @@ import type {Image} from '../../model/image.ts'
 import {differenceOnDisk, type InodeMap, readImage, writeImage} from '../../model/image-files.ts'
 import {RestoredFiles} from '../../model/restored-files.ts'
 import type {GeneratedNames} from '../../trace/generated-names.ts'
+import {IO_URING_LIMIT, MEMORY_DISK_LIMIT} from '../../trace/limits.ts'
 import {shownPath, siteName, siteOf} from '../../trace/sites.ts'
 import {type FaultRule, IO_URING_REFUSED, TraceControl} from '../../tracer/control.ts'
 import {InterpreterHooks} from '../../tracer/interpreter-hooks.ts'
 import {libraryFor} from '../../tracer/library.ts'
 import {programAt} from '../../tracer/program.ts'
 import {type FileOperation, monotonicMs} from '../../tracer/records.ts'
+import {restoreAccess} from './access.ts'
 import {type CommandTimeline, NODE} from './command-timeline.ts'
 import {type ReusedFor, ReusedProcess, type Talk} from './reused-process.ts'
 import {type ShellCall, type ShellOptions, type ShellResult, TracedShell} from './traced-shell.ts'
@@ -29,8 +30,8 @@ export const WORK = 'data'
 /** It is on the disk too, so that a file which is moved from there can be lost. */
 export const TEMPORARY = 'TMPDIR'
 const SLOT = 0
-const SAME_FILE_SYSTEM =
-  'The run moves a file from $TMPDIR or elsewhere into its directory. The result holds only if both are on one file system: otherwise rename fails with EXDEV, and mv copies without an fsync. Create the file beside its target.'
+const MOVED_IN =
+  'it moves a file from $TMPDIR or elsewhere into its directory, and between two file systems that fails, or is a copy without an fsync; create the file beside its target, or add --same-file-system'
 const NO_FILES = /^\/(proc|sys|memfd:|dev\/(?!shm\/))/
 
 export interface TracedRun extends ShellResult {
@@ -43,6 +44,12 @@ export interface TracedRun extends ShellResult {
   lacksWrites?: boolean
 }
 
+interface DirectoryOptions {
+  /** Syncs reach the real disk, and each restore reads every file. */
+  noShortcuts?: boolean
+  sameFileSystem?: boolean
+}
+
 export class TracedDirectory {
   readonly hooks: InterpreterHooks
   readonly #env: NodeJS.ProcessEnv
@@ -53,7 +60,8 @@ export class TracedDirectory {
   readonly #shell: TracedShell
   readonly #reused = new Map<ReusedFor, ReusedProcess>()
   readonly #names: GeneratedNames
-  readonly #restored = new RestoredFiles({seesMappings: true})
+  readonly #restored = new RestoredFiles()
+  readonly #options: DirectoryOptions
   /** The last trace was that of a check, with data and without a fault. */
   #isPlain = false
   /** While it is set, this library takes the place of the tracer. */
@@ -62,10 +70,10 @@ export class TracedDirectory {
   #last: {side: string; control: TraceControl}
   #progress = {sites: new Set<string>(), removals: 0, bytes: 0}
 
-  /** `parent`: the directory in which it is created. By default, that is the one for temporary files. */
-  constructor(env: NodeJS.ProcessEnv, names: GeneratedNames, parent?: string) {
+  constructor(env: NodeJS.ProcessEnv, names: GeneratedNames, options: DirectoryOptions = {}) {
+    this.#options = options
     this.#names = names
-    const top = realpathSync(makeTemporaryFolder('chronik-command-', parent))
+    const top = realpathSync(makeTemporaryFolder('chronik-command-', diskFolder()))
     this.#top = top
     this.#root = join(top, 'disk')
     this.#side = join(top, 'trace')
@@ -232,16 +240,15 @@ export class TracedDirectory {
     timeline.endedAtMs = monotonicMs()
     const of = (kind: FileOperation['kind']): FileOperation[] => operations.filter(one => one.kind === kind)
     if (call.tracesOutput) timeline.setOutput(result.output, of('print'))
-    if (control.hasRefusedIoUring) timeline.caveats.add(`${IO_URING_REFUSED}. The program ran without it.`)
-    if (operations.some(comesFromElsewhere)) timeline.caveats.add(SAME_FILE_SYSTEM)
+    if (control.hasRefusedIoUring) timeline.limits.push(IO_URING_LIMIT)
+    if (this.#restored.isInMemory(this.#root)) timeline.limits.push(MEMORY_DISK_LIMIT)
+    if (!this.#options.sameFileSystem && operations.some(comesFromElsewhere)) timeline.whyUndecided ??= MOVED_IN
     const outside = of('outside').filter(({path}) => !NO_FILES.test(path))
     return {...result, outside, hasMetFault: this.hasMetFault}
   }
 
   #noteChangesOfLastRun(): void {
-    const {control} = this.#last
-    this.#restored.hasAttributes ||= control.hasSetAttributes
-    this.#restored.hasMappedFiles ||= control.hasMappedFiles
+    this.#restored.hasAttributes ||= this.#last.control.hasSetAttributes
   }
 
   async #runShell(call: ShellCall): Promise<ShellResult> {
@@ -259,6 +266,7 @@ export class TracedDirectory {
 
   #restore(image: Image): InodeMap {
     const inodes = this.#withAccess(() => writeImage(image, this.#root, this.#restored))
+    if (this.#options.noShortcuts) this.#restored.forget()
     // A run may have removed it.
     mkdirSync(join(this.#root, WORK), {recursive: true})
     return inodes
@@ -268,22 +276,22 @@ export class TracedDirectory {
     const isPlain = options.recordsData && !options.needsWholeTrace && !rule && !this.#library
     // Most checks change nothing, and replacing the journal would take longer than they do.
     const isUnused = hasJournal(this.#side) && this.#control.isUnused && !readHeader(this.#side).trouble
-    if (isUnused && this.#isPlain && isPlain) return
+    if (isUnused && this.#isPlain && isPlain && !this.#options.noShortcuts) return
     this.#isPlain = isPlain
     removeJournal(this.#side)
     beginIncarnation(this.#side, this.#library ? 'preload' : 'ptrace')
     this.#control.reset({...options, isCommand: true})
-    this.#control.setTracking('trace-only')
+    if (!this.#options.noShortcuts) this.#control.setTracking('trace-only')
     if (rule) this.#control.setRule(SLOT, rule)
   }
 
-  /** A command may take the permissions of its files away. `chmod -R` follows no symbolic link. */
+  /** A command may take the permissions of its files away. */
   #withAccess<T>(action: () => T): T {
     try {
       return action()
     } catch (error) {
       if (systemCode(error) !== 'EACCES') throw error
-      execaSync(executable('chmod'), ['-R', 'u+rwX', this.#root])
+      restoreAccess(this.#root)
       return action()
     }
   }

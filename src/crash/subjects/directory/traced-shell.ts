@@ -18,9 +18,14 @@ export const OUTPUT_BYTES_MAX = 16_000_000
 /** How much is kept of output that is only shown. */
 const SHOWN_BYTES_MAX = 256 << 10
 const DEATH_MS = 5_000
-/** When this process ends, it kills the process group on the last line of its input, and removes a directory. */
-const GUARD =
-  'while read -r line; do group=$line; done; [ -z "$group" ] || kill -KILL "-$group"; chmod -R u+rwX "$1"; rm -rf "$1"'
+/**
+ * When this process ends, it kills the process group on the last line of its input, and removes a directory. It changes
+ * the modes only of directories, because a file may be a hard link to one of the user's.
+ */
+const GUARD = `
+while read -r line; do group=$line; done
+[ -z "$group" ] || kill -KILL "-$group"
+rm -rf "$1" || { find "$1" -type d ! -perm -700 -exec chmod u+rwx {} ';'; rm -rf "$1"; }`
 
 /** The standard input and output of a running command. */
 export interface ShellPeer {

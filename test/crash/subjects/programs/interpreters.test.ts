@@ -40,8 +40,6 @@ async function traced({files, run, check = 'true', env}: Program) {
     ...calibration,
     signal: new AbortController().signal,
     isFirst: false,
-    memory: {isUsable: false},
-    newDirectoryInMemory: () => undefined,
   })
   const extraRuns = vi.spyOn(subject, 'repeatWithHooks')
 
@@ -231,8 +229,8 @@ fs.openSync('pipe', 'w')`
 require('fs').mkdirSync('store')`
     const {subject, timeline, framesOf} = await traced({files: {'main.cjs': program}, run: 'node "$SOURCE/main.cjs"'})
     expect(await framesOf(timeline, timeline.ownSteps(NODE)[0], {msForStacks: 300})).toEqual([])
-    expect((await subject.trace()).ownSteps(NODE).map(({site}) => site)).toEqual(['mkdir store'])
-    expect(subject.outside).toEqual([])
+    const later = await subject.trace()
+    expect([later.ownSteps(NODE).map(({site}) => site), later.limits]).toEqual([['mkdir store'], []])
   })
 
   it('cost no run for the operation of another program', async () => {

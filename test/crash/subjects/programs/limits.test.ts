@@ -45,7 +45,7 @@ describe.runIf(canTrace)('a command', () => {
     const setup = `ln ${dir}/linked hard; ln -s ${dir}/kept soft; mkdir sub; echo a > sub/kept`
     const run = `echo b > hard && rm -r soft sub && echo b > soft && ln -s ${dir}/none sub && echo ran >> ${dir}/run.log`
     const {result, notes} = await searched({setup, run, check: 'true'}, {allowsDataLoss: true})
-    expect([result, notes[0]]).toEqual(['pass', expect.stringContaining(`${dir}/run.log`)])
+    expect([result, notes]).toEqual(['pass', expect.arrayContaining([expect.stringContaining(`${dir}/run.log`)])])
     expect(['linked', 'kept'].map(name => readFileSync(join(dir, name), 'utf8'))).toEqual(['linked', 'kept'])
   })
 

@@ -15,7 +15,7 @@ describe.runIf(canTrace).each([
 ])('the test %j, which rejects no control state,', (command, sensitivity) => {
   it('is unknown', async () => {
     const {result, coverage} = await searched(command)
-    expect([result, coverage?.sensitivity]).toEqual(['unknown', sensitivity])
+    expect([result, coverage?.sensitivity]).toEqual(['unknown', {...sensitivity, withoutChanges: 'passes'}])
   })
 
   it('passes if any loss is acceptable', async () => {
@@ -30,7 +30,7 @@ describe.runIf(canTrace)('a command that passes', () => {
     [{setup, run: 'echo a > g', check: 'grep -q old f'}, {emptied: 'fails'}, 0],
   ])('%j has the controls %j, and %i warnings', async (command, sensitivity, warnings) => {
     const {result, coverage, verdicts, findings} = await searched(command)
-    expect([result, findings, coverage?.sensitivity]).toEqual(['pass', [], sensitivity])
+    expect([result, findings, coverage?.sensitivity]).toEqual(['pass', [], {...sensitivity, withoutChanges: 'passes'}])
     expect(verdicts.filter(one => one.warning)).toHaveLength(warnings)
   })
 

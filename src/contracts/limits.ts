@@ -1,0 +1,24 @@
+// What a verdict does not cover. The last line of a run names each limit.
+
+export type LimitId =
+  | 'durability'
+  | 'fsyncs'
+  | 'outside-files'
+  | 'mapped-writes'
+  | 'io-uring'
+  | 'aio-errors'
+  | 'unsupported-requests'
+  | 'large-values'
+  | 'sampled-keys'
+  | 'untraced-operations'
+  | 'power-loss-of-all-nodes'
+  | 'memory-disk'
+
+/** Something that a run has not tested, and in which the program could lose what it has promised. */
+export interface Limit {
+  id: LimitId
+  /** A few words that follow "not tested:". */
+  what: string
+  /** The reason in whole sentences, and what would lift the limit. */
+  why: string
+}
