@@ -89,10 +89,10 @@ export function deprecatedNames(): string[] {
 /** `first` names the interfaces that a reader needs most. */
 function apiPage(title: string, intro: string, path: string, first: readonly string[], more: string[] = []): string {
   const all = exportsOf(path).filter(isCurrent)
-  const objects = [
+  const objects = withBases([
     ...first.map(name => declarationOf(path, name)),
     ...all.filter(({kind, name}) => kind === 'object' && !first.includes(name)),
-  ]
+  ])
   const types = all.filter(({kind}) => kind === 'type')
   return generatedPage(title, [
     `${intro} [Deprecated names](upgrading.md#deprecated-names) are left out.`,
@@ -104,6 +104,16 @@ function apiPage(title: string, intro: string, path: string, first: readonly str
     table(['Type', 'Description'], types.map(row)),
     ...more,
   ])
+}
+
+/** Adds the interfaces that these extend, so that the page defines every member. */
+function withBases(objects: Declaration[]): Declaration[] {
+  const byName = new Map(objects.map(one => [one.name, one]))
+  // The iteration also reaches the entries that it adds.
+  for (const {bases = []} of byName.values())
+    for (const base of bases)
+      if (!byName.has(base.name) && base.kind === 'object' && base.members.some(isCurrent)) byName.set(base.name, base)
+  return [...byName.values()]
 }
 
 function objectSection({name, signature, comment, members}: Declaration, heading: string): string[] {

@@ -16,9 +16,12 @@ export interface Declaration extends Documented {
   kind: 'object' | 'type' | 'value'
   /** Of an interface or class, or the literals of a union. A nested object's members have dotted names. */
   members: Documented[]
+  /** The interfaces that it extends as a whole. */
+  bases?: Declaration[]
 }
 
 const ROOT = join(import.meta.dirname, '../..')
+const UTILITY_TYPES = ['Omit', 'Partial', 'Pick', 'Required']
 const printer = ts.createPrinter({removeComments: true})
 const parsed = new Map<string, ts.SourceFile>()
 
@@ -78,7 +81,8 @@ function declarationsIn(statement: ts.Statement): Declaration[] {
   const [name] = namesIn(statement)
   if (ts.isInterfaceDeclaration(statement) || ts.isClassDeclaration(statement)) {
     const signature = statement.heritageClauses?.map(oneLine).join(' ') ?? ''
-    return [{...commentOf(statement), name, signature, kind: 'object', members: membersOf(statement.members)}]
+    const members = membersOf(statement.members)
+    return [{...commentOf(statement), name, signature, kind: 'object', members, bases: basesOf(statement)}]
   }
   if (ts.isTypeAliasDeclaration(statement)) {
     const parameters = statement.typeParameters?.map(parameter => parameter.name.text).join(', ')
@@ -88,6 +92,14 @@ function declarationsIn(statement: ts.Statement): Declaration[] {
   if (ts.isFunctionDeclaration(statement))
     return [{...commentOf(statement), name, signature: callOf(name, statement), kind: 'value', members: []}]
   return namesIn(statement).map(name => ({...commentOf(statement), name, signature: name, kind: 'value', members: []}))
+}
+
+function basesOf(statement: ts.InterfaceDeclaration | ts.ClassDeclaration): Declaration[] {
+  if (!ts.isInterfaceDeclaration(statement)) return []
+  return (statement.heritageClauses ?? [])
+    .flatMap(clause => clause.types.map(type => type.expression.getText()))
+    .filter(name => !UTILITY_TYPES.includes(name))
+    .map(name => declarationOf(statement.getSourceFile().fileName, name))
 }
 
 function membersOf(members: ReadonlyArray<ts.TypeElement | ts.ClassElement>, prefix = ''): Documented[] {
