@@ -147,10 +147,12 @@ export function diffLogs(a: ComparedLog, b: ComparedLog): LogDiff {
   const from = Math.max(a.first, b.first)
   const to = Math.min(a.last, b.last)
   if (from > to || !a.entry(from) || !b.entry(from)) {
-    const empty = a.last === b.last && a.entry(a.last) === undefined && b.entry(b.last) === undefined
-    return {verdict: empty ? 'same' : a.last < b.first - 1 || b.last < a.first - 1 ? 'apart' : 'behind'}
+    // Snapshots are not compared, so logs that end at the same index are equal only if neither has begun.
+    if (a.last === b.last) return {verdict: a.last === 0 ? 'same' : 'apart'}
+    return {verdict: a.last < b.first - 1 || b.last < a.first - 1 ? 'apart' : 'behind'}
   }
-  for (let index = from; index <= to; index++) {
+  let index = from
+  for (; index <= to; index++) {
     const [x, y] = [a.entry(index), b.entry(index)]
     if (!x || !y) break
     const differs = x.term !== y.term || x.type !== y.type || x.tag !== y.tag
@@ -164,7 +166,7 @@ export function diffLogs(a: ComparedLog, b: ComparedLog): LogDiff {
     const bytes = byte === undefined ? {} : {byteA: x.dataAt + byte, byteB: y.dataAt + byte}
     return {verdict: verdictAtIndex, ...same, at: index, a: placed(x), b: placed(y), ...bytes}
   }
-  return {verdict: a.last === b.last ? 'same' : 'behind', same: {from, to}}
+  return {verdict: a.last === b.last ? 'same' : 'behind', same: {from, to: index - 1}}
 }
 
 function placed({at, dataBytes, file, term, type}: Found): EntryPlace {

@@ -6,12 +6,15 @@ import {readSettled} from '../../inspect/reread.ts'
 import {sanitise} from '../render/sanitise.ts'
 import {DiffDiagrams} from './diff-diagram.ts'
 import type {Absent, Comparison, Inspection, Inspector, Side, Source} from './inspector.ts'
-import {exitOfComparisons} from './verdicts.ts'
+import {exitOfComparisons, isIncomplete} from './verdicts.ts'
+
+const NAMED_MAX = 5
 
 export async function diff(inspector: Inspector, inspection: Inspection): Promise<ExitCode> {
   const all: Comparison[] = []
   const diagrams = new DiffDiagrams(inspection.colour ?? false)
-  for (const replicas of await inspector.replicaSets(inspection)) {
+  const {sets, single} = await inspector.replicaSets(inspection)
+  for (const replicas of sets) {
     const [comparisons] = await readSettled<Source<Comparison[]>, Comparison[]>([replicas], {
       read: source => source.read(),
       isSuspect: found => exitOfComparisons(found) !== EXIT.ok,
@@ -28,8 +31,16 @@ export async function diff(inspector: Inspector, inspection: Inspection): Promis
   for (const one of absent)
     if (inspection.asJson) inspection.json(absentJson(one, all.at(0)))
     else inspection.out(sanitise(`${one.name} ${one.why}, and was not compared.`))
+  if (inspection.asJson) for (const group of single) inspection.json({group, verdict: 'single'})
+  else if (single.length > 0) inspection.out(sanitise(singleText(single)))
   const exit = exitOfComparisons(all)
   return exit === EXIT.ok && absent.length > 0 ? EXIT.unknown : exit
+}
+
+/** The files do not show whether another node should have these logs, so they do not change the exit code. */
+function singleText(logs: readonly string[]): string {
+  const more = logs.length > NAMED_MAX ? ` and ${formatCount(logs.length - NAMED_MAX)} more` : ''
+  return `Not compared, because only one of these nodes has a replica: ${logs.slice(0, NAMED_MAX).join(', ')}${more}.`
 }
 
 /** It has the fields of a comparison, with some other replica on the left. */
@@ -54,9 +65,16 @@ export function differentTopics(a: string | undefined, b: string | undefined): s
   return a && b && a !== b ? `different topics, with IDs ${a} and ${b}` : undefined
 }
 
-/** The replicas of each log that has at least two. */
-export function replicasByLog<T>(replicas: readonly T[], logOf: (replica: T) => string): T[][] {
-  return [...groupedBy(replicas, logOf).values()].filter(set => set.length > 1)
+/** The replicas of each log that has at least two, and the names of the other logs. */
+export function replicasByLog<T>(
+  replicas: readonly T[],
+  logOf: (replica: T) => string,
+): {replicated: T[][]; single: string[]} {
+  const logs = [...groupedBy(replicas, logOf)]
+  return {
+    replicated: logs.flatMap(([, set]) => (set.length > 1 ? [set] : [])),
+    single: logs.flatMap(([log, set]) => (set.length > 1 ? [] : log)),
+  }
 }
 
 function linesOf(comparisons: readonly Comparison[], diagrams: DiffDiagrams): string[] {
@@ -72,12 +90,18 @@ function replicaLine(unit: string, {label, first, last, commit, damage}: Side): 
 }
 
 function pairLines(comparison: Comparison): string[] {
-  const {unit, sides, same, at, caveat} = comparison
-  const where = sides.some(side => side.damage) ? ', where both can be read' : ''
-  const shared = same ? `${unit} identical from ${same.from} to ${same.to}${where}` : `no ${unit} in common`
-  const result = [shared, verdictText(comparison), caveat].filter(Boolean).join('; ')
+  const {sides, at, caveat} = comparison
+  const result = [sharedText(comparison), verdictText(comparison), caveat].filter(Boolean).join('; ')
   const details = at === undefined ? [] : sides.map(side => `    ${side.label}  ${side.differing ?? 'missing'}`)
   return [`  ${sides[0].label} and ${sides[1].label}: ${result}`, ...details]
+}
+
+function sharedText({unit, sides, same, sameWithoutContents, hasGaps}: Comparison): string {
+  const range = same ?? sameWithoutContents
+  if (!range) return `no ${unit} in common`
+  const result = same ? `${unit} identical` : unit === 'entries' ? 'the same terms' : 'records present'
+  const where = sides.some(side => side.damage) ? ', where both can be read' : hasGaps ? ', where both have them' : ''
+  return `${result} from ${range.from} to ${range.to}${where}`
 }
 
 function verdictText({verdict, unit, numbering, at, sides}: Comparison): string | undefined {
@@ -91,7 +115,20 @@ function verdictText({verdict, unit, numbering, at, sides}: Comparison): string 
   return committed > 0 ? `${missing} (${formatCount(committed)} committed)` : missing
 }
 
-function jsonOf({log, verdict, sides, same, at, json}: Comparison): object {
+function jsonOf(comparison: Comparison): object {
+  const {log, sides, same, hasGaps, at, caveat, json} = comparison
   const [left, right] = sides.map(side => ({...side.json, damaged: side.damage !== undefined}))
-  return {group: log, verdict, left, right, same: same ?? null, at: at ?? null, ...json}
+  const claimsEquality = comparison.verdict === 'same' || comparison.verdict === 'behind'
+  const verdict = claimsEquality && isIncomplete(comparison) ? 'incomplete' : comparison.verdict
+  return {
+    group: log,
+    verdict,
+    left,
+    right,
+    same: same ?? null,
+    hasGaps: hasGaps || undefined,
+    at: at ?? null,
+    why: caveat,
+    ...json,
+  }
 }

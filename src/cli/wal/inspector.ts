@@ -13,8 +13,8 @@ import type {Selection} from './selection.ts'
  */
 export interface Inspector {
   checkFiles(inspection: Inspection): Promise<CheckedFile[]>
-  /** One source per log that has at least two replicas. */
-  replicaSets(inspection: Inspection): Promise<Array<Source<Comparison[]>>>
+  /** One source per log that has at least two replicas, and the names of the other logs. */
+  replicaSets(inspection: Inspection): Promise<{sets: Array<Source<Comparison[]>>; single: string[]}>
   storedStates(inspection: Inspection): Array<Source<StoredState>>
   /** `hardstate --history`. Without it, the current state is shown. */
   stateHistory?(inspection: Inspection): Iterable<StateRecord>
@@ -144,7 +144,12 @@ export interface Comparison {
   numbering?: 'sequence'
   sides: Side[]
   verdict: DiffVerdict
+  /** The range in which their contents are equal. */
   same?: {from: number; to: number}
+  /** In place of `same`, if contents are missing: the range in which nothing else differs. */
+  sameWithoutContents?: {from: number; to: number}
+  /** Not every index or offset of that range is on both. */
+  hasGaps?: boolean
   /** The first index or offset that differs. */
   at?: number
   /** Why the comparison is incomplete, apart from damage. */

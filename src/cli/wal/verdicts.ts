@@ -40,9 +40,13 @@ export function hasUncheckedData({verdict, holdsData}: CheckedFile): boolean {
 /** Replicas that could not be compared in full are not known to be equal. */
 export function exitOfComparisons(all: readonly Comparison[]): ExitCode {
   if (all.some(({verdict}) => verdict === 'DIVERGED')) return EXIT.failed
-  const isIncomplete = ({verdict, needsOverlap = true, caveat, sides}: Comparison): boolean =>
-    (verdict === 'apart' && needsOverlap) || caveat !== undefined || sides.some(side => side.damage !== undefined)
   return all.some(isIncomplete) ? EXIT.unknown : EXIT.ok
+}
+
+export function isIncomplete({verdict, same, at, needsOverlap = true, caveat, sides}: Comparison): boolean {
+  if (caveat !== undefined || sides.some(side => side.damage !== undefined)) return true
+  const holdsSomething = verdict === 'apart' || sides.some(({first, last}) => last >= first)
+  return needsOverlap && holdsSomething && !same && at === undefined
 }
 
 /** Undefined if there is no live state to compare with. */

@@ -59,15 +59,22 @@ const keep = (n: number): object => ({max_msgs_per_subject: n})
 const diverged = (at: number): object => ({verdict: 'DIVERGED', at})
 
 it.each<[string, string, string, object, object, string?]>([
-  ['a range that catch-up skipped', 'abbbc', 'a.-bc', {}, {verdict: 'same'}],
+  ['a range that catch-up skipped', 'abbbc', 'a.-bc', {}, {verdict: 'same', hasGaps: true}],
   ['a loss before a skipped range', 'axybbc', 'a.y-bc', {}, diverged(2)],
-  ['replaced values that one has compacted', 'abbbc', 'a..bc', keep(1), {verdict: 'same'}],
-  ['a value that was replaced while the other lagged', 'abc', 'a.cb', keep(1), {verdict: 'behind'}],
+  ['replaced values that one has compacted', 'abbbc', 'a..bc', keep(1), {verdict: 'same', hasGaps: true}],
+  ['a value that was replaced while the other lagged', 'abc', 'a.cb', keep(1), {verdict: 'behind', hasGaps: true}],
   ['a lost latest value', 'abbbc', 'abb.c', keep(1), diverged(4)],
   ['a lost value within the history', 'abbbc', 'a..bc', keep(2), diverged(3)],
   ['a gap without limits', 'abbbc', 'a..bc', keep(-1), diverged(2)],
-  ['a rollup', 'abbBc', 'a..Bc', {...keep(9), allow_rollup_hdrs: true}, {verdict: 'same'}, 'Nats-Rollup: sub'],
-  ['a gap in a work queue', 'abc', 'a.c', {retention: 'workqueue'}, {verdict: 'same', unmatched: 2}],
+  [
+    'a rollup',
+    'abbBc',
+    'a..Bc',
+    {...keep(9), allow_rollup_hdrs: true},
+    {verdict: 'same', hasGaps: true},
+    'Nats-Rollup: sub',
+  ],
+  ['a gap in a work queue', 'abc', 'a.c', {retention: 'workqueue'}, {verdict: 'same', hasGaps: true, unmatched: 2}],
   ['another message in a work queue', 'abcd', 'a.xd', {retention: 'workqueue'}, {...diverged(3), unmatched: 2}],
   ['a gap with a TTL', 'aBcd', 'a..d', {allow_msg_ttl: true}, {...diverged(3), unmatched: 2}, 'Nats-TTL: 1s'],
 ])('streams with %s', (_, left, right, config, expected, headers = '') => {

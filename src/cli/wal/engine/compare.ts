@@ -1,6 +1,7 @@
 // Compares two replicas of a log that an engine's `disk` function has decoded.
 import {createHash} from 'node:crypto'
 import {appendRun, type TermRun} from '../../../base/term-runs.ts'
+import type {DiskRecord} from '../../../engines/api.ts'
 import type {DecodedItem, DecodedLog} from '../../../engines/disk-reader.ts'
 import type {Comparison} from '../inspector.ts'
 import {EntryTable, type Fingerprint} from './entry-table.ts'
@@ -79,20 +80,42 @@ export class DecodedReplica {
   }
 }
 
+/** A summary may leave things out, so it can show only that two items differ. */
 function itemOf({
   file,
   at,
-  content,
-  summary,
-}: DecodedItem & {content?: Uint8Array | string; summary?: string}): Fingerprint {
-  const hash = createHash('sha1').update(content ?? summary ?? '')
-  return {file, at, digest: hash.digest().readUIntBE(0, 6)}
+  summary = '',
+  value,
+  content = value,
+}: DecodedItem & Pick<DiskRecord, 'content' | 'summary' | 'value'>): Fingerprint {
+  const digest =
+    1 +
+    createHash('sha1')
+      .update(content ?? summary)
+      .digest()
+      .readUIntBE(0, 6)
+  return {file, at, digest: content === undefined ? -digest : digest}
 }
 
-/** `unmatched`: the first record that only one replica has, and that may have expired on the other. */
-export type Result = Pick<Comparison, 'verdict' | 'same' | 'at'> & {unmatched?: number}
+function differ(x: Fingerprint, y: Fingerprint): boolean {
+  return x.term !== y.term || (Math.sign(x.digest) === Math.sign(y.digest) && x.digest !== y.digest)
+}
+
+export interface Result extends Pick<Comparison, 'verdict' | 'same' | 'sameWithoutContents' | 'hasGaps' | 'at'> {
+  /** The first record that only one replica has, and that may have expired on the other. */
+  unmatched?: number
+  /** The first item that both have, and whose content is not known. */
+  withoutContent?: number
+}
 
 export function compareDecoded(list: List, a: DecodedReplica, b: DecodedReplica): Result {
+  const {same, ...result} = compareItems(list, a, b)
+  if (same) return {...result, ...(result.withoutContent === undefined ? {same} : {sameWithoutContents: same})}
+  if (result.at !== undefined) return result
+  return {...result, ...((list === 'entries' && compareAtSnapshot(a, b)) || {verdict: 'apart'})}
+}
+
+function compareItems(list: List, a: DecodedReplica, b: DecodedReplica): Result {
   const [left, right] = [a.range(list), b.range(list)]
   const shared = sortedKeys(list, [a, b], Math.max(left.first, right.first), Math.min(left.last, right.last))
   const result: Result = {verdict: left.last === right.last ? 'same' : 'behind'}
@@ -101,9 +124,12 @@ export function compareDecoded(list: List, a: DecodedReplica, b: DecodedReplica)
     const [x, y] = [a[list].get(at), b[list].get(at)]
     if (x === null || y === null) continue
     if (x && y) {
-      if (x.term === y.term && x.digest === y.digest) result.same = {from: result.same?.from ?? at, to: at}
       // Records are committed. Entries of different terms may not be, but one term has only one entry at an index.
-      else return {...result, at, verdict: x.term !== y.term && at > Math.min(a.commit, b.commit) ? 'tail' : 'DIVERGED'}
+      if (differ(x, y))
+        return {...result, at, verdict: x.term !== y.term && at > Math.min(a.commit, b.commit) ? 'tail' : 'DIVERGED'}
+      if (x.digest < 0 || y.digest < 0) result.withoutContent ??= at
+      if (result.same && at > result.same.to + 1) result.hasGaps = true
+      result.same = {from: result.same?.from ?? at, to: at}
       continue
     }
     const {key, expires} = (x ?? y) as Item
@@ -116,8 +142,7 @@ export function compareDecoded(list: List, a: DecodedReplica, b: DecodedReplica)
     if (!expires) return {...result, at, verdict: 'DIVERGED'}
     result.unmatched ??= at
   }
-  if (result.same) return result
-  return {...result, ...((list === 'entries' && compareAtSnapshot(a, b)) || {verdict: 'apart'})}
+  return result
 }
 
 /** A replica that has just installed a snapshot has no entry in common with the others, but the snapshot's term. */
@@ -127,7 +152,7 @@ function compareAtSnapshot(a: DecodedReplica, b: DecodedReplica): Result | undef
   if (a.termAt(index) !== b.termAt(index))
     return {at: index, verdict: index > Math.min(a.commit, b.commit) ? 'tail' : 'DIVERGED'}
   const [left, right] = [a, b].map(replica => Math.max(replica.range('entries').last, replica.snapshot))
-  return {verdict: left === right ? 'same' : 'behind', same: {from: index, to: index}}
+  return {verdict: left === right ? 'same' : 'behind', sameWithoutContents: {from: index, to: index}}
 }
 
 /** The indexes or offsets in a range that either replica has. */

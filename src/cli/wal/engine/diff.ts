@@ -1,7 +1,7 @@
 import type {GroupName} from '../../../base/ids.ts'
 import type {DecodedLog} from '../../../engines/disk-reader.ts'
-import {differentTopics, pairsOf} from '../diff.ts'
-import type {Comparison, Side, Source} from '../inspector.ts'
+import {differentTopics, pairsOf, replicasByLog} from '../diff.ts'
+import type {Comparison, Inspector, Side} from '../inspector.ts'
 import {damageText} from '../text.ts'
 import {compareDecoded, DecodedReplica, LISTS, type List, type Result} from './compare.ts'
 import type {Disk} from './sources.ts'
@@ -13,17 +13,25 @@ interface Replica {
   lifetime: DecodedLog['lifetime']
 }
 
-export function replicaSets(disks: readonly Disk[], only: GroupName | undefined): Array<Source<Comparison[]>> {
-  const groups = new Set(disks.flatMap(disk => disk.logs(only).map(log => log.group)))
-  const mayChange = disks.some(disk => disk.node !== undefined)
-  return [...groups].map(group => ({read: () => compareAll(disks, group), version: () => (mayChange ? undefined : '')}))
+export function replicaSets(
+  disks: readonly Disk[],
+  only: GroupName | undefined,
+): Awaited<ReturnType<Inspector['replicaSets']>> {
+  const {replicated, single} = replicasByLog(
+    disks.flatMap(disk => disk.logs(only).map(log => log.group)),
+    group => group,
+  )
+  const version = (): string | undefined => (disks.some(disk => disk.node !== undefined) ? undefined : '')
+  return {sets: replicated.map(([group]) => ({read: () => compareAll(disks, group), version})), single}
 }
 
 function compareAll(disks: readonly Disk[], group: GroupName): Comparison[] {
   const replicas = disks.flatMap(disk =>
     disk.logs(group).map(log => ({disk, id: log.id, lifetime: log.lifetime, log: new DecodedReplica(log)})),
   )
-  const lists = LISTS.filter(list => replicas.some(({log}) => log[list].size > 0))
+  const lists = LISTS.filter(list =>
+    replicas.some(({log}) => log[list].size > 0 || (list === 'entries' && log.snapshot > 0)),
+  )
   if (lists.length === 0 && replicas.some(({log}) => log.problem)) lists.push('records')
   return lists.flatMap(list => pairsOf(replicas).map(pair => compare(group, list, pair)))
 }
@@ -32,20 +40,29 @@ function compare(group: GroupName, list: List, pair: Replica[]): Comparison {
   const compared = compareDecoded(list, pair[0].log, pair[1].log)
   const recreated =
     differentTopics(pair[0].id, pair[1].id) ?? (compared.at === undefined ? undefined : successive(pair))
-  const {unmatched, ...result}: Result = recreated ? {verdict: 'apart'} : compared
+  const {unmatched, withoutContent, ...result}: Result = recreated ? {verdict: 'apart'} : compared
   const numbering = list === 'records' && pair.some(({log}) => log.hasSequences) ? 'sequence' : undefined
+  // The records show the effect of entries that have been compacted.
+  const needsOverlap = list === 'records' || pair.some(({log}) => log.records.size === 0)
+  const place = (at: number): string => `${list === 'entries' ? 'index' : (numbering ?? 'offset')} ${at}`
+  const caveats = [
+    recreated,
+    unmatched !== undefined && `only one has ${place(unmatched)}, which may have expired`,
+    withoutContent !== undefined &&
+      `contents not compared: the engine's \`disk\` function gives no \`content\` for ${place(withoutContent)}`,
+    needsOverlap &&
+      result.sameWithoutContents &&
+      withoutContent === undefined &&
+      'contents not compared: that entry is in a snapshot',
+  ]
   return {
     ...result,
     numbering,
     log: group,
     unit: list,
     sides: pair.map(replica => sideOf(replica, list, result.at)),
-    caveat:
-      unmatched === undefined
-        ? recreated
-        : `only one has ${numbering ?? 'offset'} ${unmatched}, which may have expired`,
-    // The records show the effect of entries that have been compacted.
-    needsOverlap: list === 'records' || pair.some(({log}) => log.records.size === 0),
+    caveat: caveats.filter(Boolean).join('; ') || undefined,
+    needsOverlap,
     json: {list, unmatched},
   }
 }

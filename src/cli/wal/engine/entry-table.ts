@@ -4,6 +4,7 @@ const PAGE_ENTRIES = 256
 /** What `wal diff` keeps of an entry or record. */
 export interface Fingerprint {
   term?: number
+  /** Of its content. For an item without one, the negated digest of its summary. */
   digest: number
   file: string
   at: number

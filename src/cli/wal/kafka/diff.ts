@@ -5,18 +5,19 @@ import type {EntryPlace} from '../../../inspect/diff.ts'
 import {sizesOf} from '../../../inspect/reread.ts'
 import {linkedFiles} from '../../../io/node/linked-files.ts'
 import {differentTopics, pairsOf, replicasByLog} from '../diff.ts'
-import type {Comparison, Inspection, Side, Source} from '../inspector.ts'
+import type {Comparison, Inspection, Inspector, Side} from '../inspector.ts'
 import {distinctNames, position} from '../text.ts'
 import {type KafkaSource, kafkaSources} from './sources.ts'
 
-export async function replicaSets(inspection: Inspection): Promise<Array<Source<Comparison[]>>> {
+export async function replicaSets(inspection: Inspection): ReturnType<Inspector['replicaSets']> {
   const sources = kafkaSources(inspection, 'all')
   const folders = sources.map(source => source.folder)
   const logDirs = await readLogDirs(linkedFiles, folders)
   const logs = sources.filter(({folder}) => folder.kind === 'partition' || currentFiles(folder, 'segment').length > 0)
   // Two logs that the user named are compared whatever their names.
   const isNamedPair = inspection.targets.length === 2 && sources.length === 2
-  return replicasByLog(logs, ({folder}) => (isNamedPair ? '' : folder.name)).map(replicas => ({
+  const {replicated, single} = replicasByLog(logs, ({folder}) => (isNamedPair ? '' : folder.name))
+  const sets = replicated.map(replicas => ({
     async read() {
       const comparisons: Comparison[] = []
       for (const pair of pairsOf(withDistinctLabels(replicas))) {
@@ -30,6 +31,7 @@ export async function replicaSets(inspection: Inspection): Promise<Array<Source<
     },
     version: () => sizesOf(linkedFiles, ...replicas.map(({folder}) => folder.path)),
   }))
+  return {sets, single}
 }
 
 function withDistinctLabels(replicas: KafkaSource[]): KafkaSource[] {
@@ -46,6 +48,7 @@ function comparisonOf([a, b]: KafkaSource[], diff: ReplicaDiff): Comparison {
     sides: [sideOf(a, diff.left, diff.a), sideOf(b, diff.right, diff.b)],
     verdict: diff.verdict,
     same: diff.same,
+    hasGaps: diff.hasGaps,
     at: diff.at,
     caveat: caveatOf(diff),
     json: {leftEntry: diff.a ?? null, rightEntry: diff.b ?? null, unmatched: diff.unmatched},

@@ -4,7 +4,7 @@ import {ComparedLog, diffLogs, type EntryPlace, type LogDiff} from '../../../ins
 import {topicIdOf} from '../../../inspect/topic-file.ts'
 import {linkedFiles} from '../../../io/node/linked-files.ts'
 import {differentTopics, pairsOf, replicasByLog} from '../diff.ts'
-import type {Comparison, Inspection, Side, Source} from '../inspector.ts'
+import type {Comparison, Inspection, Inspector, Side} from '../inspector.ts'
 import {damageText, position} from '../text.ts'
 import {labelOf, reloadGroup, segmentSources, versionOf, type WalSource} from './sources.ts'
 
@@ -14,13 +14,15 @@ interface Replica {
   topicId?: string
 }
 
-export async function replicaSets(inspection: Inspection): Promise<Array<Source<Comparison[]>>> {
+export async function replicaSets(inspection: Inspection): ReturnType<Inspector['replicaSets']> {
   if (inspection.targets.length === 1 && !inspection.absent?.length)
     throw new UsageError('wal diff needs two nodes or paths, or no argument to compare all nodes.')
-  return replicasByLog(segmentSources(inspection, true), source => source.place.group).map(sources => ({
+  const {replicated, single} = replicasByLog(segmentSources(inspection, true), source => source.place.group)
+  const sets = replicated.map(sources => ({
     read: () => pairsOf(sources.map(replicaOf)).map(compare),
     version: () => sources.map(versionOf).join(),
   }))
+  return {sets, single}
 }
 
 function replicaOf(source: WalSource): Replica {

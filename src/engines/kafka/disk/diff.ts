@@ -32,6 +32,8 @@ export interface ReplicaDiff extends LogDiff {
   right: Replica
   /** The first offset in the common range that only one replica has, unless compaction explains it. */
   unmatched?: number
+  /** Compaction has left some records on only one replica. */
+  hasGaps?: boolean
 }
 
 interface Located {
@@ -76,6 +78,7 @@ export async function diffReplicas(
   while (a) a = as.next().value
   while (b) b = bs.next().value
   if (left.topicId && right.topicId && left.topicId !== right.topicId) return {verdict: 'apart', left, right}
+  if (diff.unmatched !== undefined) diff.hasGaps = true
   if (left.isCompacted || right.isCompacted) diff.unmatched = undefined
   return {...diff, verdict: verdictOf(diff, isPermanent)}
 }
@@ -142,8 +145,10 @@ async function firstDifference(a: Located, b: Located, diff: ReplicaDiff): Promi
   if (x.producerId !== y.producerId || x.control !== y.control || x.transactional !== y.transactional)
     return Math.max(a.first, b.first)
   const [own, other] = [await recordsByOffset(a, diff.left), await recordsByOffset(b, diff.right)]
+  if (own.size !== other.size) diff.hasGaps = true
   for (const [offset, record] of own) {
     const counterpart = other.get(offset)
+    if (!counterpart) diff.hasGaps = true
     if (counterpart && !sameRecord(record, counterpart)) return offset
   }
   return undefined

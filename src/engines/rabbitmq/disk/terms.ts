@@ -35,9 +35,10 @@ function plain(term: unknown): Term {
  * An entry is `{Type, Metadata, Command, ReplyMode}`. Only the command's name and a message's body are shown: other
  * arguments include password hashes.
  */
-export function describeEntry(bytes: Buffer): {summary: string; content: string} {
+export function describeEntry(bytes: Buffer): {summary: string; content?: string} {
   const entry = decodeTerm(bytes)
-  if (!Array.isArray(entry)) return {summary: entry === null ? 'start of the log' : 'not decoded', content: ''}
+  if (!Array.isArray(entry))
+    return entry === null ? {summary: 'start of the log', content: ''} : {summary: 'not decoded'}
   const [type, , command] = entry
   const content = JSON.stringify([type, command])
   if (type !== '$usr') return {summary: String(type).replace('$ra_', ''), content}

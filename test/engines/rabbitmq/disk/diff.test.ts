@@ -15,7 +15,7 @@ async function compared(...replicas: Replica[]): Promise<[verdict: string, at: n
   const targets = replicas.map(written)
   const inspector = await detect(targets.map(path => ({name: path, path})))
   const screen = {asJson: false, out() {}, json() {}}
-  const sets = await inspector.replicaSets({targets, cluster: '', dir: root, group: undefined, ...screen})
+  const {sets} = await inspector.replicaSets({targets, cluster: '', dir: root, group: undefined, ...screen})
   const all = (await Promise.all(sets.map(set => set.read()))).flat()
   expect(all).toHaveLength(1)
   return [all[0].verdict, all[0].at, exitOfComparisons(all)]
@@ -25,16 +25,17 @@ describe('wal diff of a queue with a snapshot', () => {
   const healthy = {log: '1-5:1 6-40:2', applied: 40}
   const at = (index: number, term = 2) => ({snapshot: {index, term}})
 
-  it.each<[string, Replica, string]>([
+  it.each<[string, Replica, string, number?]>([
     ['before a gap', {log: '1-9:1 !21-40:2', applied: 40, ...at(20)}, 'same'],
-    ['and nothing after it', {log: '1-9:1', applied: 5, ...at(40)}, 'same'],
-    ['that reach beyond it', {log: '1-30:1', applied: 5, ...at(20)}, 'behind'],
+    // These two have only the snapshot's term in common with the other replica.
+    ['and nothing after it', {log: '1-9:1', applied: 5, ...at(40)}, 'same', 3],
+    ['that reach beyond it', {log: '1-30:1', applied: 5, ...at(20)}, 'behind', 3],
     ['that were partly overwritten', {log: '1-30:1 !21-40:2', applied: 40, ...at(20)}, 'same'],
     ['up to it, before a later snapshot', {log: '1-20:1 !21-40:2', applied: 40, ...at(35)}, 'same'],
     ['before a gap and a later snapshot', {log: '1-9:1 21-40:2', applied: 40, ...at(35)}, 'same'],
-  ])('skips uncommitted entries that an installed snapshot has replaced: %s', async (_, replica, verdict) => {
-    expect(await compared(replica, healthy)).toEqual([verdict, undefined, 0])
-    expect(await compared(healthy, replica)).toEqual([verdict, undefined, 0])
+  ])('skips uncommitted entries that an installed snapshot has replaced: %s', async (_, replica, verdict, exit = 0) => {
+    expect(await compared(replica, healthy)).toEqual([verdict, undefined, exit])
+    expect(await compared(healthy, replica)).toEqual([verdict, undefined, exit])
   })
 
   it.each<[string, Replica, number]>([
