@@ -8,7 +8,7 @@ cd "$(dirname "$0")"
 : "${ZIG:=python3 -m ziglang}"
 objects=$(mktemp -d)
 trap 'rm -rf "$objects"' EXIT
-shared='files.c watched.c journal.c slots.c images.c names.c syncs.c changes.c'
+shared='files.c watched.c journal.c slots.c images.c dropped.c names.c syncs.c changes.c'
 shared="$shared closes.c copy.c holes.c outside.c rings.c mappings.c pages.c paths.c attributes.c aio.c control.c trace.c faults.c write-flags.c calls.c routes.c"
 shared="$shared modules.c eh-frame.c code-map.c unwind.c stacks.c"
 flags='-O2 -Wall -Wextra -Werror'

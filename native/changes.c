@@ -1,5 +1,6 @@
 #define _GNU_SOURCE
 #include "changes.h"
+#include "dropped.h"
 #include "images.h"
 #include "syncs.h"
 #include "system.h"
@@ -89,10 +90,10 @@ int will_map(int fd, int is_writable) {
     if (it->fd < 0) give_up(NOT_WRITTEN);
   }
   if (is_writable) {
-    slot->mapped = it->is_writable = 1;
     /* A write through the mapping would not be seen. */
-    update_dropped(slot, FORGOTTEN, 0, 0);
     save_pages(slot, fd, 0, file.size, synced_bytes(slot, file.size));
+    if (!it->is_writable) record_mapped(slot, slot->last_generation);
+    slot->mapped = it->is_writable = 1;
   }
   unlock(&it->lock);
   return 1;

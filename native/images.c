@@ -1,7 +1,6 @@
 #define _GNU_SOURCE
 #include "images.h"
 #include "control.h"
-#include "copy.h"
 #include "holes.h"
 #include "system.h"
 #include <sys/mman.h>
@@ -54,30 +53,6 @@ void write_header(struct slot *slot, struct image head) {
   int fd = open_images(slot);
   write_image(fd, &head, 0);
   if (fd >= 0) sys(SYS_close, fd);
-}
-
-LARGE_FRAME void update_dropped(struct slot *slot, enum image_kind kind, uint64_t at, uint64_t bytes) {
-  char path[PATH_BYTES];
-  if (!table->has_failed_sync) return;
-  dropped_path(path, slot_id(slot));
-  int fd = sys(SYS_openat, AT_FDCWD, path, O_WRONLY | O_APPEND | O_CLOEXEC);
-  if (fd < 0) return;
-  write_image(fd, &(struct image){IMAGE, kind, at, bytes, slot->generation, seconds(), 0}, 0);
-  sys(SYS_close, fd);
-}
-
-LARGE_FRAME void record_dropped(struct slot *slot, uint64_t size) {
-  char path[PATH_BYTES];
-  dropped_path(path, slot_id(slot));
-  int into = sys(SYS_openat, AT_FDCWD, path, O_WRONLY | O_CREAT | O_CLOEXEC, 0600);
-  if (into < 0) return give_up(NOT_WRITTEN);
-  for (int which = 0; which < 2; which++) {
-    images_path(path, slot_id(slot), which);
-    if (has_images(slot, which) && append_file(path, into) != 0) give_up(NOT_WRITTEN);
-  }
-  sys(SYS_close, into);
-  table->has_failed_sync = 1;
-  update_dropped(slot, FAILED, synced_bytes(slot, local(slot)->size), size);
 }
 
 void record_length(struct slot *slot, enum image_kind kind, uint64_t before, uint64_t after, uint64_t change) {

@@ -10,10 +10,6 @@ int has_images(struct slot *slot, int which);
 void begin_generation(struct slot *slot);
 /** A record without data. */
 void write_header(struct slot *slot, struct image head);
-/** Appends a record to the file's list of dropped pages, if it has one. */
-void update_dropped(struct slot *slot, enum image_kind kind, uint64_t at, uint64_t bytes);
-/** Starts or extends that list. The images are copied, because the next sync discards them. */
-void record_dropped(struct slot *slot, uint64_t size);
 /** Writes a record of the kind LENGTH, RESIZE or CLOSED. */
 void record_length(struct slot *slot, enum image_kind kind, uint64_t before, uint64_t after, uint64_t change);
 /** Records the length of a file before it changes. */

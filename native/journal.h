@@ -105,9 +105,12 @@ enum image_kind {
   CLOSED = 8, /* the metadata change `change` was a close after a truncation to 0, with the length `at` */
   FILLED = 9, /* these pages within the file got their blocks after the metadata change `change` */
   /* Only in `dropped`, where SYNCED stands for a whole fsync. */
-  FAILED = 5,    /* an fsync failed when the length was `bytes`, and `at` on the disk; copies of the images precede it */
+  FAILED = 5,    /* a sync up to `bytes` failed when the length on the disk was `at`; copies of the images precede it */
   REWRITTEN = 6, /* this range is dirty again */
   FORGOTTEN = 7, /* no page from `at` on counts as dropped any more */
+  FAILED_RANGE = 10, /* the range of the sync whose FAILED follows */
+  SYNCED_RANGE = 11, /* a sync of only this range succeeded */
+  CACHED = 12,       /* copies of the images precede it; those from its generation on are what the page cache holds */
 };
 
 /** The header of a record in an image file. */

@@ -1,6 +1,7 @@
 #define _GNU_SOURCE
 #include "syncs.h"
 #include "control.h"
+#include "dropped.h"
 #include "images.h"
 #include "names.h"
 #include "outside.h"
@@ -60,6 +61,7 @@ void sync_begins(struct sync *s, int fd, uint64_t size, uint64_t from, uint64_t 
   if (s->is_whole) local(slot)->sync_samples = slot->samples;
   /* A write through the mapping is not seen, so the pages are saved in advance. */
   if (local(slot)->is_writable) save_pages(slot, fd, s->from, s->to, size);
+  if (slot->mapped) record_dirty(slot, fd, s->from, s->to);
 }
 
 void file_synced(struct slot *slot, uint64_t generation, uint64_t first) {
@@ -82,6 +84,7 @@ static void range_synced(const struct sync *s) {
     write_header(slot, (struct image){IMAGE, ZEROS, synced, length - synced, slot->generation, since, 0});
   if (s->from < s->to && (has_images(slot, 0) || has_images(slot, 1)))
     write_header(slot, (struct image){IMAGE, SYNCED, s->from, s->to - s->from, s->generation, seconds(), 0});
+  if (s->from < s->to) update_dropped(slot, SYNCED_RANGE, s->from, s->to - s->from);
   for (uint64_t i = slot->first; i < slot->samples; i++)
     if (slot->sample[i % SAMPLES].bytes < length) slot->sample[i % SAMPLES].bytes = length;
 }
@@ -136,9 +139,12 @@ void has_synced(struct sync *s) {
 }
 
 void sync_failed(struct sync *s) {
-  if (!s->slot || !s->is_whole || s->slot->mapped) return;
+  if (!s->slot || (!s->is_whole && s->from >= s->to)) return;
   lock(&local(s->slot)->lock);
-  if (s->slot->ino == s->ino && !is_trace_only()) record_dropped(s->slot, s->to);
+  if (s->slot->ino == s->ino && !is_trace_only()) {
+    record_dropped(s->slot, s->fd, s->from, s->to);
+    if (local(s->slot)->is_writable) record_mapped(s->slot, s->generation);
+  }
   unlock(&local(s->slot)->lock);
   /* The pages are clean now, and ext4 commits the length nevertheless. */
   has_synced(s);

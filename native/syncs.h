@@ -20,7 +20,7 @@ int will_sync(struct sync *s, int fd, uint64_t from, uint64_t to, int syncs_inod
 int will_sync_unchanged(struct sync *s, int fd);
 /** Only after a sync that succeeded. */
 void has_synced(struct sync *s);
-/** As on Linux, the dirty pages become clean without being written. Those of a mapped file stay dirty. */
+/** As on Linux, the dirty pages become clean without being written. */
 void sync_failed(struct sync *s);
 
 /** The same for syncfs of `fd`, or for sync if it is -1. */

@@ -114,8 +114,10 @@ export interface Image {
 
 /** What happened to a file from its first failed fsync on. */
 export type DropEvent =
-  /** The file had `length` bytes, and `syncedLength` on the disk. `images`: those of its dirty pages. */
-  | {what: 'failed'; syncedLength: number; length: number; images: Image[]; second: number}
+  /** A sync of this range failed. The file had `syncedLength` bytes on the disk. `images`: those of its dirty pages. */
+  | {what: 'failed'; at: number; length: number; syncedLength: number; images: Image[]; second: number}
+  /** From now on, a write through a mapping can change these contents. */
+  | {what: 'mapped'; images: Image[]}
   /** `forgotten`: the pages from `at` on were truncated, or can no longer be followed. */
   | {what: 'synced' | 'rewritten' | 'forgotten'; at: number; length: number}
 
@@ -145,6 +147,9 @@ const IMAGE_KIND = {
   forgotten: 7,
   closed: 8,
   filled: 9,
+  failedRange: 10,
+  syncedRange: 11,
+  cached: 12,
 }
 const IMAGE_HEAD_BYTES = 48
 const IMAGE_MAGIC = 0x31474d49
@@ -447,17 +452,23 @@ export function readRecords(side: string, id: FileId): FileRecords {
 export function readDropEvents(side: string, id: FileId): DropEvent[] {
   const events: DropEvent[] = []
   const copies: ImageRecord[] = []
+  const copied = (): Image[] => imagesAmong(copies.splice(0).sort(byGeneration))
+  let failedFrom = 0
   for (const record of readImageFile(join(side, 'dropped', id))) {
     const {kind, at, length, generation, second} = record
     if (kind === IMAGE_KIND.failed) {
       const isDirty = (image: Image): boolean =>
         image.generation >= generation && image.second >= second - WRITEBACK_SECONDS
-      const images = imagesAmong(copies.splice(0).sort(byGeneration)).filter(isDirty)
-      events.push({what: 'failed', syncedLength: at, length, images, second})
-    } else if (kind === IMAGE_KIND.rewritten) events.push({what: 'rewritten', at, length})
+      const images = copied().filter(isDirty)
+      events.push({what: 'failed', at: failedFrom, length: length - failedFrom, syncedLength: at, images, second})
+    } else if (kind === IMAGE_KIND.failedRange) failedFrom = at
+    else if (kind === IMAGE_KIND.cached)
+      events.push({what: 'mapped', images: copied().filter(image => image.generation >= generation && !image.isSync)})
+    else if (kind === IMAGE_KIND.syncedRange) events.push({what: 'synced', at, length})
+    else if (kind === IMAGE_KIND.rewritten) events.push({what: 'rewritten', at, length})
     else if (kind === IMAGE_KIND.forgotten) events.push({what: 'forgotten', at, length})
     // A copied record of this kind has a range.
-    else if (kind === IMAGE_KIND.synced && length === 0) events.push({what: 'synced', at, length})
+    else if (kind === IMAGE_KIND.synced && length === 0) events.push({what: 'synced', at, length: Infinity})
     else copies.push(record)
   }
   return events
@@ -493,7 +504,7 @@ function recordsIn(file: Buffer): {records: ImageRecord[]; end: number | 'damage
   while (from + IMAGE_HEAD_BYTES <= file.length) {
     const kind = file.readUInt32LE(from + 4)
     const [at, length, generation, second, change] = [8, 16, 24, 32, 40].map(field => number(file, from + field))
-    if (file.readUInt32LE(from) !== IMAGE_MAGIC || kind > IMAGE_KIND.filled || !Number.isSafeInteger(length))
+    if (file.readUInt32LE(from) !== IMAGE_MAGIC || kind > IMAGE_KIND.cached || !Number.isSafeInteger(length))
       return {records, end: 'damaged'}
     const start = from + IMAGE_HEAD_BYTES
     const end = start + (kind === IMAGE_KIND.bytes ? length : 0)
