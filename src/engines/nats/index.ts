@@ -54,7 +54,7 @@ export const natsDefinition: Definition<'http'> = {
   config: serverConfig,
   command: node => [findProgram(NATS_SERVER, node.options), '--config', node.configFile],
   state: (node, {signal}) => metaState(node.listen.http, signal),
-  partitions: (node, {signal}) => streamReplicas(node.listen.http, `${node.id}`, signal),
+  partitions: (node, {signal}) => streamReplicas(node, signal),
   disk: readStore,
   alone: {
     command: node => [findProgram(NATS_SERVER, node.options), '--config', node.configFile, '--debug'],

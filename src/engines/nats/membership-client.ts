@@ -1,5 +1,4 @@
 // A stream moves when its placement changes. Placement selects servers by their tags.
-import {randomUUID} from 'node:crypto'
 import type {StreamConfig, StreamInfo} from '@nats-io/jetstream'
 import type {ClientFactory, MembershipClient, Rejected} from '../api.ts'
 import {connectStreams} from './client.ts'
@@ -24,7 +23,7 @@ export const connectMembership: ClientFactory<MembershipClient> = async brokers 
     const config = (await infoOf(topic).catch(() => null))?.config
     if (!config) return {rejected: 'the stream is not available'}
     if (config.num_replicas !== (replicas ?? config.num_replicas)) return {rejected: 'a move keeps the replica count'}
-    const metadata = {...config.metadata, [CHANGE_KEY]: randomUUID().slice(-8)}
+    const metadata = {...config.metadata, [CHANGE_KEY]: new Date().toISOString()}
     return change(connection, `STREAM.UPDATE.${streamFor(topic)}`, {
       ...config,
       placement: undefined,
@@ -34,7 +33,7 @@ export const connectMembership: ClientFactory<MembershipClient> = async brokers 
   }
 
   return {
-    create: ({topic, replicas}) => streams.create(topic, {partitions: 1, replicas}),
+    create: ({topic, replicas}) => streams.create(topic, {partitions: 1, replicas}, {metadata: {[CHANGE_KEY]: ''}}),
     append: ({topic, value}, options) => streams.append({topic, partition: 0}, value, options),
     read: ({topic, from}) => streams.read({topic, partition: 0}, from),
     assign({topic, nodes}) {

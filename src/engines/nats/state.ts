@@ -1,9 +1,11 @@
 // Reads a server's state from its monitoring endpoints.
 
+import {statSync} from 'node:fs'
 import {get, type IncomingMessage} from 'node:http'
+import {join} from 'node:path'
 import {json} from 'node:stream/consumers'
 import type {ConsumerInfo, StreamConfig} from '@nats-io/jetstream'
-import type {Address, PartitionReplica, RaftState} from '../api.ts'
+import type {Address, EngineNode, PartitionReplica, RaftState} from '../api.ts'
 import {ACCOUNT, META_GROUP, partitionOf} from './names.ts'
 
 export interface RaftGroup {
@@ -49,8 +51,8 @@ export interface Stream {
 /** The monitoring port, relative to the client port. */
 export const HTTP_OFFSET = 2
 /**
- * A stream's metadata key that the membership workload changes with each request. A server that rejoins a group, or a
- * single replica that moves again, starts from term 0 under the same group name.
+ * A metadata key of the membership workload's streams: empty at first, and then the time of the last request. A server
+ * that rejoins a group, or a single replica that moves again, starts from term 0 under the same group name.
  */
 export const CHANGE_KEY = 'chronik.change'
 const OF_ACCOUNT = `acc=${encodeURIComponent(ACCOUNT)}`
@@ -77,11 +79,16 @@ async function metaGroup(http: Address, signal: AbortSignal): Promise<RaftGroup>
   return group
 }
 
-/** The streams that the server with this id holds. */
-export async function streamReplicas(http: Address, id: string, signal: AbortSignal): Promise<PartitionReplica[]> {
+/** The streams that a server holds. */
+export async function streamReplicas(
+  node: Pick<EngineNode<'http'>, 'id' | 'dir' | 'listen'>,
+  signal: AbortSignal,
+): Promise<PartitionReplica[]> {
+  const [{http}, id] = [node.listen, `${node.id}`]
   const streams = await streamsOf(http, signal)
   if (streams.length === 0) return []
   const groups = (await query<Raftz>(http, `/raftz?${OF_ACCOUNT}`, signal))[ACCOUNT]
+  const replayed = await replayedGroups(node, streams, signal)
   return streams.map(({name, config, state, stream_raft_group: groupName = ''}): PartitionReplica => {
     const local = {...partitionOf(name), end: state.last_seq, replicas: [id]}
     const group = groups?.[groupName]
@@ -93,9 +100,35 @@ export async function streamReplicas(http: Address, id: string, signal: AbortSig
     const inSync = replicas.filter(replica => (replica === id ? isCurrent(group) : keepsUp(group, replica)))
     const raftId = groupName + (config.metadata?.[CHANGE_KEY] ?? '')
     // While it is paused, a follower may replay from its snapshot (DrainAndReplaySnapshot in raft.go).
-    const raft = group.paused ? undefined : raftStateOf(group)
+    const raft = group.paused || replayed.has(groupName) ? undefined : raftStateOf(group)
     return {...local, leader: group.leader ?? null, replicas, inSync, raft, raftId}
   })
+}
+
+/**
+ * The groups that this process has created anew for a membership request from before its start. A start applies each
+ * stream's first assignment before its updates (`recoveryUpdates` in jetstream_cluster.go). So it creates a replica
+ * that it had deleted, from term 0, and then deletes it again. A replica that has kept its directory is not among them.
+ */
+async function replayedGroups(
+  {dir, listen}: Pick<EngineNode<'http'>, 'dir' | 'listen'>,
+  streams: readonly Stream[],
+  signal: AbortSignal,
+): Promise<Set<string>> {
+  const changed = streams.flatMap(({config, created, stream_raft_group: group}) => {
+    const requested = config.metadata?.[CHANGE_KEY]
+    return group && requested !== undefined ? {group, requestedMs: Date.parse(requested || created)} : []
+  })
+  if (changed.length === 0) return new Set()
+  const varz = await query<{start: string; system_account: string}>(listen.http, '/varz', signal)
+  const startMs = Date.parse(varz.start)
+  // NATS writes this file only when it creates the directory.
+  const createdMs = (group: string): number =>
+    statSync(join(dir, 'jetstream', varz.system_account, '_js_', group, 'meta.inf'), {throwIfNoEntry: false})
+      ?.mtimeMs ?? Infinity
+  return new Set(
+    changed.flatMap(({group, requestedMs}) => (requestedMs < startMs && startMs < createdMs(group) ? group : [])),
+  )
 }
 
 /** This server's copy of a stream. What the metadata does not assign to it serves no client, and is deleted later. */

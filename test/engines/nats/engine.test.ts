@@ -1,9 +1,9 @@
 import {once} from 'node:events'
-import {mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync} from 'node:fs'
+import {mkdirSync, mkdtempSync, readFileSync, rmSync, utimesSync, writeFileSync} from 'node:fs'
 import {createServer} from 'node:http'
 import type {AddressInfo} from 'node:net'
 import {tmpdir} from 'node:os'
-import {join} from 'node:path'
+import {dirname, join} from 'node:path'
 import {describe, expect, it, onTestFinished, vi} from 'vitest'
 import {DEFAULT_SETTINGS} from '../../../src/contracts/node-config.ts'
 import {nats} from '../../../src/engines/built-in.ts'
@@ -14,7 +14,7 @@ import {settingsOf} from '../../../src/engines/nats/config.ts'
 import {partitionOf, peerId, streamOf, systemUser} from '../../../src/engines/nats/names.ts'
 import {readStream, type StreamReader} from '../../../src/engines/nats/read.ts'
 import {scanReplica} from '../../../src/engines/nats/removal-client.ts'
-import {streamReplicas} from '../../../src/engines/nats/state.ts'
+import {CHANGE_KEY, streamReplicas} from '../../../src/engines/nats/state.ts'
 import {projectRoot} from '../../helpers/chronik.ts'
 
 it.each([
@@ -137,15 +137,15 @@ describe('reading a stream', () => {
 
 describe('in-sync replicas', () => {
   /** From the recorded responses of n1, with `edit` applied to those of /raftz. */
-  async function replicas(edit = (text: string) => text) {
-    const recorded = (name: string) => readFileSync(join(projectRoot, `test/fixtures/nats/${name}1.json`), 'utf8')
-    const http = createServer(({url}, response) =>
-      response.end(url?.startsWith('/jsz') ? recorded('jsz') : edit(recorded('raftz'))),
-    )
+  const recorded = (name: string) => readFileSync(join(projectRoot, `test/fixtures/nats/${name}1.json`), 'utf8')
+  async function replicas(edit = (text: string) => text, {dir = '', jsz = recorded('jsz'), varz = ''} = {}) {
+    const responses: Record<string, string> = {'/jsz': jsz, '/raftz': edit(recorded('raftz')), '/varz': varz}
+    const http = createServer(({url = ''}, response) => response.end(responses[url.split('?')[0]]))
     await once(http.listen(0, '127.0.0.1'), 'listening')
     onTestFinished(() => void http.close())
-    const {port} = http.address() as AddressInfo
-    return streamReplicas({host: '127.0.0.1', port}, peerId('n1'), new AbortController().signal)
+    const address = {host: '127.0.0.1', port: (http.address() as AddressInfo).port}
+    const listen = {client: address, peer: address, http: address}
+    return streamReplicas({id: peerId('n1'), dir, listen}, new AbortController().signal)
   }
   const inSync = async (edit?: (text: string) => string) =>
     Object.fromEntries((await replicas(edit)).map(({raft, inSync}) => [raft?.role, inSync.length]))
@@ -166,6 +166,28 @@ describe('in-sync replicas', () => {
     expect(await replicas()).toMatchObject(Array(3).fill({raft: {}, raftId: expect.stringMatching(/^S-R3F-/)}))
     const paused = await replicas(text => text.replaceAll('"state":', '"paused":true,"state":'))
     expect(paused.map(({raft}) => raft)).toEqual([undefined, undefined, undefined])
+  })
+
+  it.for<[string, number | undefined, number, boolean]>([
+    ['that the start has created for an earlier request', 10, 30, false],
+    ['that has kept its directory', 10, 15, true],
+    ['that a later request has created', 25, 30, true],
+    ['whose stream no request has moved', undefined, 30, true],
+  ])('Raft state of a replica %s', async ([, requested, created, hasState]) => {
+    const dir = mkdtempSync(join(tmpdir(), 'chronik-nats-'))
+    onTestFinished(() => rmSync(dir, {recursive: true}))
+    const at = (second: number) => new Date(second * 1_000)
+    const jsz = JSON.parse(recorded('jsz'))
+    for (const {config, stream_raft_group: group} of jsz.account_details[0].stream_detail) {
+      config.metadata = requested && {[CHANGE_KEY]: at(requested)}
+      const file = join(dir, 'jetstream/$SYS/_js_', group, 'meta.inf')
+      mkdirSync(dirname(file), {recursive: true})
+      writeFileSync(file, '')
+      utimesSync(file, at(created), at(created))
+    }
+    const varz = JSON.stringify({start: at(20), system_account: '$SYS'})
+    const found = await replicas(undefined, {dir, jsz: JSON.stringify(jsz), varz})
+    expect(found.map(({raft}) => raft !== undefined)).toEqual([hasState, hasState, hasState])
   })
 
   it("come from the leader's report of the same term", () => {
