@@ -1,6 +1,6 @@
 // What NATS gives `verify restart`.
 import type {EngineNode, GeneratedCalls} from '../api.ts'
-import {CALLS} from './calls/calls.ts'
+import {callsOf} from './calls/calls.ts'
 import {Connection} from './calls/connection.ts'
 import {COPIES} from './calls/copy.ts'
 import {IGNORED} from './calls/ignored.ts'
@@ -30,7 +30,7 @@ export const natsCalls: GeneratedCalls<Connection, EngineNode<'http'>> = {
     }
   },
   close: connection => connection.close(),
-  calls: CALLS,
+  calls: async connection => callsOf(connection.release),
   state: readScope,
   replicaState: readReplica,
   ignored: IGNORED,

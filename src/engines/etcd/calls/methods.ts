@@ -35,7 +35,8 @@ const ADD_ROOT: Call<Session> = {
   checkpoints: true,
   async make(session, _, context) {
     const requests = {
-      'auth/user/add': {name: 'root', password: passwords()[0]},
+      // Without `options`, releases before 3.4.4 do not store the password (etcd 11414).
+      'auth/user/add': {name: 'root', password: passwords()[0], options: {}},
       'auth/role/add': {name: 'root'},
       'auth/user/grant': {user: 'root', role: 'root'},
     }

@@ -1,5 +1,5 @@
 // The calls of `verify restart`. Each records a statement that uses the functions of script.ts.
-import type {ArgumentSchema, Call, CallContext, CallResult, Json} from '../../api.ts'
+import {type ArgumentSchema, type Call, type CallContext, type CallResult, isOlder, type Json} from '../../api.ts'
 import {
   CONSUMER_CONFIG,
   CONSUMERS,
@@ -177,7 +177,7 @@ function callsOn(letter: string, suffix: string, share: number): Array<Call<Conn
   ]
 }
 
-export const CALLS: ReadonlyArray<Call<Connection>> = [
+const CALLS: ReadonlyArray<Call<Connection>> = [
   call({name: 'create the stream', isFirst: true, weight: 0}, STREAM_CONFIG, (one, config) => one.create(config)),
   call({name: 'publish', isFirst: true, weight: 5}, MESSAGES, publish),
   ...callsOn('A', '', 1),
@@ -213,3 +213,10 @@ export const CALLS: ReadonlyArray<Call<Connection>> = [
   ),
   call({name: 'step down', weight: 0.4, nodes: 3}, {}, stepDown),
 ]
+
+/** A server does not respond to a request of a later release, so the outcome of such a call would be unknown. */
+const FIRST_RELEASES: Record<string, string> = {'pause a consumer': '2.11', 'reset a consumer': '2.14'}
+
+export function callsOf(release: string): Array<Call<Connection>> {
+  return CALLS.filter(({name}) => !isOlder(release, FIRST_RELEASES[name] ?? release))
+}
