@@ -130,7 +130,7 @@ export const LIBRARIES: readonly Finding[] = [
     id: 'dragonboat-torn-log',
     program: 'dragonboat v4 at 076c7f64',
     kind: 'new',
-    text: 'If a power loss tears the last append to the log store `tan` and keeps its length, every start panics with "crc mismatch".',
+    text: 'If a power loss tears the last append to the log store `tan` and keeps its length, every start panics with "crc mismatch". That store is experimental, and not the default.',
     programLab: {
       needs: 'go',
       crash: {fault: 'power-loss', harm: 'exit', cause: 'incomplete-write', file: 'tandb/node-*/*.log'},
@@ -222,7 +222,8 @@ export const LIBRARIES: readonly Finding[] = [
     program: 'fjall 3.1.8',
     kind: 'known',
     text: 'A write to the journal fails within a batch, and later batches are appended behind the incomplete one. The next start discards them, although they were acknowledged.',
-    upstream: 'fjall 308 (russfellows)',
+    upstream: 'fjall 308 (russfellows), which is closed',
+    control: {text: '3.1.13 has the fix'},
     programLab: {
       needs: 'cargo',
       crash: {fault: 'error', harm: 'loss', cause: 'error-ignored', file: '*.jnl'},
@@ -234,7 +235,7 @@ export const LIBRARIES: readonly Finding[] = [
     program: 'sled 0.34.7',
     kind: 'known',
     text: '`flush` calls `sync_file_range`, which makes nothing durable. A power loss removes flushed writes.',
-    upstream: 'sled 1452 (devrandom)',
+    upstream: 'sled 1351 (cberner) and 1452 (devrandom)',
     programLab: {
       needs: 'cargo',
       crash: {fault: 'power-loss', harm: 'loss', cause: 'not-synced', file: 'db'},

@@ -129,7 +129,8 @@ export const NATS: readonly Finding[] = [
     id: 'nats-rejected-assignment',
     program: 'NATS 2.15.3',
     kind: 'new',
-    text: 'One server fails to write its replica of a new stream. The cluster then deletes the stream on all servers, even if it has acknowledged the creation.',
+    text: 'One server fails to write its replica of a new stream. The cluster then deletes the stream on all servers, which is intended, but it may have acknowledged the creation before.',
+    upstream: 'Like nats-server 7112 (Neil Twigg), which ended such deletions for consumers',
     search: 'verify crash-points -e nats@2.15.3',
   },
   {
@@ -146,6 +147,15 @@ export const NATS: readonly Finding[] = [
     kind: 'new',
     text: 'After a restart while its only replica moves to another server, a stream has no leader.',
     search: 'verify crash-points -e nats@2.12.15',
+  },
+  {
+    id: 'nats-falling-term',
+    program: 'NATS 2.10.17',
+    kind: 'known',
+    text: 'A candidate returns to the older term of a leader, and a node that truncates its log returns to the term of its last entry. One term can then have two leaders, and acknowledged messages are lost.',
+    upstream: 'nats-server 5671 and 5975 (Neil Twigg)',
+    search: 'verify raft -e nats@2.10.17',
+    control: {text: '2.10.23 has both fixes'},
   },
   {
     id: 'nats-lost-stream',

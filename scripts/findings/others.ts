@@ -120,7 +120,7 @@ export const OTHERS: readonly Finding[] = [
     program: 'PySyncObj 0.3.17',
     kind: 'new',
     text: 'A former leader that begins to receive a snapshot commits its own uncommitted entries. It acknowledges writes that the cluster does not have, and serves stale reads.',
-    upstream: 'Like ScyllaDB 9965',
+    upstream: 'Like PySyncObj 166 (tangruize) and ScyllaDB 9965',
     programLab: {needs: 'python3', seen: /was acknowledged, and a read gives null/},
   },
   {
