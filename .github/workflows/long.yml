@@ -31,7 +31,7 @@ jobs:
       - uses: ./.github/actions/toolchains
         with:
           node-version: 20
-      - uses: mamba-org/setup-micromamba@v2
+      - uses: mamba-org/setup-micromamba@v3
         with:
           init-shell: none
       # Some tests mount file systems or limit control groups, and a part that skips a test fails. So both steps run as root.

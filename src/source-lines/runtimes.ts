@@ -59,7 +59,7 @@ const RUST_RUNTIME = /^(std|core|alloc|libc|rustix|nix|__rustc)::|^tokio::(runti
 const CPP_RUNTIME = /^(std|__gnu_cxx|__cxxabiv1)::/
 /** What a statically linked C library has between a program and its system calls. */
 const C_FUNCTIONS = anyOf(`
-  clone3? start start_thread libc_start_main_stage2 exit syscall open openat creat close p?writev?2? pwrite64v?2?
+  clone3? start start_thread libc_start_main_stage2 exit syscall sccp open openat creat close p?writev?2? pwrite64v?2?
   new_do_write fsync fdatasync sync syncfs sync_file_range msync mmap munmap f?truncate (posix_)?fallocate rename
   renameat2? remove (un|sym)?link(at)? mkdir(at)? rmdir f?chmod mko?stemps? sendfile copy_file_range fopen freopen
   fclose fflush fwrite fputs puts f?putc fseeko? v?[fd]?printf execute_native_thread_routine`)

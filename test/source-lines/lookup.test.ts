@@ -139,6 +139,7 @@ describe('C, C++ and Rust', () => {
     ['_ZN44_$LT$std..fs..File$u20$as$u20$db..Append$GT$4push17h0123456789abcdefE', 'std::fs::File::push', false],
     ['_IO_file_write', '_IO_file_write', true],
     ['fsync', 'fsync', true],
+    ['sccp', 'sccp', true],
     ['write_index', 'write_index', false],
   ])('shows the symbol %s as %s', (symbol, name, isRuntime) => {
     const demangled = demangler()(symbol)
