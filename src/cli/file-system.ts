@@ -5,5 +5,6 @@ import {FILE_SYSTEM_MODELS} from '../contracts/power-loss.ts'
 export const fileSystemFlag = Flags.option({
   options: FILE_SYSTEM_MODELS,
   helpValue: 'ext4|xfs|posix',
-  summary: 'what a power loss can leave: only what ext4 (the default) or XFS can, or all that POSIX permits',
+  summary:
+    'what a power loss can leave: only what one file system can, or all that POSIX permits (default: what ext4 or XFS can)',
 })

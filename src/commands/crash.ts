@@ -33,7 +33,7 @@ export default class Crash extends RunCommand {
     'allow-partial': shared('allow-partial', 'with --for: an unfinished search exits 0'),
     strict: shared('strict', 'fail on a warning'),
     'fail-fast': shared('fail-fast', 'stop at the first finding'),
-    'file-system': {...shared('file-system', 'ext4 (default), xfs or posix'), helpValue: 'NAME'},
+    'file-system': {...shared('file-system', 'ext4, xfs or posix (default: ext4 and xfs)'), helpValue: 'NAME'},
     'command-timeout': shared('command-timeout', 'time limit of each command (default: 30s)'),
     'allow-data-loss': shared('allow-data-loss', 'the check may accept empty files, as for a cache'),
     'same-file-system': shared('same-file-system', 'files are moved in from the same file system'),

@@ -11,7 +11,15 @@ export const FILE_SYSTEM_MODELS = ['posix', 'ext4', 'xfs'] as const
  */
 export type FileSystemModel = (typeof FILE_SYSTEM_MODELS)[number]
 
+/** Without `--file-system`, what only XFS allows counts too. */
 export const DEFAULT_FILE_SYSTEM: FileSystemModel = 'ext4'
+
+const NAMES: Record<FileSystemModel, string> = {posix: 'any POSIX file system', ext4: 'ext4', xfs: 'XFS'}
+
+/** `ext4 and XFS` */
+export function fileSystemWords(models: readonly FileSystemModel[]): string {
+  return models.map(model => NAMES[model]).join(' and ')
+}
 
 /** Where the result of a power loss is possible. The embedded broker does not report it. */
 export interface Possibility {
@@ -70,7 +78,8 @@ export function removedAnything({bytes, changes}: Removed): boolean {
 export function describePossibility(losses: readonly Possibility[]): string | undefined {
   if (!losses.some(l => l.fileSystem)) return undefined
   const files = [...new Set(losses.flatMap(l => l.notOnExt4 ?? []))]
-  if (files.length === 0) return `possible on ${losses.some(l => l.fileSystem === 'xfs') ? 'XFS' : 'ext4'}`
+  const real = FILE_SYSTEM_MODELS.filter(model => losses.some(l => l.fileSystem === model))
+  if (files.length === 0) return real.length > 1 ? 'each possible on ext4 or XFS' : `possible on ${NAMES[real[0]]}`
   const others = files.length > 1 ? ` and ${countWithCommas(files.length - 1, 'other file')}` : ''
   return `permitted by POSIX, but ext4 would differ in ${oneLine(files[0])}${others}`
 }

@@ -23,12 +23,16 @@ export interface CrashSearchOptions {
   allowPartial?: boolean
   /** A warning is a problem, and makes the result `fail`. */
   strict?: boolean
-  /** Default: ext4. */
+  /** Default: a state counts if ext4 or XFS allows it. */
   fileSystem?: FileSystemModel
   /** Ends the search at its first finding. */
   failFast?: boolean
   /** The check may accept the loss of all data, as that of a cache does. */
   allowDataLoss?: boolean
+  /** Files that the program moves into its directory come from the same file system. */
+  sameFileSystem?: boolean
+  /** Turns off every speed-up of the search. */
+  noShortcuts?: boolean
   /** The file of accepted findings, as for `--accepted`. Its path is relative to `cwd`. */
   accepted?: string
   jobs?: number
@@ -104,6 +108,8 @@ function flagsOf({
   allowPartial,
   strict,
   allowDataLoss,
+  sameFileSystem,
+  noShortcuts,
 }: CrashCommandOptions): string[] {
   const durations = {'command-timeout': timeoutMs && `${timeoutMs}ms`, for: forMs && `${forMs}ms`}
   const values = Object.entries({
@@ -123,6 +129,8 @@ function flagsOf({
     'allow-partial': allowPartial,
     strict,
     'allow-data-loss': allowDataLoss,
+    'same-file-system': sameFileSystem,
+    'no-shortcuts': noShortcuts,
   })
   return [...given, ...switches.flatMap(([name, isSet]) => (isSet ? `--${name}` : []))]
 }

@@ -2,6 +2,7 @@ import {EXIT} from '../base/errors.ts'
 import {coverageWords} from '../crash/summary/coverage-words.ts'
 import {openLines} from '../judge/open-work.ts'
 import {outcomeOf} from '../judge/verdict.ts'
+import {limitWords} from './limit-words.ts'
 import {recordsLine} from './records-line.ts'
 import {type Report, type SummaryReport, verdictsOf} from './report.ts'
 import type {NumberedVerdict} from './results.ts'
@@ -94,10 +95,12 @@ function warningSuite(name: string, warnings: readonly string[] = []): string[] 
 
 /** JUnit has no place for output of the whole run, so it goes with the last step. */
 function recordsOutput({coverage, loss, records, steps}: Report): string[] {
+  const limits = limitWords(coverage?.limits)
   const text = [
     ...(records ? [recordsLine(records, {steps}), ...records.examples] : []),
     ...(loss ? [loss.summary] : []),
     ...(coverage ? [coverageWords(coverage)] : []),
+    ...(limits ? [limits] : []),
   ]
   return text.length === 0 ? [] : [`    <system-out>${content(text.join('\n'))}</system-out>`]
 }

@@ -46,6 +46,8 @@ export function searchHostOf(
     endsAtWallMs,
     fileSystem: request.fileSystem,
     allowsDataLoss: request.allowDataLoss,
+    sameFileSystem: request.sameFileSystem,
+    noShortcuts: request.noShortcuts,
     jobs,
     shard,
     failFast,

@@ -1,6 +1,5 @@
 // Provides the servers of `verify restart`, with the user's engine and settings.
 import {ChronikError, EXIT, UsageError} from '../base/errors.ts'
-import {DEFAULT_FILE_SYSTEM} from '../contracts/power-loss.ts'
 import type {ServerPlan} from '../contracts/restart-case.ts'
 import type {Engine} from '../engines/engine.ts'
 import {engineOf, maxNodesOf, releaseOf} from '../engines/index.ts'
@@ -111,7 +110,7 @@ export class RestartServers implements Servers {
     )
     const server = new TemporaryServer(cluster, {
       engine: this.#engine,
-      fileSystem: run.request.fileSystem ?? DEFAULT_FILE_SYSTEM,
+      fileSystem: run.request.fileSystem,
       release: used => this.#release(used, key),
     })
     this.#all.add(server)

@@ -4,6 +4,7 @@ import {DiskHistory} from '../../src/crash/model/disk-history.ts'
 import {ROOT} from '../../src/crash/model/image.ts'
 import {choosePlan} from '../../src/crash/plan/choose-plan.ts'
 import {CLUSTER_PLAN} from '../../src/crash/plan/cluster-plan.ts'
+import {fileSystemOptions} from '../../src/crash/plan/file-systems.ts'
 import {ruleSince} from '../../src/crash/plan/injections.ts'
 import type {Planner} from '../../src/crash/plan/search-plan.ts'
 import {Worker} from '../../src/crash/scheduling/worker.ts'
@@ -210,7 +211,12 @@ export async function searchOn(
   now: () => number,
   begins?: (search: SearchState) => void,
 ) {
-  const all = {...subjects[0].promise, fileSystem: 'ext4' as const, signal: new AbortController().signal, ...options}
+  const all = {
+    ...subjects[0].promise,
+    ...fileSystemOptions(options.fileSystem, options.only),
+    signal: new AbortController().signal,
+    ...options,
+  }
   const first = await subjects[0].trace(options.only?.script)
   const {scripts, events, only} = options
   const plan = choosePlan({planner: subjects[0].planner, scripts, events}, all, only, first)

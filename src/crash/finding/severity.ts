@@ -1,7 +1,9 @@
 // Decides whether a finding fails the run, or is only a warning or a note.
+import type {FileSystemModel} from '../../contracts/power-loss.ts'
 import type {Ending} from '../../contracts/work.ts'
 import {reasonFor} from '../../judge/accepted-findings.ts'
 import {fileSystemsAllowing} from '../model/crash-state.ts'
+import {countedFileSystems} from '../plan/file-systems.ts'
 import type {FailurePolicy} from '../plan/search-plan.ts'
 import type {PlanRequest} from '../plan/whole-search.ts'
 import type {CrashState} from '../trace/timeline.ts'
@@ -29,9 +31,9 @@ export class Severity {
 
   /** Returns why a finding does not fail the run, or undefined if it does. */
   whyWarning(finding: Rated): WarningReason | undefined {
-    const {fileSystem, accepted} = this.#request
+    const {accepted} = this.#request
     if (finding.isRepaired) return 'repaired'
-    if (!finding.fileSystems.includes(fileSystem)) return 'other file system'
+    if (!this.#counts(finding.fileSystems)) return 'other file system'
     if (this.#policy.isOtherBug?.(finding) && !this.#ofOwnCrash.has(this.#keys.of(finding))) return 'other bug'
     const isAccepted = accepted && !finding.isUnconfirmed && reasonFor(signatureOf(finding), accepted)
     return isAccepted ? 'accepted' : undefined
@@ -47,9 +49,13 @@ export class Severity {
     return isOnlyOfPosix && !this.#policy.warnsOfDirectories && culprit?.cause === 'directory-not-synced'
   }
 
-  /** Says whether the file system of the run can leave this state. */
+  /** Says whether a file system of the run can leave this state. */
   isPossible(state: CrashState): boolean {
-    return fileSystemsAllowing(state).includes(this.#request.fileSystem)
+    return this.#counts(fileSystemsAllowing(state))
+  }
+
+  #counts(allowing: readonly FileSystemModel[]): boolean {
+    return countedFileSystems(this.#request).some(one => allowing.includes(one))
   }
 
   /**

@@ -9,6 +9,7 @@ import type {
   KnownFinding,
   OriginalProgram,
 } from '../../contracts/crash-search.ts'
+import {fileSystemWords} from '../../contracts/power-loss.ts'
 import {withAcceptance} from '../../judge/accepted-findings.ts'
 import {fail, type Judgement, labelled, unknown} from '../../judge/verdict.ts'
 import {siteOf} from '../trace/sites.ts'
@@ -129,8 +130,10 @@ export function describeOthers([first, ...others]: SameFix): string[] {
 }
 
 export function describeFileSystems({fileSystems}: Finding): string {
-  const real = fileSystems.filter(model => model !== 'posix').map(model => (model === 'xfs' ? 'XFS' : model))
-  return real.length > 0 ? `possible on ${real.join(' and ')}` : 'possible on a file system that guarantees only POSIX'
+  const real = fileSystems.filter(model => model !== 'posix')
+  return real.length > 0
+    ? `possible on ${fileSystemWords(real)}`
+    : 'possible on a file system that guarantees only POSIX'
 }
 
 function describeWarning(why: WarningReason, {fileSystems}: Finding): string {

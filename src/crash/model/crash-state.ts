@@ -1,7 +1,7 @@
 // Applies the rules for one disk to all the nodes of a crash state.
 import type {NodeId} from '../../base/ids.ts'
 import {FILE_SYSTEM_MODELS, type FileSystemModel} from '../../contracts/power-loss.ts'
-import {type CrashState, cutOf, type Occurrence} from '../trace/timeline.ts'
+import {type CrashState, cutOf, type Occurrence, type Timeline} from '../trace/timeline.ts'
 import {fileSystemsOf, isTorn, type Loss, lossOf, restrictLoss, type Variant} from './power-loss.ts'
 
 /** An operation that does not survive whole. */
@@ -47,6 +47,12 @@ export function lostSteps({losses}: CrashState): LostStep[] {
   for (const [node, loss] of losses)
     for (const [step, remainder] of loss) lost.push({node, step, isTorn: isTorn(remainder) || remainder.keepsSize})
   return lost.sort((a, b) => a.step.operation.endedMs - b.step.operation.endedMs || a.step.index - b.step.index)
+}
+
+/** Says whether an earlier power loss of this trace was planned for XFS. Its further ones must then be, too. */
+export function followsLossOnXfs({origin}: Timeline): boolean {
+  if (!origin) return false
+  return (origin.losses.size > 0 && origin.variant?.fileSystem === 'xfs') || followsLossOnXfs(origin.timeline)
 }
 
 /** The models that allow this state, and the first crash that led to it. */

@@ -7,6 +7,7 @@ import type {Variant} from '../model/power-loss.ts'
 import type {TracedEvent} from '../trace/event.ts'
 import {killAfter, killAt, type Occurrence, type Timeline} from '../trace/timeline.ts'
 import {crashBeforeStop, momentAfter, powerLossAt, singleChange} from './crashes.ts'
+import {isOnlyOnXfs} from './file-systems.ts'
 import {neighboursOf} from './regression.ts'
 import type {Crash, PlanOptions} from './task.ts'
 
@@ -34,13 +35,17 @@ export function* crashesDuring(
   // While one replica is away, a program that acknowledges before its fsync promises nothing after a power loss.
   const variant: Variant | undefined =
     options.powerLoss === 'all-nodes' ? {loses: 'everything', fileSystem: options.fileSystem} : undefined
-  for (const {node, atMs} of moments) yield {kill: killAt(timeline, node, atMs), variant, isRequired: true}
+  const onEach = (crash: EventCrash): EventCrash[] => {
+    const onXfs = variant && options.addsXfs && {...crash, variant: {...variant, fileSystem: 'xfs'} as const}
+    return onXfs && isOnlyOnXfs(onXfs) ? [crash, onXfs] : [crash]
+  }
+  for (const {node, atMs} of moments) yield* onEach({kill: killAt(timeline, node, atMs), variant, isRequired: true})
   yield {...crashBeforeStop(timeline, options), isRequired: moments.length === 0}
   for (const [nth, at] of (operations ? distinctOperations(timeline, operations) : []).entries()) {
     const marks = {isRequired: moments.length === 0 && nth < OPERATIONS.required, isLocal: true} as const
     if (isChange(at.step)) yield {kill: killAfter(timeline, at), ...marks}
     if (!variant) continue
-    yield {...powerLossAt(timeline, at, variant), ...marks}
+    yield* onEach({...powerLossAt(timeline, at, variant), ...marks})
     if (at.step.entries.length > 0)
       yield {
         ...singleChange(momentAfter(timeline, at), 'others', {step: at.step}, options),

@@ -2,6 +2,7 @@
 // which a wrong fix would show.
 
 import type {CrashSelector, ExpectedFinding} from '../../contracts/crash-search.ts'
+import type {FileSystemModel} from '../../contracts/power-loss.ts'
 import {WORKLOAD_NAMES} from '../../contracts/workload-names.ts'
 import {isTear, nameOfSite, TEARS, type Variant} from '../model/power-loss.ts'
 import {filesOf, matchesSite, siteName, siteOf} from '../trace/sites.ts'
@@ -76,8 +77,9 @@ export function regressionGroups(
     .filter(one => !one.isWarning && options.keeps !== 'none' && isWanted(one))
     .map(one => (options.hasOptional ? one : {...one, optional: undefined}))
   if (!options.hasFirstStep) return others
-  const firstCrashes = after?.fault && !timeline.origin ? sameCrash(timeline, after, options) : []
-  const [own, ...similar] = canHaveIt && file !== undefined ? sameCrash(timeline, selector, options) : []
+  const ofOwnCrash = {...options, fileSystem: finding?.fileSystem ?? options.fileSystem}
+  const firstCrashes = after?.fault && !timeline.origin ? sameCrash(timeline, after, ofOwnCrash) : []
+  const [own, ...similar] = canHaveIt && file !== undefined ? sameCrash(timeline, selector, ofOwnCrash) : []
   const nearest = own || timeline.origin ? [] : nearestCrashes(planned, onFile)
   const firstStep = [...firstCrashes, ...(own ? [{...own, isOwnCrash: true}] : []), ...similar, ...nearest]
   return [...firstStep.map(group => ({...group, isOfFirstStep: true})), ...others]
@@ -132,7 +134,8 @@ function sameCrash(timeline: Timeline, selector: CrashSelector, options: Regress
   if (fault === 'all-nodes') return group('kill of each node', moments, one => [killsAt(timeline, one)])
   if (fault === 'kill')
     return group('kill', moments, one => [{kill: killAfter(timeline, one), writes: finding?.writes}])
-  const variants = variantsOf(finding, options)
+  const {fileSystem} = options
+  const variants = variantsOf(finding, fileSystem)
   const onAllNodes = options.powerLoss === 'all-nodes'
   const lasting = variants.filter(variant => !isTear(variant))
   return [
@@ -141,13 +144,13 @@ function sameCrash(timeline: Timeline, selector: CrashSelector, options: Regress
       variants.map(variant => ({...powerLossAt(timeline, one, variant), onAllNodes: onAllNodes && !isTear(variant)})),
     ),
     ...group('loss at the last moment', finding?.lost ? at(finding.lost) : [], one =>
-      lasting.map(variant => ({kill: lastMoment(timeline, one, options.fileSystem), variant, onAllNodes})),
+      lasting.map(variant => ({kill: lastMoment(timeline, one, fileSystem), variant, onAllNodes})),
     ),
   ]
 }
 
 /** The kind of loss that was found, and the loss of the guilty site alone. */
-function variantsOf(finding: ExpectedFinding | undefined, {fileSystem}: PlanOptions): Variant[] {
+function variantsOf(finding: ExpectedFinding | undefined, fileSystem: FileSystemModel): Variant[] {
   const {variant = 'everything', lost: site, change} = finding ?? {}
   const single = change ? (['one', 'others'] as const).map(loses => ({loses, ...change, fileSystem})) : []
   const plain = (['everything', 'nothing', 'data', 'zeroed', ...TEARS] as const).map(loses => ({loses, fileSystem}))

@@ -2,6 +2,7 @@
 import {createHash} from 'node:crypto'
 import type {FileSystemModel} from '../../contracts/power-loss.ts'
 import {partCounts} from '../model/changes.ts'
+import {followsLossOnXfs} from '../model/crash-state.ts'
 import {persistedAt} from '../model/loss.ts'
 import {PAGE_BYTES} from '../model/sparse-file.ts'
 import {grows, isChange, type Step} from '../model/step.ts'
@@ -19,7 +20,8 @@ const PARTS_MAX = 3
  */
 export function shapeOf(recovery: Timeline, fileSystem: FileSystemModel): string {
   const followsError = recovery.origin?.timeline.injected !== undefined
-  const features: unknown[] = [recovery.script, followsError, inheritedDamageOf(recovery)]
+  const isPlannedForXfs = fileSystem === 'ext4' && followsLossOnXfs(recovery)
+  const features: unknown[] = [recovery.script, followsError, isPlannedForXfs, inheritedDamageOf(recovery)]
   for (const [node, disk] of recovery.disks) {
     const own = recovery.ownSteps(node)
     const first = disk.steps.length - own.length

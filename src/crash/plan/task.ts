@@ -21,6 +21,8 @@ export interface PlanOptions extends PromisedDurability {
   /** The search has no time for the states that can give only a warning, so they need not be planned. */
   omitsWarnings?: boolean
   fileSystem: FileSystemModel
+  /** With ext4: the states that only XFS allows count too. */
+  addsXfs?: boolean
 }
 
 /** A kill, and how it becomes a power loss. The survivors are chosen when it is run, around the bugs known by then. */

@@ -19,7 +19,7 @@ export interface KillAction {
   powerLoss?: boolean
   seed?: string
   losesAll?: boolean
-  /** Absent: POSIX for the contents of files, while directory changes that ext4 has committed are kept. */
+  /** Absent: ext4 or XFS, as the seed decides. With `losesAll`, the one that undoes more. */
   fileSystem?: FileSystemModel
   /** The same as `fileSystem: 'posix'`. */
   strictNames?: boolean

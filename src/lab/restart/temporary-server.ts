@@ -23,7 +23,7 @@ const ALL = {role: 'all'} as const
 
 export interface ServerOptions {
   engine: Engine
-  fileSystem: FileSystemModel
+  fileSystem?: FileSystemModel
   /** Takes the server when its user has closed it. */
   release(server: TemporaryServer): Promise<void>
 }

@@ -10,6 +10,7 @@ import type {Circumstances} from '../../judge/conclusion.ts'
 import {openWords} from '../../judge/open-work.ts'
 import {type Outcome, outcomeOf, worstLoss} from '../../judge/verdict.ts'
 import {distinctFailures} from '../../report/distinct-failures.ts'
+import {limitWords} from '../../report/limit-words.ts'
 import {type Report, runName, type SideBySide, type SummaryReport, verdictsOf} from '../../report/report.ts'
 import {concluded, hasWarning, STRICT_WORDS, workOfStoredRun} from '../../report/run-work.ts'
 import {sideBySide} from '../../report/side-by-side.ts'
@@ -121,5 +122,7 @@ export function totalsLine(summary: SummaryReport, ruledOut = 0, columns?: numbe
   const searches = coverage ? [coverage] : runs.flatMap(run => run.coverage ?? [])
   if (searches.length === 0) return wrapText(isComplete ? `${line}; no crash search` : line, columns)
   const covered = searches.length === 1 ? briefCoverage(searches[0]) : sitesWords(searches)
+  const limits = limitWords(searches.flatMap(one => one.limits ?? []))
+  if (limits) return wrapText(`${line};${isOpen ? ' checked:' : ''} ${covered}; ${limits}`, columns)
   return withCommand(`${line};${isOpen ? ' checked:' : ''}`, covered, columns)
 }

@@ -68,12 +68,15 @@ export function losePower(
   by: Requester,
   {journal}: {journal: Journal},
 ): PowerLostFact[] {
+  // All nodes get the same one, so that one file system allows the whole result.
+  const drawn = new SeededRandom(`${seed}/file system`).below(2) === 0 ? 'ext4' : 'xfs'
+  const model = fileSystem ?? (all ? undefined : drawn)
   return who.flatMap(n => {
     const {node, dataDir, unsyncedDir} = n.config
     if (n.running || unsyncedDir === undefined) return []
     const random = new SeededRandom(`${seed}/${node}`)
     const loss = hasJournal(unsyncedDir)
-      ? cutPowerOfProgram(dataDir, unsyncedDir, random, {all, fileSystem, nowMs: diedWallMs})
+      ? cutPowerOfProgram(dataDir, unsyncedDir, random, {all, fileSystem: model, nowMs: diedWallMs})
       : cutPower(dataDir, unsyncedDir, random, {all})
     const fact: PowerLostFact = {fact: 'power lost', node, drawnBy: all ? 'all' : {seed}, ...loss}
     const text = describeFact(fact).map(line => line.trim())

@@ -29,6 +29,7 @@ import {type Undone, undoNames, unsyncedByPosix} from './undo-names.ts'
 export interface PowerLossOptions {
   /** Discards everything that the model permits, instead of a random part. */
   all?: boolean
+  /** Default: ext4. With `all`, XFS instead if it can undo more names. */
   fileSystem?: FileSystemModel
   /** The time of the power loss. */
   nowMs?: number
@@ -47,7 +48,8 @@ export function cutPowerOfProgram(root: string, side: string, random: Random, o:
   const draw = (): Kept => (losesAll ? 'none' : drawKept(random))
   // Drawn by POSIX, a loss in many files would hardly ever be one that ext4 can leave.
   const isNarrowed = o.fileSystem === 'posix' && !o.all && random.below(3) === 0
-  const fileSystem = isNarrowed ? 'ext4' : (o.fileSystem ?? DEFAULT_FILE_SYSTEM)
+  const losesMoreOnXfs = (): boolean => disk.unsyncedNames('xfs').length > disk.unsyncedNames('ext4').length
+  const fileSystem = isNarrowed ? 'ext4' : (o.fileSystem ?? (o.all && losesMoreOnXfs() ? 'xfs' : DEFAULT_FILE_SYSTEM))
   const rules = RULES[fileSystem]
   const names = disk.unsyncedNames(fileSystem)
   if (rules.hasJournal) {
