@@ -180,6 +180,10 @@ export interface CrashCoverage {
   sensitivity?: Sensitivity
   /** What the verdict does not cover. */
   limits?: Limit[]
+  /** A state has counted if one of these allows it. Absent without power losses, and up to version 0.6.0. */
+  fileSystems?: FileSystemModel[]
+  /** The number of warnings of a damaged node whose cluster recovers. */
+  hiddenDamage?: number
   /** The required scripts that were not traced, so that their sites are not listed. */
   untraced?: string[]
   /** The scripts that a pass does not need, and for which there was no time or no usable trace. */

@@ -1,13 +1,13 @@
 // The entry point of the crash search. docs/internals/crash-search.md explains its stages.
 import {createHash} from 'node:crypto'
 import type {Continuation, CrashSelector} from '../contracts/crash-search.ts'
-import {DEFAULT_FILE_SYSTEM} from '../contracts/power-loss.ts'
 import {earlierProgress} from './continuation/earlier-runs.ts'
 import type {Identity} from './continuation/progress-file.ts'
 import {SearchRecord} from './continuation/search-record.ts'
 import {type FirstTrace, TRACE_MS, traceFirst, traceFor} from './first-trace.ts'
 import type {SearchHost} from './host.ts'
 import {choosePlan} from './plan/choose-plan.ts'
+import {fileSystemOptions} from './plan/file-systems.ts'
 import {firstScriptFor} from './plan/selected-sites.ts'
 import {checkAndDiagnose} from './scheduling/workers.ts'
 import {type SearchOptions, SearchState} from './search-state.ts'
@@ -69,7 +69,7 @@ export class CrashSearch {
   /** The regression tests of one command have the same wider search, so a folder of them needs it only once. */
   #hasHadWiderSearch({program}: Subject, selector: CrashSelector): boolean {
     if (!program.command || this.#host.noShortcuts) return false
-    const parts = [program.command, selector.finding?.fileSystem]
+    const parts = [program.command, fileSystemOptions(this.#host.fileSystem, selector)]
     const key = createHash('sha1').update(JSON.stringify(parts)).digest('hex')
     const hasHadIt = this.#host.passedSearches?.includes(key) ?? false
     if (hasHadIt) this.notes.push('The wider search has passed in an earlier test of this command.')
@@ -81,10 +81,9 @@ export class CrashSearch {
     const {signal, endsAtWallMs, shard, failFast, accepted, allowsDataLoss, noShortcuts} = this.#host
     // The time limit includes the first trace.
     const forMs = endsAtWallMs === undefined ? this.#host.forMs : first.tookMs + Math.max(0, endsAtWallMs - Date.now())
-    const fileSystem = selector?.finding?.fileSystem ?? this.#host.fileSystem ?? DEFAULT_FILE_SYSTEM
     return {
       ...first.subject.promise,
-      fileSystem,
+      ...fileSystemOptions(this.#host.fileSystem, selector),
       forMs,
       shard,
       failFast,

@@ -2,7 +2,6 @@
 
 import {optimiseNow} from '../../base/tuning/optimise-later.ts'
 import type {Continuation, CrashProgram, CrashSelector} from '../../contracts/crash-search.ts'
-import {DEFAULT_FILE_SYSTEM} from '../../contracts/power-loss.ts'
 import {KNOWN_FINDINGS} from '../../engines/known-findings.ts'
 import type {CrashStates} from '../../lab/crash-states-api.ts'
 import {CrashSearch, type SearchHost} from '../search.ts'
@@ -81,9 +80,9 @@ export class CommandCrashStates implements CrashStates {
   }
 
   async #openRecord(): Promise<void> {
-    const {recorded, fileSystem = DEFAULT_FILE_SYSTEM} = this.#context
+    const {recorded, fileSystem} = this.#context
     if (!recorded || this.#search.record) return
-    const identity = await identityOf(this.command, {'--file-system': fileSystem})
+    const identity = await identityOf(this.command, fileSystem ? {'--file-system': fileSystem} : {})
     this.#search.openRecord(identity, recorded.continuation)
   }
 }

@@ -3,6 +3,7 @@ import {some} from '../../base/lists.ts'
 import {count} from '../../base/plural.ts'
 import {formatCount} from '../../base/units.ts'
 import type {CrashCoverage, CrashFault} from '../../contracts/crash-search.ts'
+import {fileSystemWords} from '../../contracts/power-loss.ts'
 import {isCovered} from '../check/coverage.ts'
 import {siteName} from '../trace/sites.ts'
 
@@ -40,11 +41,21 @@ export function crashesWords({states, screened = 0}: CrashCoverage): string {
   return `${formatCount(states + screened)} crashes (${formatCount(states)} on the whole cluster)`
 }
 
-/** For the last line of a run. It has the crashes if they are of two kinds. */
+/**
+ * For the last line of a run. It has the crashes if they are of two kinds, and the file system if the user has chosen
+ * one.
+ */
 export function briefCoverage(coverage: CrashCoverage): string {
-  const {screened, extent, work = []} = coverage
-  const words = `${screened ? `${crashesWords(coverage)} at ` : ''}${sitesWords([coverage])}`
-  return extent && work.every(({result}) => result !== 'open') ? `${words}, ${EXTENTS[extent]}` : words
+  const {screened, extent, work = [], fileSystems, hiddenDamage} = coverage
+  return [
+    screened && `${crashesWords(coverage)} at `,
+    sitesWords([coverage]),
+    extent && work.every(({result}) => result !== 'open') && `, ${EXTENTS[extent]}`,
+    fileSystems?.length === 1 && `, on ${fileSystemWords(fileSystems)}`,
+    hiddenDamage && '; replication hides damage',
+  ]
+    .filter(Boolean)
+    .join('')
 }
 
 /** `120 crash states at 8 of 82 sites` */

@@ -48,6 +48,8 @@ export function addShards(shards: readonly CrashCoverage[], count: number): Cras
     extent: (shards.find(shard => shard.extent === 'each kind of state') ?? shards.at(0))?.extent,
     sensitivity: shards.find(shard => shard.sensitivity)?.sensitivity,
     limits: limits.size > 0 ? [...limits.values()] : undefined,
+    fileSystems: shards.at(0)?.fileSystems,
+    hiddenDamage: sum(shard => shard.hiddenDamage) || undefined,
     sites,
     events: shards.some(shard => shard.events) ? shards.flatMap(shard => shard.events ?? []) : undefined,
     covered: sites.filter(isCovered).length,

@@ -15,6 +15,7 @@ import {isCovered} from '../check/coverage.ts'
 import {describeCause} from '../diagnosis/causes.ts'
 import {describeState} from '../finding/describe.ts'
 import {nameOfBug} from '../finding/other-bug.ts'
+import {countedFileSystems} from '../plan/file-systems.ts'
 import type {SearchState} from '../search-state.ts'
 import {sensitivityItem, sensitivityNotes} from '../sensitivity/verdict.ts'
 import {isOptional} from '../subject.ts'
@@ -48,6 +49,8 @@ export function coverageOf(search: SearchState): CrashCoverage {
     extent: coversProgram ? traces.extent : undefined,
     sensitivity: Object.values(sensitivity).some(Boolean) ? sensitivity : undefined,
     limits: limits.length > 0 ? limits : undefined,
+    fileSystems: options.powerLoss && countedFileSystems(options),
+    hiddenDamage: search.findings.all.filter(one => one.isRepaired).length || undefined,
     sites,
     events: eventsOf(search, work),
     covered,

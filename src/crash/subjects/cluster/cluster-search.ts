@@ -2,7 +2,6 @@
 
 import {ChronikError, EXIT, UsageError} from '../../../base/errors.ts'
 import type {Continuation} from '../../../contracts/crash-search.ts'
-import {DEFAULT_FILE_SYSTEM} from '../../../contracts/power-loss.ts'
 import {KNOWN_FINDINGS} from '../../../engines/known-findings.ts'
 import type {About} from '../../../judge/evidence.ts'
 import type {CrashSelector, CrashStates} from '../../../lab/crash-states-api.ts'
@@ -79,7 +78,7 @@ export class LabCrashStates implements CrashStates {
   }
 
   async #openRecord(cluster: TracedCluster): Promise<void> {
-    const {recorded, fileSystem = DEFAULT_FILE_SYSTEM} = this.#context
+    const {recorded, fileSystem} = this.#context
     if (!recorded || this.#search.record) return
     const flags = {'--file-system': fileSystem, '--promise': recorded.promise}
     const files = this.#context.workloads.map(({file}) => file)
