@@ -18,7 +18,13 @@ export interface Workload {
 /** Runs workloads side by side. */
 export class Workloads {
   readonly #running = new Map<Workload, {stop: AbortController; done: Promise<void>}>()
+  readonly #ended = new Set<Workload>()
   #isClosed = false
+
+  /** Every workload that was started has returned from `run`, or has thrown. */
+  get haveEnded(): boolean {
+    return [...this.#running.keys()].every(workload => this.#ended.has(workload))
+  }
 
   async start(workload: Workload): Promise<void> {
     await workload.setup()
@@ -30,8 +36,9 @@ export class Workloads {
     const stop = new AbortController()
     if (this.#isClosed) stop.abort()
     const done = workload.run(stop.signal)
+    this.#ended.delete(workload)
     // `stop` reports the error.
-    done.catch(() => undefined)
+    void done.catch(() => undefined).then(() => this.#ended.add(workload))
     this.#running.set(workload, {stop, done})
   }
 

@@ -47,6 +47,7 @@ const POLL_MS = 100
 export const administration: BuiltInWorkload<AdministrationClient> = {
   name: 'administration',
   title: 'every node has the acknowledged topics, consumers and settings',
+  tracedCalls: 200,
   description:
     'Every node has the acknowledged topics, consumers and settings. All replicas are in sync, and each has the records written since its topic was last created, and no older ones.',
   required: ['create', 'configure', 'delete', 'putConsumer', 'deleteConsumer', 'append', 'describe', 'read'],

@@ -145,6 +145,8 @@ export interface WorkloadDefinition<Client extends WorkloadClient = WorkloadClie
   results?: Partial<Record<MethodName<Client>, {safeParse(value: unknown): {success: boolean}}>>
   /** `run` can continue after a `finalRead`, so `load.readWorkloads` can check it in the middle of a lab. */
   isResumable?: boolean
+  /** `crash-points` traces `run` until so many calls have succeeded, however long that takes. Default: 600. */
+  tracedCalls?: number
   /** Runs once, before the first fault. */
   setup?(context: WorkloadContext<Client>): Promise<unknown>
   /** Makes calls until `context.signal` is aborted. */

@@ -11,6 +11,7 @@ import {checkKeys} from './model.ts'
 export const kv: BuiltInWorkload<KvClient> = {
   name: 'kv',
   title: 'each key is linearizable, and ends with the same value through every node',
+  tracedCalls: 350,
   description:
     'The operations on each key have an order that agrees with their results and with real time. Reads may be stale if the store declares that. In the final read, every node returns the latest value.',
   required: ['get', 'put'],

@@ -24,6 +24,7 @@ const nodes = z.array(z.int())
 export const membership: BuiltInWorkload<MembershipCalls> = {
   name: 'membership',
   title: 'changes of replicas complete, and lose nothing',
+  tracedCalls: 150,
   description:
     'Each topic ends with the acknowledged replicas, all in sync and with every acknowledged record. No change is reported complete that adds a node that is down, or leaves fewer complete copies by keeping one.',
   required: ['create', 'append', 'assign', 'describe', 'read'],

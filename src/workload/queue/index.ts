@@ -12,6 +12,7 @@ import {RESULTS} from './results.ts'
 export const queue: BuiltInWorkload<QueueClient> = {
   name: 'queue',
   title: 'a queue delivers each confirmed message until it is acknowledged',
+  tracedCalls: 200,
   description:
     'Every confirmed message is delivered until it is acknowledged, discarded, purged or at the delivery limit. Nothing else is delivered, and each queue drains. A delivery after a confirmed acknowledgement is counted, and fails if the broker rules it out.',
   required: ['create', 'publish', 'receive', 'acknowledge', 'reject'],

@@ -18,6 +18,7 @@ const contents = z.object({records: z.array(z.object({offset: natural, value: z.
 export const removal: BuiltInWorkload<RemovalClient> = {
   name: 'removal',
   title: 'removed records stay removed, and no other record disappears',
+  tracedCalls: 300,
   description:
     'On every replica, records that were purged, deleted or overwritten are absent, and those that no call or limit can have removed are present. Each replica catches up. No offset is used twice, even after a topic was emptied.',
   required: ['create', 'append', 'read'],

@@ -26,6 +26,7 @@ const records = z.array(z.object({offset, value: z.string()}))
 export const retries: BuiltInWorkload<RetriesClient> = {
   name: 'retries',
   title: 'a message that is sent again with its id is stored once',
+  tracedCalls: 150,
   description:
     'A message is stored once if any attempt was acknowledged, at the acknowledged offset, and at most once otherwise.',
   required: ['create', 'openSession', 'publish', 'read'],

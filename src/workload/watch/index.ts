@@ -15,6 +15,7 @@ const change = {key: z.string(), value: z.nullable(z.string()), bytes: natural}
 export const watch: BuiltInWorkload<WatchClient> = {
   name: 'watch',
   title: 'watchers receive each committed change once and in order, and transactions are atomic',
+  tracedCalls: 280,
   description:
     'Each watcher receives the committed changes to its keys once, in order and at their revisions, unless compaction has removed them. A read returns the state at its revision, with all of a transaction or none. Leases keep their keys, and no revision is used twice.',
   required: ['write', 'watch'],

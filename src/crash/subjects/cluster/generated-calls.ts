@@ -3,7 +3,6 @@ import {messageOf} from '../../../base/errors.ts'
 import {SeededRandom} from '../../../base/random.ts'
 import {nodeOf} from '../../../engines/defined/node.ts'
 import {engineOf} from '../../../engines/index.ts'
-import {timeoutClock} from '../../../io/node/timeout-clock.ts'
 import {Catalogue} from '../../../restart/catalogue.ts'
 import {SequenceRun} from '../../../restart/sequence-run.ts'
 import type {EngineCalls} from '../../../restart/server.ts'
@@ -18,7 +17,7 @@ import type {Session} from './session.ts'
 export const GENERATED_SCRIPT = 'generated calls'
 
 const SEQUENCES_PER_ROUND = 8
-const ROUNDS = {max: 5, withinMs: 15_000}
+const ROUNDS_MAX = 5
 /** Sites take a name like this for a generated one, so all scopes share theirs. */
 const SCOPE_PREFIX = 'gen0x'
 
@@ -36,16 +35,13 @@ export async function makeGeneratedCalls(session: Session, source?: ClusterTimel
   const {timeline} = session
   session.phase(GENERATED_SCRIPT)
   const connected = await connect(session)
-  const untilMs = timeoutClock.now() + ROUNDS.withinMs
   try {
     for (let sites = countSites(session), isDone = false; !isDone; ) {
       await session.interruptible(runRound(session, connected, timeline.rounds++))
       await session.write(2)
       const known = sites
       sites = countSites(session)
-      isDone = source
-        ? timeline.rounds >= source.rounds
-        : sites === known || timeline.rounds === ROUNDS.max || timeoutClock.now() > untilMs
+      isDone = source ? timeline.rounds >= source.rounds : sites === known || timeline.rounds === ROUNDS_MAX
     }
   } finally {
     await connected.calls.close?.(connected.client)

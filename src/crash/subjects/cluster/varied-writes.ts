@@ -1,6 +1,5 @@
 // The script that varies the size and the rhythm of the writes, for the code that uniform ones never reach.
 import {setTimeout} from 'node:timers/promises'
-import {timeoutClock} from '../../../io/node/timeout-clock.ts'
 import type {ClusterTimeline} from './cluster-timeline.ts'
 import {countSites} from './scenario.ts'
 import {LOG, type Session} from './session.ts'
@@ -12,19 +11,16 @@ const BURST = {writes: 120, writers: 8}
 const READS = 3
 /** It doubles with each round. */
 const IDLE_MS = 1_200
-const ROUNDS = {max: 4, withinMs: 30_000}
+const ROUNDS_MAX = 4
 
 /** Repeats its round while new sites appear. A replay has as many rounds as its source. */
 export async function varyWrites(session: Session, source?: ClusterTimeline): Promise<void> {
   const {timeline} = session
-  const untilMs = timeoutClock.now() + ROUNDS.withinMs
   for (let sites = countSites(session), isDone = false; !isDone; ) {
     await runRound(session, timeline.rounds++)
     const known = sites
     sites = countSites(session)
-    isDone = source
-      ? timeline.rounds >= source.rounds
-      : sites === known || timeline.rounds === ROUNDS.max || timeoutClock.now() > untilMs
+    isDone = source ? timeline.rounds >= source.rounds : sites === known || timeline.rounds === ROUNDS_MAX
   }
   // A snapshot may have replaced the earlier ones, and a recovery must also find large records in the log.
   await writeLarge(session)

@@ -1,4 +1,5 @@
 // The workloads, in the traced run and after each recovery.
+import {formatDuration} from '../../../base/units.ts'
 import {WORKLOAD_NAMES} from '../../../contracts/workload-names.ts'
 import {timeoutClock} from '../../../io/node/timeout-clock.ts'
 import {runCheck} from '../../../judge/check.ts'
@@ -14,11 +15,10 @@ import {monotonicMs} from '../../tracer/records.ts'
 import {faultsBefore} from './crash-faults.ts'
 import {afterFinalRead, retryMsOf} from './final-read-limit.ts'
 import {placementsOf} from './one-replica.ts'
-import type {Session} from './session.ts'
+import {type Session, Violated} from './session.ts'
 
 const STOP_MS = 2_000
-/** A traced workload ends at the first of these limits. */
-const RUN = {ms: 4_000, calls: 600}
+const DEFAULT_TRACED_CALLS = 600
 const POLL_MS = 20
 
 /** Runs one workload, in a phase that has its name. */
@@ -26,19 +26,24 @@ export async function runWorkload(session: Session, name: string): Promise<void>
   const workloads = (await workloadsOf(session)).filter(({definition}) => definition.name === name)
   if (workloads.length === 0) return
   session.phase(name)
-  await whileRunning(session, workloads, () => awaitCalls(session, RUN.calls))
+  await whileRunning(session, workloads, awaitCalls => awaitCalls(tracedCallsOf(workloads)))
 }
 
-/** Sets up these workloads, runs them until `work` has ended, and stops them. */
+/** The successful calls that a trace of these workloads has together. */
+export function tracedCallsOf(workloads: readonly DefinedWorkload[]): number {
+  return workloads.reduce((sum, {definition}) => sum + (definition.tracedCalls ?? DEFAULT_TRACED_CALLS), 0)
+}
+
+/** Sets up these workloads, runs them until `work` has ended, and stops them. `work` can wait for their calls. */
 export async function whileRunning(
   session: Session,
   workloads: readonly DefinedWorkload[],
-  work: () => Promise<void>,
+  work: (awaitCalls: (count: number) => Promise<void>) => Promise<void>,
 ): Promise<void> {
   const running = new Workloads()
   try {
     await session.interruptible(Promise.all(workloads.map(workload => running.start(workload))))
-    await work()
+    await work(count => session.interruptible(awaitSuccesses(session, running, count)))
     await session.interruptible(Promise.all(workloads.map(workload => running.stop(workload, STOP_MS))))
   } finally {
     running.close()
@@ -47,12 +52,22 @@ export async function whileRunning(
   }
 }
 
-/** Waits for so many more calls of the running workloads, or for the time of a traced workload. */
-export function awaitCalls(session: Session, count: number): Promise<void> {
-  const {timeline, ended} = session
-  const wanted = timeline.calls.length + count
-  const isDone = (): boolean => ended.aborted || timeline.calls.length >= wanted
-  return session.interruptible(timeoutClock.until(isDone, {withinMs: RUN.ms, everyMs: POLL_MS}))
+/**
+ * Waits until so many more calls have succeeded, or the workloads have no more to make. A slow program thus gets the
+ * same trace as a quick one. The clock only detects a program that has stalled, which leaves no usable trace.
+ */
+async function awaitSuccesses(session: Session, running: Workloads, count: number): Promise<void> {
+  const {timeline, ended, limitMs} = session
+  const firstCall = timeline.calls.length
+  const successes = (): number => timeline.calls.slice(firstCall).filter(call => call.result === 'ok').length
+  const isOver = (): boolean => ended.aborted || running.haveEnded
+  for (let known = 0; known < count && !isOver(); known = successes()) {
+    const hasProgress = (): boolean => isOver() || successes() > known
+    if (await timeoutClock.until(hasProgress, {withinMs: limitMs, everyMs: POLL_MS})) continue
+    const error = timeline.calls.slice(firstCall).findLast(call => call.error)?.error
+    const stall = `after ${known} of ${count} calls of a workload, none succeeds for ${formatDuration(limitMs)}`
+    throw new Violated('unavailable', error ? `${stall}: ${error}` : stall)
+  }
 }
 
 /** The verdicts of the workloads that had begun before the crash, by name. */

@@ -5,11 +5,11 @@ import {count} from '../../../../base/plural.ts'
 import type {TracedEvent} from '../../../trace/event.ts'
 import {monotonicMs} from '../../../tracer/records.ts'
 import type {Session} from '../session.ts'
-import {awaitCalls, whileRunning, workloadsOf} from '../workloads.ts'
+import {tracedCallsOf, whileRunning, workloadsOf} from '../workloads.ts'
 import {Missed, RaftGroup} from './raft-group.ts'
 
-/** For each workload. */
-const CALLS = {before: 60, during: 400}
+/** For each workload, before the follower leaves. */
+const FIRST_CALLS = 60
 
 export async function missWorkloads(session: Session, event: TracedEvent): Promise<string> {
   const group = new RaftGroup(session)
@@ -22,14 +22,14 @@ export async function missWorkloads(session: Session, event: TracedEvent): Promi
   let start = async (): Promise<void> => undefined
   let leftAtMs = Infinity
   session.phase('all workloads')
-  await whileRunning(session, workloads, async () => {
-    await awaitCalls(session, CALLS.before * workloads.length)
+  await whileRunning(session, workloads, async awaitCalls => {
+    await awaitCalls(FIRST_CALLS * workloads.length)
     session.phase('the absence of a follower')
     start = await group.stop([node])
     leftAtMs = monotonicMs()
     // The workloads' own groups may need an election first.
     await group.write(1)
-    await awaitCalls(session, CALLS.during * workloads.length)
+    await awaitCalls(tracedCallsOf(workloads))
   })
   const missed = calls.filter(({result, invokedAtMs}) => result === 'ok' && invokedAtMs > leftAtMs).length
   const startPeers = await group.stop([leader, ...others])

@@ -1,7 +1,6 @@
 // A follower is away until its peers have compacted their logs, and then receives a snapshot.
 import {formatCount} from '../../../../base/units.ts'
 import {contractOf} from '../../../../engines/index.ts'
-import {timeoutClock} from '../../../../io/node/timeout-clock.ts'
 import {firstWritesSoFar} from '../../../trace/acknowledgements.ts'
 import type {TracedEvent} from '../../../trace/event.ts'
 import {shownPath} from '../../../trace/sites.ts'
@@ -19,8 +18,7 @@ const ABSENCES = [
   {writes: 1_500, restartsPeers: true},
   {writes: 12_000, restartsPeers: false},
 ]
-const ABSENCE_MS_MAX = 20_000
-const BATCH = {writes: 100, writers: 8}
+const WRITERS = 8
 
 const WRONGLY_DECLARED =
   'The engine declares that it sends no snapshots, but a follower got one, which was tested. Remove that rule.'
@@ -32,14 +30,10 @@ export class DeclaredAbsent extends Unreachable {}
 export async function installSnapshot(session: Session, event: TracedEvent): Promise<string> {
   const group = new RaftGroup(session)
   const {timeline} = session
-  let longest = 0
-  let writeMs = 0
   const isDeclaredAbsent = contractOf(session.cluster.lab.snapshot()).rules.sendsSnapshots === false
   // The log of a partition may be its data, which no number of writes compacts.
   const absences = isDeclaredAbsent || session.cluster.lab.has('partition-leaders') ? ABSENCES.slice(0, -1) : ABSENCES
   for (const {writes, restartsPeers} of absences) {
-    // An absence that the time limit would end long before its last write shows no more than the one before it.
-    if (!restartsPeers && writes * writeMs > 2 * ABSENCE_MS_MAX) break
     const {
       leader,
       followers: [node, ...others],
@@ -48,11 +42,7 @@ export async function installSnapshot(session: Session, event: TracedEvent): Pro
     session.phase('the absence of a follower')
     const start = await group.stop([node])
     const leftAtMs = monotonicMs()
-    let missed = 0
-    const beganMs = timeoutClock.now()
-    for (; missed < writes && timeoutClock.now() < beganMs + ABSENCE_MS_MAX; missed += BATCH.writes)
-      await group.write(BATCH.writes, {writers: BATCH.writers})
-    ;[longest, writeMs] = [Math.max(longest, missed), (timeoutClock.now() - beganMs) / missed]
+    await group.write(writes, {writers: WRITERS})
     if (restartsPeers) {
       const startPeers = await group.stop([leader, ...others])
       await startPeers()
@@ -71,13 +61,13 @@ export async function installSnapshot(session: Session, event: TracedEvent): Pro
     if (write) {
       if (isDeclaredAbsent) timeline.caveats.add(WRONGLY_DECLARED)
       event.operations.nearMs = write.operation.endedMs
-      return `n${node} missed ${formatCount(missed)} writes, and received them in ${shownPath(write.operation.path)} instead of its log`
+      return `n${node} missed ${formatCount(writes)} writes, and received them in ${shownPath(write.operation.path)} instead of its log`
     }
     if (!isDeclaredAbsent && restartsPeers && firstWritesSoFar(timeline, node).size === 0)
       throw new Unreachable('records are not stored verbatim, so the trace cannot tell a snapshot from entries')
   }
   if (isDeclaredAbsent) throw new DeclaredAbsent('the engine declares that it sends no snapshots, and none was seen')
   throw new Unreachable(
-    `a follower that had missed ${formatCount(longest)} writes was not seen to get a snapshot; let the program compact its log sooner, or declare rules: {sendsSnapshots: false}`,
+    `a follower that had missed ${formatCount(absences[absences.length - 1].writes)} writes was not seen to get a snapshot; let the program compact its log sooner, or declare rules: {sendsSnapshots: false}`,
   )
 }
