@@ -191,7 +191,6 @@ export default lab(
         'term-monotonic',
         'commit-monotonic',
         'same-state',
-        'leader-has-committed',
         'hard-state-recovered',
         'entries-recovered',
       )
@@ -262,7 +261,6 @@ export default lab(
         'term-monotonic',
         'commit-monotonic',
         'same-state',
-        'leader-has-committed',
         'hard-state-recovered',
         'entries-recovered',
       )

@@ -155,7 +155,6 @@ export default lab(
           'writes-resume',
           'one-leader-per-term',
           'commit-monotonic',
-          'leader-has-committed',
         )
         note(`${tried} writes attempted`)
       },
@@ -185,7 +184,6 @@ export default lab(
           'entries-recovered',
           'one-leader-per-term',
           'commit-monotonic',
-          'leader-has-committed',
         )
       },
     )

@@ -13,6 +13,13 @@ export type LimitId =
   | 'untraced-operations'
   | 'power-loss-of-all-nodes'
   | 'memory-disk'
+  | 'votes'
+  | 'last-index'
+  | 'missed-moment'
+  | 'stale-reads'
+  | 'late-requests'
+  | 'service-risks'
+  | 'service-blind-spots'
 
 /** Something that a run has not tested, and in which the program could lose what it has promised. */
 export interface Limit {

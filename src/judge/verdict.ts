@@ -2,6 +2,7 @@ import type {Signature} from '../contracts/accepted-findings.ts'
 import type {Need, UnmetNeed} from '../contracts/capabilities.ts'
 import type {CrashFinding} from '../contracts/crash-search.ts'
 import type {KillTrace} from '../contracts/kill-trace.ts'
+import type {Limit} from '../contracts/limits.ts'
 import type {RestartCounts, RestartFinding} from '../contracts/restart-case.ts'
 import type {WorkItem} from '../contracts/work.ts'
 import type {EventNumber} from './evidence.ts'
@@ -71,6 +72,8 @@ export interface Verdict {
   loss?: DataLoss
   /** With `not applicable`: the capability or fault that the cluster does not offer. */
   lacks?: Need
+  /** What a pass of the run does not cover because of this verdict. */
+  limit?: Limit
   /** With `unknown`: the part of the reason that other verdicts may share. Absent: all of `because`. */
   cause?: string
   /** The code of the error that ended the step, if this verdict reports one. */
@@ -107,6 +110,9 @@ export type Judgement = Omit<Verdict, 'check' | 'title' | 'again'>
 
 /** Why a check is unknown when its wait was shortened. */
 export const STALLED = 'the cluster stalled after an earlier failure, and was not waited for again'
+
+/** Why a check is unknown when an interrupt may have made it fail. */
+export const INTERRUPTED = 'the run was interrupted before this was decided'
 
 /** A result as it is displayed. */
 export type Outcome = Result | 'lost' | 'warning' | 'accepted' | 'partial'
@@ -194,6 +200,11 @@ export function unknown(parts: Parts): Judgement {
 
 export function notApplicable(because: string): Judgement {
   return judgement('not applicable', {expected: '', seen: '', because})
+}
+
+/** The check does not apply, and the last line names that as a limit of the run's verdict. */
+export function notTested(limit: Limit): Judgement {
+  return {...notApplicable(limit.why), limit}
 }
 
 export function notOffered({need, reason}: UnmetNeed): Judgement {

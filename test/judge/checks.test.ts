@@ -747,7 +747,7 @@ const SCENARIOS: Record<string, Trial> = {
     rejects: {
       'two leaders in one term': {
         evidence: {changes: [change(1, {role: 'leader'}), change(2, {role: 'leader'})]},
-        seen: /n1 leader of __raft_metadata\/0 at term 4 and n2/,
+        seen: /n1 and n2 both lead __raft_metadata\/0 in term 4/,
         nodes: [1, 2],
       },
     },
@@ -1513,6 +1513,18 @@ const SCENARIOS: Record<string, Trial> = {
       },
     },
     cannotSee: {'one node alone': {readings: [reading(1, {groups: [group({stateHash: 'aa'})]})]}},
+  },
+  L2v: {
+    accepts: {
+      'a vote that is reported again after a restart': {changes: [change(1, {incarnation: 'old1'}), change(1)]},
+    },
+    rejects: {
+      'a leader that restarts without its vote': {
+        evidence: {changes: [change(1, {incarnation: 'old1', role: 'leader'}), change(1, {vote: 0})]},
+        seen: /n1 __raft_metadata\/0, term 4: a vote for n1, and after its restart no vote/,
+        nodes: [1],
+      },
+    },
   },
   L5: {
     accepts: {

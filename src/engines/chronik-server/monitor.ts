@@ -79,7 +79,8 @@ export class ServerMonitor implements NodeMonitor {
   }
 
   #report(): void {
-    this.#process.changed(this.#group())
+    // Its log gives the last index only at a recovery.
+    this.#process.changed({...this.#group(), unreported: ['lastIndex']})
   }
 
   async #poll(): Promise<void> {

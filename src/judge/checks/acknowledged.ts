@@ -252,7 +252,7 @@ function onDisks(evidence: Evidence, about: About, acks: -1 | 1): Judgement {
       reasons.add(whyGone)
     }
   }
-  const limit = about.losesUnsynced ? '' : ' (the page cache survives a kill; use --power-loss to test fsync)'
+  const limit = about.losesUnsynced ? '' : ' (the page cache survives a kill, so this does not test fsync)'
   if (short.length === 0)
     return pass({expected, seen: `all ${sends.length} on ${usual} or more of ${copies.length} disks${limit}`})
   const seen = (few: readonly Operation[]): string =>

@@ -15,6 +15,7 @@ export {
 export {damageRefused} from './damage.ts'
 export {framesSound, hardStateFits, logWhole, oneVoteATerm, payloadsDecode} from './disk.ts'
 export {leaderInLogs, nothingTakenBack} from './imported.ts'
+export {leaderComplete} from './leader-completeness.ts'
 export {
   commitNeverFalls,
   leaderElected,
@@ -23,7 +24,7 @@ export {
   termNeverFalls,
   writesGoOn,
 } from './live.ts'
-export {leaderComplete, logsMatch, minorityCannotCommit, stateEqual} from './logs.ts'
+export {logsMatch, minorityCannotCommit, stateEqual} from './logs.ts'
 export {membersEqual} from './members.ts'
 export {faultLanded, nobodyDiedAlone} from './process.ts'
 export {entriesRecovered, hardStateRecovered} from './recovered.ts'
@@ -32,3 +33,4 @@ export {snapshotsSound} from './snapshots.ts'
 export {newestValueStays} from './tables.ts'
 export {metadataEqual, topicsAsOrdered} from './topics.ts'
 export {noTransactionHangs, nothingOpenIsRead, transactionsWhole} from './transactions.ts'
+export {voteKept} from './votes.ts'

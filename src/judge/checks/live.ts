@@ -6,7 +6,6 @@ import {brokersOf, controllersOf} from '../../contracts/layout.ts'
 import {outOfSync} from '../../contracts/node-state.ts'
 import {hasCommitIndex, NO_COMMIT_INDEX} from '../../contracts/reported-indexes.ts'
 import {defineCheck, nothingToCheck} from '../check.ts'
-import {wasDamaged} from '../damage.ts'
 import {
   type About,
   type Evidence,
@@ -16,9 +15,8 @@ import {
   type PushedChange,
   type StartRecord,
 } from '../evidence.ts'
-import {mayHaveMoved, wasReplaced} from '../node-changes.ts'
+import {mayBeNewReplica, startsAnew, withoutLateReports} from '../lost-state.ts'
 import {Permissions} from '../promise/permissions.ts'
-import type {Period} from '../promise/timeline.ts'
 import {fail, type Judgement, notApplicable, pass, STALLED, unknown} from '../verdict.ts'
 import {changeCite, changeWords, nodeWords} from '../words.ts'
 import {deathsOf, quorumAgain, withoutQuorum} from './downtime.ts'
@@ -48,7 +46,7 @@ export const oneLeaderATerm = defineCheck({
       return pass({expected, seen: `${count(leaders.size, 'leadership')} observed, each in a different term`})
     return fail({
       expected,
-      seen: some(distinct(twice.map(([a, b]) => `${changeWords(a)} and n${b.node}`))),
+      seen: some(distinct(twice.map(([a, b]) => `n${a.node} and n${b.node} both lead ${a.group} in term ${a.term}`))),
       nodes: distinct(twice.flatMap(([a, b]) => [a.node, b.node])),
       cites: twice.flatMap(pair => pair.map(c => changeCite(c))),
     })
@@ -105,22 +103,6 @@ function termsSeen(e: Pick<EvidenceSet, 'changes' | 'readings'>) {
   return seen.sort((a, b) => a.atMs - b.atMs)
 }
 
-/** A replica that has moved away and back starts from term 0. The embedded broker keeps the state of a former one. */
-function mayBeNewReplica(group: GroupName, between: Period, e: Evidence, about: About): boolean {
-  return about.lacks?.internals !== undefined && group !== metadataGroupOf(about) && mayHaveMoved(e, between)
-}
-
-/**
- * Did a workload delete the group's topic in this period? A restarted node may create a deleted group again, from term
- * 0, until its replay of the metadata reaches the deletion (applyMetaEntries in NATS's jetstream_cluster.go).
- */
-function wasDeletedIn(group: GroupName, {fromMs, toMs}: Period, {calls}: Evidence): boolean {
-  return calls
-    .filter(({workload, f, result}) => workload === 'administration' && f === 'delete' && result === 'ok')
-    .filter(({invokedAtMs, endedAtMs}) => fromMs <= invokedAtMs && endedAtMs <= toMs)
-    .some(({request}) => group.startsWith(`${(request as {topic: string}).topic}/`))
-}
-
 export const termNeverFalls = defineCheck({
   id: 'L2',
   name: 'term-monotonic',
@@ -138,26 +120,11 @@ export const termNeverFalls = defineCheck({
      */
     const kept = new Map<string, TermSeen>()
     const falls: Array<{node: NodeId; text: string}> = []
-    const incarnations = new Map<NodeId, string[]>()
-    const disks = new Map(e.readings.map(r => [r.incarnation, r.live?.directoryId]))
-    const firstSeenMs = new Map<GroupName, number>()
-    for (const s of termsSeen(e)) {
+    const mayStartAnew = startsAnew(e, about)
+    for (const s of withoutLateReports(termsSeen(e))) {
       const key = `${s.node} ${s.group}`
-      const lifetime = {fromMs: firstSeenMs.get(s.group) ?? s.atMs, toMs: s.atMs}
-      firstSeenMs.set(s.group, lifetime.fromMs)
-      const own = incarnations.get(s.node) ?? []
-      // A report of one incarnation may arrive after a report of the next.
-      if (own.includes(s.incarnation) && own.at(-1) !== s.incarnation) continue
-      if (!own.includes(s.incarnation)) incarnations.set(s.node, [...own, s.incarnation])
       const known = newest.get(key)
-      const [was, is] = [known && disks.get(known.incarnation), disks.get(s.incarnation)]
-      // The disk that held the term was replaced or damaged.
-      const isNewDisk = was !== undefined && is !== undefined && was !== is
-      const hasRestarted = known !== undefined && known.incarnation !== s.incarnation
-      const between = {fromMs: known?.atMs ?? s.atMs, toMs: s.atMs}
-      const hasLostDisk = hasRestarted && (wasDamaged(e, s.node, between) || wasReplaced(e, s.node, between))
-      const isDeleted = hasRestarted && wasDeletedIn(s.group, lifetime, e)
-      if (isNewDisk || hasLostDisk || isDeleted || mayBeNewReplica(s.group, between, e, about)) {
+      if (known && mayStartAnew(known, s)) {
         newest.delete(key)
         kept.delete(key)
       }

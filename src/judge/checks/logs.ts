@@ -1,5 +1,5 @@
 import {BLOCK, blockSum} from '../../base/block-sum.ts'
-import {type GroupName, type Index, METADATA_GROUP, type NodeId, type Term} from '../../base/ids.ts'
+import {type GroupName, type Index, METADATA_GROUP, type NodeId} from '../../base/ids.ts'
 import {distinct, some} from '../../base/lists.ts'
 import {majorityOf} from '../../base/majority.ts'
 import {count} from '../../base/plural.ts'
@@ -10,8 +10,8 @@ import {defineCheck} from '../check.ts'
 import type {DiskReading, GroupReading, Operation, PushedChange} from '../evidence.ts'
 import {Permissions} from '../promise/permissions.ts'
 import {replicasOf} from '../replicas.ts'
-import {type Cite, type FaultyEntries, fail, pass, unknown} from '../verdict.ts'
-import {changeCite, nodeWords, placeCite} from '../words.ts'
+import {type Cite, fail, pass, unknown} from '../verdict.ts'
+import {nodeWords, placeCite} from '../words.ts'
 import {newestCopies, termAt} from './disk.ts'
 import {deathsOf, withoutQuorum} from './downtime.ts'
 import {noCommonIndex} from './no-common-index.ts'
@@ -171,101 +171,6 @@ export const logsMatch = defineCheck({
     })
   },
 })
-
-/** What a new leader lacks, and the change that shows that it had been committed. */
-interface Lacking {
-  leader: PushedChange
-  /** The end of its log as a candidate. */
-  end: {index: Index; term?: Term}
-  committed: PushedChange
-}
-
-/**
- * Leader completeness (Raft 5.4.3). A serving leader has committed an entry of its own term, so the log of each later
- * leader ends in that term or a later one, and reaches the highest reported commit index.
- */
-export const leaderComplete = defineCheck({
-  id: 'L5',
-  name: 'leader-has-committed',
-  title: 'a new leader has all committed entries',
-  description: "A new leader's last index and term are at least those committed in earlier terms.",
-  source: 'Raft state',
-  needs: ['raft-state', 'internals'],
-  evidence: ['changes'],
-  judge: ({changes}) => {
-    const expected =
-      "each new leader's last index and last term are at least those of the entries committed in earlier terms"
-    // For each term of each group: the highest committed index that was reported, and a leader that served.
-    const commits = new Map<string, Map<Term, PushedChange>>()
-    const served = new Map<string, Map<Term, PushedChange>>()
-    for (const c of changes) {
-      const of = termsOf(commits, c)
-      if (c.commit > (of.get(c.term)?.commit ?? -1)) of.set(c.term, c)
-      if (c.role === 'leader' && c.serving && c.commit > 0) termsOf(served, c).set(c.term, c)
-    }
-    const last = new Map<string, PushedChange>()
-    const elected = new Set<string>()
-    const lacking: Lacking[] = []
-    let compared = 0
-    for (const c of changes) {
-      const key = `${logOf(c)} ${c.node} ${c.incarnation}`
-      const before = last.get(key)
-      last.set(key, c)
-      if (c.role !== 'leader' || elected.has(`${logOf(c)} ${c.term}`)) continue
-      elected.add(`${logOf(c)} ${c.term}`)
-      const earlier = [...termsOf(commits, c)].filter(([term, reported]) => term < c.term && reported.commit > 0)
-      if (earlier.length === 0) continue
-      compared++
-      // Its log as a candidate, without the first entry that it wrote as leader.
-      const asCandidate = before?.role === 'candidate' && before.term === c.term ? before : undefined
-      const end = {index: (asCandidate ?? c).lastIndex, term: asCandidate?.lastTerm}
-      const most = earlier.map(([, reported]) => reported).reduce((a, b) => (b.commit > a.commit ? b : a))
-      const newest = [...termsOf(served, c)].filter(([term]) => term < c.term).sort(([a], [b]) => b - a)[0]
-      if (end.index < most.commit) lacking.push({leader: c, end, committed: most})
-      else if (newest && end.term !== undefined && end.term < newest[0])
-        lacking.push({leader: c, end, committed: newest[1]})
-    }
-    if (compared === 0)
-      return unknown({
-        expected,
-        seen: 'no leader was elected after a commit',
-        because: 'no leader change was observed',
-      })
-    if (lacking.length === 0)
-      return pass({expected, seen: `${count(compared, 'new leader')}, each with all committed entries`})
-    return fail({
-      expected,
-      seen: some(lacking.map(lackingInWords)),
-      because: "committed entries are missing from the leader's log",
-      nodes: distinct(lacking.map(s => s.leader.node)),
-      entries: lacking.slice(0, 1).map(lackedEntries),
-      lines: lacking.slice(0, 3).map(s => ({label: 'node', text: lackingInWords(s)})),
-      cites: lacking.slice(0, 3).flatMap(s => [changeCite(s.leader), changeCite(s.committed)]),
-    })
-  },
-})
-
-function lackedEntries({leader: {group, node}, end, committed: {commit}}: Lacking): FaultyEntries {
-  return {group, node, indexes: {from: Math.min(end.index + 1, commit), to: commit}, note: 'lacked when elected'}
-}
-
-function lackingInWords({committed, end, leader}: Lacking): string {
-  const leads = `n${leader.node} leads ${leader.group} at term ${leader.term}`
-  if (end.index < committed.commit)
-    return `${leads} with entries up to ${end.index}; n${committed.node} had reported commit ${committed.commit} at term ${committed.term}`
-  return `${leads} with a log that ends in term ${end.term}; n${committed.node} had committed an entry of term ${committed.term}`
-}
-
-/** A recreated topic has the same group names, but different logs. */
-const logOf = ({group, topicId = ''}: PushedChange): string => `${group} ${topicId}`
-
-function termsOf(all: Map<string, Map<Term, PushedChange>>, change: PushedChange): Map<Term, PushedChange> {
-  const known = all.get(logOf(change))
-  if (known) return known
-  const made = new Map<Term, PushedChange>()
-  all.set(logOf(change), made)
-  return made
-}
 
 export const stateEqual = defineCheck({
   id: 'L4',

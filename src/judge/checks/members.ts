@@ -20,7 +20,8 @@ export const membersEqual = defineCheck({
   description:
     'Nodes with the same applied index have the same voters and learners, and the leader is a voter. A single node keeps them across a restart.',
   source: 'Raft state',
-  needs: ['raft-state', 'commit-index'],
+  // The voters of other engines are those that chronik has configured, so comparing them would test nothing.
+  needs: ['raft-state', 'internals'],
   evidence: ['readings'],
   judge: (evidence, about) => {
     const {changes, readings} = evidence

@@ -12,6 +12,7 @@ import {
   type FaultRecord,
   metadataGroupOf,
   type Operation,
+  type PushedChange,
 } from '../evidence.ts'
 import type {Anomaly, AnomalyKind} from '../history.ts'
 import {coordinatorPartition} from './coordinator-partition.ts'
@@ -166,6 +167,25 @@ export class Permissions {
     )
   }
 
+  /** A node has reported a vote, and later in the same term another one, or none. */
+  mayReplaceVote(earlier: NodeId | undefined, {node, role, leader, vote}: PushedChange): boolean {
+    const rules = this.#about.engine?.rules
+    if (vote) return rules?.preVoteStoresOwnVote === true && vote === node && role !== 'leader'
+    // Kafka stores the leader in place of the vote (LeaderState.election, FollowerState.election), and a node that
+    // knows the leader of an epoch grants no vote in it.
+    return rules?.winnerForgetsItsVote === true && (leader !== 0 || earlier === node)
+  }
+
+  /** Can faults in this period have destroyed every required copy of a Raft entry that was committed by this time? */
+  mayLoseEntry(group: GroupName, period: Period, committedMs: number): boolean {
+    const causes =
+      group === metadataGroupOf(this.#about)
+        ? this.#metadataCopies().lossCauses(period, committedMs)
+        : this.#causes(group, period, committedMs)
+    const [cause] = causes
+    return cause !== undefined
+  }
+
   /** Was the wall clock of a replica changed by this time? */
   mayExpireEarly(partition: GroupName, atMs: number): boolean {
     return this.#timeline(partition).faults.some(fault => fault.what === 'clock' && fault.atMs <= atMs)
@@ -187,12 +207,15 @@ export class Permissions {
     const period = {fromMs: write.endedAtMs, toMs: missedBy.endedAtMs}
     // A consumer's state need not be on the replicas of its topic.
     const group = topic === undefined || of === 'consumer' ? UNKNOWN_PARTITION : `${topic}/${partition}`
-    if (of === 'metadata') {
-      const {unsynced, survivesOneNode} = this.#promise
-      const promise = {survivesOneNode, unsynced: this.#about.engine?.rules.createsBeforeFsync ? unsynced : undefined}
-      yield* this.#copies(metadataGroupOf(this.#about), promise).lossCauses(period, write.endedAtMs)
-    } else if (placements) for (const one of placements) yield* this.#causesDuring(one, group, period, write.endedAtMs)
+    if (of === 'metadata') yield* this.#metadataCopies().lossCauses(period, write.endedAtMs)
+    else if (placements) for (const one of placements) yield* this.#causesDuring(one, group, period, write.endedAtMs)
     else yield* this.#causes(group, period, write.endedAtMs)
+  }
+
+  #metadataCopies(): Copies {
+    const {unsynced, survivesOneNode} = this.#promise
+    const promise = {survivesOneNode, unsynced: this.#about.engine?.rules.createsBeforeFsync ? unsynced : undefined}
+    return this.#copies(metadataGroupOf(this.#about), promise)
   }
 
   #causesDuring(placement: Placement, partition: GroupName, period: Period, writtenMs: number): Iterable<Cause> {

@@ -16,7 +16,7 @@ const RATE = 100
 const WRITES = 10
 /** A partition that has vanished gets only this share of the time to recover. */
 const UNLISTED_SHARE = 0.15
-const INVARIANTS: readonly CheckName[] = ['term-monotonic', 'commit-monotonic']
+const INVARIANTS: readonly CheckName[] = ['term-monotonic', 'vote-kept', 'commit-monotonic']
 const AFTER_RESTART: readonly CheckName[] = [
   'records-valid',
   'log-without-holes',
@@ -157,13 +157,7 @@ class ScheduleRun {
     const history = await load.stop()
     if (this.damaged.size === 0) {
       await cluster.topics()
-      names.push(
-        ...history.backgroundChecks,
-        'same-topics',
-        'same-state',
-        'leader-has-committed',
-        ...this.#eventChecks(),
-      )
+      names.push(...history.backgroundChecks, 'same-topics', 'same-state', ...this.#eventChecks())
     }
     await check(...new Set(names))
     check.workloads()

@@ -1,5 +1,6 @@
 import type {GroupChange} from '../../contracts/node-state.ts'
 import {commitNeverFalls, oneLeaderATerm, termNeverFalls} from '../../judge/checks/live.ts'
+import {voteKept} from '../../judge/checks/votes.ts'
 import {type About, emptyEvidence, type PushedChange} from '../../judge/evidence.ts'
 
 const CURRENT_TERM = "`term` must be Raft's currentTerm, not the term of the last applied entry"
@@ -8,6 +9,7 @@ const CURRENT_TERM = "`term` must be Raft's currentTerm, not the term of the las
 const CHECKS = [
   {check: oneLeaderATerm, hint: CURRENT_TERM},
   {check: termNeverFalls, hint: `${CURRENT_TERM}. Throw while the node has not recovered it yet`},
+  {check: voteKept, hint: "`vote` must be Raft's votedFor in `term`. Leave it out while that is not known"},
   {
     check: commitNeverFalls,
     hint: "`commit` must be Raft's commitIndex. If followers copy a lower one from a new leader, set the rule followerCommitMayFall",

@@ -12,7 +12,7 @@ const {id, dir, clientPort, peerPort, peers, mistake, connectionsPerPeer = 1, ..
 if (mistake !== undefined && !Object.hasOwn(MISTAKES, mistake)) throw new Error(`Unknown mistake ${mistake}.`)
 
 const connections = new Map()
-const storage = new Storage(dir, mistake)
+const storage = new Storage(id, dir, mistake)
 const raft = new Raft({id, peers: peers.map(peer => peer.id), storage, send, mistake, ...tuning})
 
 /** A message is lost if its connection breaks. The next one opens a new connection. */

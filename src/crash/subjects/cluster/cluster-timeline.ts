@@ -1,12 +1,12 @@
 // A traced run of a cluster, with what its clients have seen.
 
 import type {Call, FaultRecord, Operation} from '../../../judge/evidence.ts'
+import {Terms} from '../../../judge/terms.ts'
 import {callsAt} from '../../../workload/calls/call-history.ts'
 import {Recorder} from '../../../workload/recorder.ts'
 import {type Acknowledgement, type CrashState, disksAfter, Timeline} from '../../trace/timeline.ts'
 import {monotonicMs} from '../../tracer/records.ts'
 import {sampleOfWrites} from './key-sample.ts'
-import {Terms} from './terms.ts'
 
 /** Finds the numbers of the main workload's values in written bytes. */
 const VALUE_MARK = /crash(\d+)mark/g

@@ -2,9 +2,9 @@
 import type {NodeId} from '../../../base/ids.ts'
 import {diskReaderOf} from '../../../engines/disk-reader.ts'
 import {contractOf, engineOf} from '../../../engines/index.ts'
+import {describeForgotten, type HardState} from '../../../judge/terms.ts'
 import {permissionsAfter} from './crash-faults.ts'
 import {type Session, Violated} from './session.ts'
-import {describeForgotten, type HardState} from './terms.ts'
 
 /** Some programs respond only with a quorum. After `first` lone starts in vain, one recovery in `every` has one. */
 const LONE_STARTS = {first: 3, every: 10}

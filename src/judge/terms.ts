@@ -1,8 +1,8 @@
 // Follows the terms and votes that a node must not forget. It may report one before storing it, so a term or a vote
 // binds the node only once it has acted on it.
-import type {NodeId} from '../../../base/ids.ts'
-import type {EngineRules} from '../../../contracts/engine.ts'
-import type {GroupChange} from '../../../contracts/node-state.ts'
+import type {NodeId} from '../base/ids.ts'
+import type {EngineRules} from '../contracts/engine.ts'
+import type {GroupChange} from '../contracts/node-state.ts'
 
 /** A term, and perhaps a vote in it, that must survive every crash from this time on. */
 export interface BindingTerm {

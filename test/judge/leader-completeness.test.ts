@@ -1,0 +1,42 @@
+// Leader completeness on an engine whose state is polled.
+import {expect, it} from 'vitest'
+import {contractOf} from '../../src/engines/index.ts'
+import {runCheck} from '../../src/judge/check.ts'
+import {leaderComplete} from '../../src/judge/checks/leader-completeness.ts'
+import type {PushedChange} from '../../src/judge/evidence.ts'
+import {about, change, evidence, fault, METADATA} from './evidence.ts'
+
+const POLLED = {
+  ...about,
+  engine: {...contractOf({engine: 'etcd'}), metadataGroup: METADATA},
+  lacks: {internals: 'none'},
+}
+const leader = {role: 'leader', serving: true} as const
+const first = change(1, {...leader, term: 3, commit: 31, lastIndex: 31, atMs: 1_000})
+const next = (parts: object) => change(2, {...leader, term: 4, commit: 20, atMs: 3_000, ...parts})
+const judged = (changes: PushedChange[], more = {}) =>
+  runCheck(leaderComplete, evidence({changes, ...more}), POLLED, '')
+
+it.each([
+  ['has every committed entry', [next({lastIndex: 31})], 'pass'],
+  ['lacks the last one', [next({lastIndex: 30})], 'fail'],
+  ['lacks it, and then appends others', [next({lastIndex: 30}), next({lastIndex: 40})], 'fail'],
+  ['reported a lower bound as a candidate', [next({role: 'candidate', lastIndex: 20}), next({lastIndex: 32})], 'pass'],
+  ['reported an old index before it served', [next({serving: false, lastIndex: 9}), next({lastIndex: 32})], 'pass'],
+  ['has compacted its whole log', [next({commit: 31, lastIndex: 0})], 'pass'],
+])('a new leader that %s: %s', (_, changes, result) => {
+  expect(judged([first, ...changes]).result).toBe(result)
+})
+
+it.each([
+  [[2], 'fail'],
+  [[1, 2], 'pass'],
+])('a leader that lacks entries after a wipe of %j: %s', (nodes, result) => {
+  const faults = nodes.map(node => fault({what: 'wipe', nodes: [node], atMs: 2_000, landedAtMs: 2_000}))
+  expect(judged([first, next({lastIndex: 0, commit: 0})], {faults}).result).toBe(result)
+})
+
+it('names the lack of a last index as a limit of the run', () => {
+  const changes = [first, next({lastIndex: 20})].map(one => ({...one, unreported: ['lastIndex' as const]}))
+  expect(judged(changes)).toMatchObject({result: 'not applicable', limit: {id: 'last-index'}})
+})
