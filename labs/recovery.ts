@@ -1,5 +1,5 @@
-// Nodes are killed and restarted under a steady load. In the end, every acknowledged write must be there, and every
-// transaction as a whole or not at all.
+// Nodes are killed and restarted under a steady load, and lose power if they promise to survive that. In the end, every
+// acknowledged write must be there, and every transaction as a whole or not at all.
 import {
   type CheckName,
   type Cluster,
@@ -19,13 +19,13 @@ export default lab(
     name: 'recovery',
     phase: 4,
     // For the dashboard, which runs this suite.
-    steps: 9,
+    steps: 10,
     hasBriefForm: true,
     continueOnFailure: true,
     // On a broken cluster, most waits time out.
     withinMs: 600_000,
     // Frequent snapshots, so that one happens during the run.
-    cluster: {settings: {'snapshot.interval.entries': 20}},
+    cluster: {settings: {'snapshot.interval.entries': 20}, testsFsync: true},
     proves: 'Killed nodes recover from their disks, and no acknowledged record is lost.',
   },
   async context => {
@@ -43,6 +43,7 @@ export default lab(
     }
     await step({id: 'kill-all', title: 'all killed, all restarted', needsLeader: false}, () => killAll(run))
     if (!isBrief) await step({title: 'all killed during recovery', needs: ['acks-all']}, () => killAllInRecovery(run))
+    await step({id: 'power-loss', title: 'power loss on all nodes', needs: ['power-loss']}, () => losePower(run))
     await step({title: 'every acknowledged write', needsLeader: false, isFinalRead: true}, () => checkHistory(run))
   },
 )
@@ -59,7 +60,7 @@ interface Run extends LabContext {
   startMs: number
 }
 
-const TERMS: CheckName[] = ['one-leader-per-term', 'term-monotonic', 'commit-monotonic']
+const TERMS: CheckName[] = ['one-leader-per-term', 'term-monotonic', 'vote-kept', 'commit-monotonic']
 const LOGS: CheckName[] = ['records-valid', 'log-without-holes', 'hard-state-fits-log']
 const RECOVERED: CheckName[] = ['hard-state-recovered', 'entries-recovered']
 /** For the final read, if a wait for a leader has just timed out. */
@@ -247,6 +248,22 @@ async function killAllInRecovery(run: Run): Promise<void> {
   if (run.hasLeader) await check('writes-resume')
 }
 
+/** A kill leaves the page cache, so only this step can show that an fsync is missing. The final read judges it. */
+async function losePower(run: Run): Promise<void> {
+  const {check, cluster, within} = run
+  await cluster.act({do: 'kill', who: {role: 'all'}, powerLoss: true, losesAll: true, timeoutMs: 0})
+  await cluster.disks()
+  await check('fault-happened', ...LOGS, 'one-vote-per-term', 'acknowledged-on-quorum')
+  const started = await startAll(run)
+  run.hasLeader = !cluster.has('raft-state') || (await cluster.seen(electedAfter(started), within)) !== undefined
+  if (run.hasLeader) {
+    await writes(run, 'after the power loss')
+    await expectCaughtUp(run)
+  }
+  await check(...RECOVERED, 'leader-elected', ...TERMS, 'no-unexpected-exit')
+  if (run.hasLeader) await check('writes-resume')
+}
+
 async function checkHistory(run: Run): Promise<void> {
   const {check, cluster, load, noGroups, noTransactions, note} = run
   const committed = run.hasLeader && (await commitsTransaction(run))
@@ -320,8 +337,9 @@ async function commitsTransaction({load, noTransactions, within}: Run): Promise<
 
 function replicaChecks(cluster: Cluster): CheckName[] {
   const checks = [...TERMS]
-  // Only the embedded broker reports at once how far its log reaches, and what its state is.
-  if (cluster.has('internals')) checks.push('same-state', 'leader-has-committed')
+  // Only the embedded broker reports its state's hash, and elects a leader after each restart even if it is alone.
+  if (cluster.has('internals')) checks.push('same-state')
+  if (cluster.has('internals') || cluster.has('failover')) checks.push('leader-has-committed')
   // Where the others cannot elect a leader without it, a restarted node need not come back as a follower.
   if (cluster.has('failover')) checks.push('rejoined-and-caught-up')
   return checks

@@ -13,6 +13,7 @@ import {ChronikError, EXIT} from '../base/errors.ts'
 import {formatCount} from '../base/units.ts'
 import type {EngineContract} from '../contracts/engine.ts'
 import {brokersOf} from '../contracts/layout.ts'
+import type {Limit} from '../contracts/limits.ts'
 import type {ClusterSnapshot} from '../contracts/supervisor-protocol.ts'
 import {allCodecs} from '../formats/kafka/codecs.ts'
 import {timeoutClock} from '../io/node/timeout-clock.ts'
@@ -120,6 +121,10 @@ export class LabApp implements App {
 
   /** For the report: the baseline, the risks, and what was not checked. */
   get findings(): string[] {
+    return this.#started?.isSetUp ? [...this.#learned, ...this.limits.map(({why}) => why)] : []
+  }
+
+  get limits(): Limit[] {
     if (!this.#started?.isSetUp) return []
     const {seen, spec, discovered, outputs} = this.#session
     const blind = blindSpotsOf(seen, {
@@ -128,7 +133,10 @@ export class LabApp implements App {
       withoutIds: [...outputs.withoutIds],
       hasSent: spec.sent !== undefined,
     })
-    return [...this.#learned, ...risksOf(seen), ...blind]
+    return [
+      ...risksOf(seen).map((why): Limit => ({id: 'service-risks', what: 'every outcome of the risks above', why})),
+      ...blind.map((why): Limit => ({id: 'service-blind-spots', what: 'what "Not checked" lists', why})),
+    ]
   }
 
   get #learned(): string[] {

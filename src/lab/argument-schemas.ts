@@ -111,6 +111,7 @@ export const LAB_OPTIONS = z.strictObject({
       controllers: count.optional(),
       nodesMin: some.optional(),
       settings: z.partialRecord(z.enum(Object.keys(DEFAULT_SETTINGS)), z.unknown()).optional(),
+      testsFsync: flag.optional(),
       powerLossOptional: flag.or(z.literal('if-unsupported')).optional(),
       disk: z.literal('lossy', 'must be "lossy"').optional(),
     })
@@ -232,6 +233,7 @@ export const OWN_WORKLOAD = z.object({
   setup: call.optional(),
   run: call,
   isResumable: flag.optional(),
+  tracedCalls: some.optional(),
   finalRead: call,
   check: call,
 })

@@ -56,10 +56,16 @@ export class KillTraces {
     // A workload may cite only the read that has missed a write.
     const kills = later.length > 0 || sends.length > 0 ? later : this.#kills.toReversed()
     const named = kills.filter(kill => nodes.includes(kill.node))
-    const all = named.length > 0 ? named : kills
+    const candidates = named.length > 0 ? named : kills
+    // A plain kill keeps unsynced writes, so a power loss that has met some is the likelier cause.
+    const all = [...candidates.filter(discardedWrites), ...candidates.filter(kill => !discardedWrites(kill))]
     // Both ends: a much later kill can destroy old data too.
     return all.toSpliced(KILLS_SHOWN / 2, all.length - KILLS_SHOWN).map(({doneAtMs: _, ...kill}) => kill)
   }
+}
+
+function discardedWrites({fault, operations}: KillTrace): boolean {
+  return fault === 'power loss' && operations.some(({outcome}) => outcome === 'unsynced')
 }
 
 /** Those of the last process. Only later syncs make an operation durable, so the end of the trace is enough. */

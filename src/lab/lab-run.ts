@@ -9,7 +9,7 @@ import {CHECK_IDS, type CheckName, findCheck} from '../judge/checks/index.ts'
 import {changesFiles} from '../judge/damage.ts'
 import type {About, Evidence, WindowRecord} from '../judge/evidence.ts'
 import {lostRecords} from '../judge/promise/assess.ts'
-import {fail, STALLED, unknown, type Verdict} from '../judge/verdict.ts'
+import {fail, INTERRUPTED, STALLED, unknown, type Verdict} from '../judge/verdict.ts'
 import {showsLoss} from '../report/findings.ts'
 import {runName} from '../report/report.ts'
 import type {StepReport} from '../report/results.ts'
@@ -21,7 +21,7 @@ import type {Deadline} from './deadline.ts'
 import type {StormWatch} from './elections/storm-watch.ts'
 import {damageLines, type FailureContext} from './failure-context.ts'
 import {historyVerdict} from './history-verdict.ts'
-import {ALWAYS_HOLD, DISKS_HOLD, RESTARTS_HOLD} from './implied-checks.ts'
+import {ALWAYS_HOLD, DISKS_HOLD, RAFT_INVARIANTS, RESTARTS_HOLD} from './implied-checks.ts'
 import type {KillTraces} from './kill-traces.ts'
 import {LoadNotStarted} from './load.ts'
 import {emptyMark, fromOf} from './marks.ts'
@@ -101,6 +101,16 @@ export class OutOfTime extends LabStopped {
 
 /** Checks that fail if an awaited event has not happened yet. */
 const AFTER_A_WAIT: ReadonlySet<Verdict['check']> = new Set(['E', 'L8r', 'L9', 'L9a'])
+
+const INVARIANT_IDS = new Set(RAFT_INVARIANTS.map(name => findCheck(name)?.id))
+
+/**
+ * An interrupt ends every wait early, and the lab may go on to judge what it was waiting for. It cannot cause a broken
+ * invariant, or a record that a completed read has missed.
+ */
+function mayComeFromInterrupt({check, loss, result}: Verdict): boolean {
+  return result === 'fail' && !loss && !INVARIANT_IDS.has(check)
+}
 
 /**
  * The context of a lab on a cluster. It adds to the recorded steps what needs the cluster: it decides whether a step
@@ -295,7 +305,7 @@ export class LabRun extends StepRecorder implements LabContext {
    */
   async judgeDisks(): Promise<void> {
     if (this.failure === undefined || isMistakeOfLab(this.failure) || this.#wasDamaged()) return
-    if (this.failure instanceof ClusterUnusable && !this.verdicts.some(v => v.result === 'fail')) return
+    if (this.failure instanceof ClusterUnusable && !this.#hasFailed) return
     if (this.#lacks('disk-reader') && this.#lacks('raft-state')) return
     const since = this.finishedSteps.slice(this.#failedStep).flatMap(s => s.checks)
     if (since.some(c => c.check === CHECK_IDS['records-valid'])) return
@@ -355,6 +365,7 @@ export class LabRun extends StepRecorder implements LabContext {
   override close(): void {
     this.#judgeWaits()
     this.#judgeUncheckedLoss()
+    this.#judgeUncheckedStates()
     if (!this.signal.aborted) this.#judgeWorkloads()
     super.close()
   }
@@ -369,6 +380,19 @@ export class LabRun extends StepRecorder implements LabContext {
       const verdict = runCheck(check, evidence, about, this.again)
       if (verdict.loss) this.#judged(this.add(verdict), about)
     }
+  }
+
+  /**
+   * So does a broken invariant of Raft. A lab that has destroyed stored state, by damage or by a power loss that the
+   * engine does not promise to survive, has to say itself which invariants still hold.
+   */
+  #judgeUncheckedStates(): void {
+    const lostUnsynced = this.#about().promise?.unsynced && this.#book.evidence.faults.some(({removed}) => removed)
+    if (!this.#hasFailed && !this.#wasDamaged() && !lostUnsynced) this.#addFailed(RAFT_INVARIANTS)
+  }
+
+  get #hasFailed(): boolean {
+    return this.verdicts.some(({result}) => result === 'fail')
   }
 
   /** Runs each workload's check once, even if the lab does not ask for it. */
@@ -424,7 +448,7 @@ export class LabRun extends StepRecorder implements LabContext {
   async finishWithReplicas(): Promise<void> {
     // The steps that were left out would have checked these.
     const isShortened = this.isBrief || this.leftOpen.length > 0
-    if (isShortened && !this.verdicts.some(({result}) => result === 'fail')) this.#addFailed(ALWAYS_HOLD)
+    if (isShortened && !this.#hasFailed) this.#addFailed(ALWAYS_HOLD)
     if (!this.#replicas?.pending().length || this.#limits?.isStalled) return
     if (this.openStep) this.#judgeWaits()
     if (this.openStep) this.finish(this.openStep)
@@ -478,9 +502,12 @@ export class LabRun extends StepRecorder implements LabContext {
   protected override add({onAnyMachine = false, ...found}: NewVerdict): Verdict {
     if (!onAnyMachine) Object.assign(found, this.#exits.review(found, this.openStep?.beganMs))
     if (!onAnyMachine) Object.assign(found, this.#storms?.explain(found))
+    if (this.signal.aborted && !onAnyMachine && mayComeFromInterrupt(found))
+      Object.assign(found, {result: 'unknown', because: INTERRUPTED})
     if (this.#isPremature(found)) Object.assign(found, {result: 'unknown', because: STALLED})
     if (found.result === 'fail') this.#limits?.checkFailed()
-    const mayHaveCause = found.result === 'unknown' && !onAnyMachine && found.because !== STALLED
+    const mayHaveCause =
+      found.result === 'unknown' && !onAnyMachine && found.because !== STALLED && !this.signal.aborted
     const why = mayHaveCause ? this.#causeOfUnknown(found.check) : undefined
     const verdict = why === undefined ? found : {cause: found.because, ...found, because: `${found.because}; ${why}`}
     if (!onAnyMachine) verdict.lines = [...verdict.lines, ...(this.#failureContext?.linesFor(verdict) ?? [])]

@@ -1,6 +1,7 @@
 import {ChronikError} from '../base/errors.ts'
 import {NoResponse} from '../client/connection.ts'
 import {KafkaCluster} from '../client/metadata.ts'
+import type {Limit} from '../contracts/limits.ts'
 import {type Access, clientPorts} from '../io/node/client-ports.ts'
 import {judgeLateRequest, type LateRequestHistory, type TransactionProtocol} from '../judge/late-request.ts'
 import {type Judgement, notApplicable, unknown} from '../judge/verdict.ts'
@@ -41,6 +42,11 @@ export class LabLateRequests implements LateRequests {
     return [
       `Hazard of the old transaction protocol (KAFKA-17754): a late request acts on the producer's next transaction. Seen: ${this.#hazards.join(', ')}. Preventing it needs KIP-890 (transaction.version 2) in both broker and client.`,
     ]
+  }
+
+  /** A hazard lets a late request change a transaction, so a pass does not show that such requests are harmless. */
+  get limits(): Limit[] {
+    return this.findings.map(why => ({id: 'late-requests', what: 'late requests of the old protocol', why}))
   }
 
   async run(api: LateApi, protocol: TransactionProtocol): Promise<void> {

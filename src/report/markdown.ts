@@ -4,6 +4,7 @@ import {coverageWords, describeCoverage, gapsOf} from '../crash/summary/coverage
 import {outcomeOf, type VerdictLine} from '../judge/verdict.ts'
 import {hardStateWords} from '../judge/words.ts'
 import {goneNotes} from './accepted-findings.ts'
+import {claimRows} from './claims.ts'
 import {repeatWords, runsOfFailure} from './distinct-failures.ts'
 import {adviceInstructions, INCIDENT_COLUMNS, incidentRows} from './durability-table.ts'
 import {killCaption, killLines} from './kill-traces.ts'
@@ -34,7 +35,9 @@ export function markdownReport(report: Report): string {
   const out: string[] = []
   const {cluster} = report
   out.push(`# ${text(subjectOf(report))}: ${runOutcome(report)}`, '')
-  out.push(`${text(resultLine(report))} in ${seconds(report.tookMs)}.`, '', `Claim tested: ${text(report.proves)}`, '')
+  out.push(`${text(resultLine(report))} in ${seconds(report.tookMs)}.`, '')
+  for (const [label, claim] of claimRows(report))
+    out.push(`${label[0].toUpperCase()}${label.slice(1)}: ${text(claim)}`, '')
   out.push(...openWorkSection(report))
   if (report.basis) out.push(`Based on ${text(report.basis.summary)}.`, '')
   if (report.coverage) out.push(`Coverage: ${text(coverageWords(report.coverage))}.`, '')
@@ -77,6 +80,7 @@ export function markdownReport(report: Report): string {
   out.push('')
 
   if (report.table.length > 0) {
+    out.push('The HardState of the metadata log:', '')
     out.push('| node | before (disk) | where | after (node) |', '|---|---|---|---|')
     for (const {node, before, after} of report.table) {
       const where = before ? codeCell(`${before.file}@${before.at}`) : ''

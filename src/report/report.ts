@@ -1,6 +1,7 @@
 import type {ExitCode} from '../base/errors.ts'
 import type {AcceptedReport} from '../contracts/accepted-findings.ts'
 import type {CrashCoverage} from '../contracts/crash-search.ts'
+import type {Limit} from '../contracts/limits.ts'
 import type {RapidCounts} from '../contracts/rapid-faults.ts'
 import type {OpenItem} from '../contracts/work.ts'
 import type {PromiseName} from '../judge/promise/names.ts'
@@ -18,6 +19,7 @@ export interface Report {
   run: string
   suite: string
   phase?: number
+  /** What the suite shows if all of its checks apply and pass. */
   proves: string
   startedAt: string
   tookMs: number
@@ -49,6 +51,8 @@ export interface Report {
   coverage?: CrashCoverage
   /** What the result rests on. Absent if no check reached a verdict. */
   basis?: Basis
+  /** What the run has not tested, although the program could lose data there. The last line names each. */
+  limits?: Limit[]
   interrupted: boolean
   /** Number of the step in which it was interrupted; absent before the first. */
   interruptedIn?: number

@@ -1,5 +1,6 @@
 import type {CrashCoverage} from '../contracts/crash-search.ts'
 import type {SafeSetting} from '../contracts/engine.ts'
+import type {Limit} from '../contracts/limits.ts'
 import type {RapidCounts} from '../contracts/rapid-faults.ts'
 import type {OpenItem} from '../contracts/work.ts'
 import type {RecordCounts} from '../judge/record-counts.ts'
@@ -40,6 +41,7 @@ export type HostLine =
       /** The settings that could be changed to prevent a loss. */
       remedies?: {unsafe: SafeSetting[]; fsync?: string}
       findings?: string[]
+      limits?: Limit[]
       table: BeforeAfter[]
       withheldMs?: number
       interrupted: boolean

@@ -1,4 +1,3 @@
-import {EXIT} from '../base/errors.ts'
 import {oneLine} from '../base/one-line.ts'
 import {count} from '../base/plural.ts'
 import {describeSize} from '../contracts/layout.ts'
@@ -6,9 +5,10 @@ import type {WorkKind} from '../contracts/work.ts'
 import {briefCoverage} from '../crash/summary/coverage-words.ts'
 import {openLines, openWords} from '../judge/open-work.ts'
 import {type Outcome, outcomeOf} from '../judge/verdict.ts'
+import {limitWords} from './limit-words.ts'
 import type {Report} from './report.ts'
 import type {ClusterReport, NumberedVerdict, StepReport} from './results.ts'
-import type {Concluded} from './run-work.ts'
+import {type Concluded, STRICT_WORDS} from './run-work.ts'
 
 export const WORD = {
   pass: 'PASS',
@@ -85,8 +85,8 @@ export function hasOpenWork({result, open = []}: Partial<Concluded>): boolean {
 const COUNTED: readonly WorkKind[] = ['check', 'run']
 
 /** `PARTIAL: 0 failed; open: 212 crashes (out of time)`. It takes the place of the counts, and names no pass. */
-export function openWorkLine({partial, exitCode, open = []}: Partial<Concluded>, counts: string): string {
-  const word = !partial ? 'UNKNOWN' : exitCode === EXIT.ok ? 'PARTIAL' : 'PARTIAL, which is not enough here'
+export function openWorkLine({partial, open = []}: Partial<Concluded>, counts: string): string {
+  const word = partial ? 'PARTIAL' : 'UNKNOWN'
   return oneLine(`${word}: ${counts}; open: ${openWords(open)}`)
 }
 
@@ -95,16 +95,27 @@ export function openWorkList(of: Partial<Concluded>): string[] {
   return hasOpenWork(of) ? openLines(of.open ?? []).map(line => oneLine(line)) : []
 }
 
-type Totals = Pick<Report, 'counts' | 'coverage' | 'loss' | 'cluster'> & Partial<Concluded>
+type Totals = Pick<Report, 'counts' | 'coverage' | 'loss' | 'cluster' | 'limits'> & Partial<Concluded>
 
-/** What a run lost, its counts or its open work, and what its crash search covered. */
+/** What a run lost, its counts or its open work, its limits, and what its crash search covered. */
 export function resultLine(run: Totals): string {
-  return run.coverage ? `${beforeCoverage(run)} ${briefCoverage(run.coverage)}` : totalsOf(run)
+  return run.coverage ? `${beforeCoverage(run)} ${briefCoverage(run.coverage)}` : withLimits(run)
 }
 
 /** The part of `resultLine` that precedes the coverage. */
 export function beforeCoverage(run: Totals): string {
-  return `${totalsOf(run)}${hasOpenWork(run) || run.cluster?.command ? '; checked:' : ','}`
+  return `${withLimits(run)}${limitsShown(run) || hasOpenWork(run) || run.cluster?.command ? '; checked:' : ','}`
+}
+
+function withLimits(run: Totals): string {
+  const isFailedByWarning = run.result === 'fail' && run.counts.failed === 0
+  const limits = limitsShown(run)
+  return [totalsOf(run), isFailedByWarning && STRICT_WORDS, limits && oneLine(limits)].filter(Boolean).join('; ')
+}
+
+/** A failure stands whatever the run has left untested. */
+function limitsShown({limits, coverage, result}: Totals): string | undefined {
+  return result === 'fail' ? undefined : limitWords(limits ?? coverage?.limits)
 }
 
 function totalsOf(run: Totals): string {

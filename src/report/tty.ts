@@ -316,7 +316,7 @@ function tableLines(table: readonly BeforeAfter[], look: Look): string[] {
   const cell = (h: {term: number; vote?: number; commit?: number} | undefined, none: string): string =>
     `${h ? hardStateWords(h) : none} `.padEnd(26)
   return [
-    `      ${'BEFORE (disk)'.padEnd(26)}AFTER (node)`,
+    `      ${'BEFORE (disk)'.padEnd(26)}AFTER (node), metadata log`,
     ...table.map(({node, before, after}) => {
       const result = compareStates(before, after)
       const word =

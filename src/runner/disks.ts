@@ -5,26 +5,40 @@ import {contractOf} from '../engines/index.ts'
 import {whyUntracked} from '../io/node/undo-journal/completeness.ts'
 import {hasJournal} from '../io/node/undo-journal/journal.ts'
 import type {Lab} from '../lab/api.ts'
+import type {RunOptions} from '../report/request.ts'
 import {unsyncedDirOf} from '../supervisor/files/spec.ts'
-import {lackedForSync} from './promise.ts'
+import {lackedForSync, rulesUnder} from './promise.ts'
 import type {ResolvedRun} from './resolved-run.ts'
 
-type Request = Pick<ResolvedRun, 'cluster' | 'engine' | 'engineOptions' | 'whyNoPowerLoss'> & {powerLoss?: boolean}
+type Request = Pick<ResolvedRun, 'cluster' | 'engine' | 'engineOptions' | 'whyNoPowerLoss'> &
+  Pick<RunOptions, 'powerLoss' | 'promise'>
 
-/** Starts the cluster with the disks that the lab asks for. `whyNot`: why it did not get optional power loss. */
+interface Started<Up> {
+  up: Up
+  /** Every kill is a power loss. */
+  powerLoss: boolean
+  /** Why the cluster does not offer a power loss that the lab can do without. */
+  whyNot?: string
+}
+
+/** Starts the cluster with the disks that the lab asks for. */
 export async function withDisks<Up>(
   request: Request,
-  {cluster: {disk, powerLossOptional} = {}}: Pick<Lab['about'], 'cluster'>,
-  start: (powerLoss: boolean) => Promise<Up>,
-): Promise<{up: Up; powerLoss: boolean; whyNot?: string}> {
-  const isOptional = powerLossOptional && !request.powerLoss
-  let whyNot = isOptional ? (request.whyNoPowerLoss ?? whyNoPowerLoss(request, powerLossOptional)) : undefined
-  if ((request.powerLoss || disk) && whyNot === undefined)
+  {cluster: {disk, powerLossOptional, testsFsync} = {}}: Pick<Lab['about'], 'cluster'>,
+  start: (isLossy: boolean) => Promise<Up>,
+): Promise<Started<Up>> {
+  if (request.powerLoss || (disk && !powerLossOptional)) return {up: await start(true), powerLoss: true}
+  const when = powerLossOptional || (testsFsync && 'if-promised')
+  let whyNot = when ? (request.whyNoPowerLoss ?? whyNoPowerLoss(request, when)) : undefined
+  if ((disk || testsFsync) && whyNot === undefined)
     try {
-      return {up: await start(true), powerLoss: true}
+      return {up: await start(true), powerLoss: disk !== undefined}
     } catch (error) {
-      if (!isOptional || !(error instanceof ChronikError) || error.code !== 'CHRONIK_NOT_APPLICABLE') throw error
-      whyNot = error.message
+      if (!(error instanceof ChronikError)) throw error
+      // A program may need what the tracer refuses, such as io_uring. If it is broken, its second start fails too.
+      const failsIfTracked = when === 'if-promised' && error.code === 'CHRONIK_NODE_FAILED'
+      if (!failsIfTracked && error.code !== 'CHRONIK_NOT_APPLICABLE') throw error
+      whyNot = failsIfTracked ? 'the program does not start while its writes are tracked' : error.message
     }
   return {up: await start(false), powerLoss: false, whyNot}
 }
@@ -39,12 +53,17 @@ export function whyWritesAreUntracked({dir, nodes}: ClusterSnapshot): string | u
   return undefined
 }
 
-function whyNoPowerLoss(request: Request, when: true | 'if-unsupported'): string | undefined {
-  if (when === 'if-unsupported') return contractOf(request).cannot['power-loss']
-  if (request.cluster) return 'a named cluster loses power only with --power-loss'
+function whyNoPowerLoss(request: Request, when: true | 'if-unsupported' | 'if-promised'): string | undefined {
   const {cannot, rules} = contractOf(request)
-  const lacked = rules.createsBeforeFsync
-    ? lackedForSync(rules, request.engineOptions?.properties ?? {}, request.engineOptions?.release)
-    : undefined
-  return cannot['power-loss'] ?? (lacked && `without ${lacked}, a power loss may remove whole topics`)
+  if (when === 'if-unsupported') return cannot['power-loss']
+  if (request.cluster) return 'a named cluster loses power only with --power-loss'
+  if (cannot['power-loss'] !== undefined) return cannot['power-loss']
+  const {properties = {}, release} = request.engineOptions ?? {}
+  if (when === true) {
+    const lacked = rules.createsBeforeFsync ? lackedForSync(rules, properties, release) : undefined
+    return lacked && `without ${lacked}, a power loss may remove whole topics`
+  }
+  if (request.promise === 'synced') return undefined
+  const lacked = lackedForSync(rulesUnder(request.promise, rules), properties, release)
+  return lacked && `without ${lacked}, the engine does not promise to survive a power loss`
 }

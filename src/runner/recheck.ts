@@ -2,7 +2,7 @@ import {SHARED_WORKLOAD_NAMES} from '../contracts/workload-names.ts'
 import {asJudged, type StoredEvidence} from '../evidence/stored-evidence.ts'
 import {type Check, runCheck} from '../judge/check.ts'
 import {CHECKS} from '../judge/checks/index.ts'
-import {STALLED, type Verdict} from '../judge/verdict.ts'
+import {INTERRUPTED, STALLED, type Verdict} from '../judge/verdict.ts'
 import {historyVerdict} from '../lab/history-verdict.ts'
 import {type Report, verdictsOf} from '../report/report.ts'
 import type {NumberedVerdict} from '../report/results.ts'
@@ -32,7 +32,7 @@ export function recheck(
   return verdictsOf(report).map((was): Rechecked => {
     if (report.cluster?.command) return {was, why: 'a command leaves no history', same: true}
     if (was.check === 'E') return {was, why: 'asserted by the lab', same: true}
-    if (was.because === STALLED) return {was, why: 'its wait was shortened', same: true}
+    if (was.because === STALLED || was.because === INTERRUPTED) return {was, why: 'its wait was shortened', same: true}
     const judged = stored?.judged.find(j => j.number === was.number)
     const check = CHECKS.get(was.check) ?? workloadCheckOf(was, own)
     if (!check && was.check.startsWith(checkIdOf('')))

@@ -18,6 +18,7 @@ import {worstLoss} from '../judge/verdict.ts'
 import {acceptedReport, goneNotes} from '../report/accepted-findings.ts'
 import {basisOf} from '../report/basis.ts'
 import {writeReports} from '../report/json.ts'
+import {limitsOfRun} from '../report/limits.ts'
 import {countsOf, type Report} from '../report/report.ts'
 import {hasCommand, redactRequest, rerunCommand} from '../report/request.ts'
 import type {NumberedVerdict} from '../report/results.ts'
@@ -275,6 +276,7 @@ export function assemble(
     startedAt: new Date(o.startedWallMs).toISOString(),
     tookMs: o.tookMs,
     ...concludeRun(verdicts, {
+      cluster: events.cluster?.cluster,
       coverage,
       request: run.request,
       interrupted: o.interrupted,
@@ -287,6 +289,7 @@ export function assemble(
     acceptedFindings: accepted,
     coverage,
     basis: basisOf(verdicts, run.app ? "the program's input and output" : events.search && 'recoveries from crashes'),
+    limits: limitsOfRun({steps, coverage, records: events.end?.records}, events.end?.limits),
     records: events.end?.records,
     promise: run.request.promise,
     interrupted: o.interrupted,

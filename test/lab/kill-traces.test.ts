@@ -67,3 +67,10 @@ it('a loss gets the kills after its write, on the nodes that it names', () => {
   expect(steps({cites, nodes: [1]})).toEqual([4, 6, 8, 10])
   expect(steps(UNCITED)[0]).toBe(10)
 })
+
+it('a power loss that met unsynced writes comes before earlier kills', () => {
+  traces.killed(1, 'kill', 30)
+  traces.killed(1, 'power loss', 40)
+  const kills = traces.before({cites: [{kind: 'operation', operation: 1}], nodes: []}, EVIDENCE)
+  expect(kills.map(({fault}) => fault)).toEqual(['power loss', 'kill'])
+})

@@ -60,12 +60,16 @@ const work = z.array(z.union([z.strictObject({...item, result: result.exclude(['
 const partial = z.literal(true).optional()
 
 const control = z.enum(['fails', 'passes']).optional()
+const limit = z.strictObject({id: z.string(), what: z.string(), why: z.string()})
 
 const coverage = z.strictObject({
   states: count,
   work,
   extent: z.enum(['every state', 'each kind of state']).optional(),
-  sensitivity: z.strictObject({emptied: control, withoutSyncs: control}).optional(),
+  sensitivity: z.strictObject({emptied: control, withoutSyncs: control, withoutChanges: control}).optional(),
+  limits: z.array(limit).optional(),
+  fileSystems: z.array(z.string()).optional(),
+  hiddenDamage: count.optional(),
   screened: count.optional(),
   untraced: z.array(z.string()).optional(),
   skipped: z.array(z.string()).optional(),
@@ -124,6 +128,7 @@ const check = z.strictObject({
   cites: z.array(cite),
   loss,
   lacks: z.string().optional(),
+  limit: limit.optional(),
   cause: z.string().optional(),
   errorCode: z.string().optional(),
   anomalies: z
@@ -334,6 +339,7 @@ export const reportSchema = z.strictObject({
   interruptedIn: count.optional(),
   leftOpen: z.array(openItem).optional(),
   timeLimitMs: ms.optional(),
+  limits: z.array(limit).optional(),
   basis: z.strictObject({evidence: z.array(z.string()), lacks: z.array(z.string()), summary: z.string()}).optional(),
   findings: z.array(z.string()).optional(),
   cluster: z

@@ -22,3 +22,31 @@ it('goes on without power loss only if neither the lab nor the user requires it'
   await expect(withDisks({powerLoss: true}, OPTIONAL, refuse)).rejects.toThrow('cannot trace')
   await expect(withDisks({}, {cluster: {disk: 'lossy'}}, refuse)).rejects.toThrow('cannot trace')
 })
+
+const TESTS_FSYNC = {cluster: {testsFsync: true}}
+
+it.each([
+  [{}, true],
+  [{engine: 'etcd'}, true],
+  [{engine: 'kafka'}, false],
+  [{engine: 'kafka', promise: 'synced'}, true],
+  [{engine: 'kafka', engineOptions: {properties: {'flush.messages': '1'}}}, true],
+  [{engine: 'nats', engineOptions: {properties: {sync_interval: 'always'}}}, true],
+  [{engine: 'nats', engineOptions: {properties: {sync_interval: 'always'}, release: '2.10.17'}}, false],
+] as const)('a lab that tests fsync on %j gets lossy disks: %s, and its kills stay plain', async (request, isLossy) => {
+  const {up, powerLoss, whyNot} = await withDisks(request, TESTS_FSYNC, start)
+  expect([up, powerLoss, whyNot === undefined]).toEqual([isLossy, false, isLossy])
+})
+
+it.each(['CHRONIK_NOT_APPLICABLE', 'CHRONIK_NODE_FAILED'])('such a lab runs on plain disks after %s', async code => {
+  const startPlain = async (isLossy: boolean) => {
+    if (isLossy) throw new ChronikError(code, EXIT.labState, 'no')
+    return 'plain'
+  }
+  expect(await withDisks({}, TESTS_FSYNC, startPlain)).toEqual({
+    up: 'plain',
+    powerLoss: false,
+    whyNot: expect.any(String),
+  })
+  await expect(withDisks({powerLoss: true}, TESTS_FSYNC, startPlain)).rejects.toMatchObject({code})
+})

@@ -4,6 +4,7 @@ import {count} from '../../base/plural.ts'
 import {coverageWords} from '../../crash/summary/coverage-words.ts'
 import {openWords} from '../../judge/open-work.ts'
 import {isViolation, outcomeOf} from '../../judge/verdict.ts'
+import {claimRows} from '../claims.ts'
 import {recordsLine} from '../records-line.ts'
 import {type Report, verdictsOf} from '../report.ts'
 import type {NumberedVerdict} from '../results.ts'
@@ -13,6 +14,9 @@ import type {PageFacts} from './facts.ts'
 import {changeOfFailure} from './log-changes.ts'
 import {logFigures} from './log-figure.ts'
 import {figuresOf} from './restarts.ts'
+
+/** Characters. It suffices for the titles of all checks. */
+const CLAIMS_MAX = 5_000
 
 /** The rest is in the verdict's own section. */
 const LINES_MAX = 3
@@ -41,7 +45,7 @@ export function overview(report: Report, facts: PageFacts): string {
     ],
     ['coverage', report.coverage && `<a href="#sites">${text(coverageWords(report.coverage))}</a>`],
     ['records', recordsOf(report)],
-    ['claim tested', text(report.proves)],
+    ...claimRows(report).map(([label, claim]): Row => [label, text(claim, CLAIMS_MAX)]),
     ['based on', report.basis && text(report.basis.summary)],
   ]
   const table = rows.map(([label, content]) =>

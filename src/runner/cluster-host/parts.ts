@@ -101,7 +101,7 @@ export class LabParts {
       quorum,
       replicas: this.load.replicas,
       leaderWithinMs: cluster.failoverTimeoutMs,
-      losesUnsynced: powerLoss,
+      losesUnsynced: powerLoss || book.evidence.faults.some(({what}) => what === 'power loss'),
       promise: promiseOf({
         name: this.run.request.promise,
         rules,
@@ -119,13 +119,13 @@ export class LabParts {
   }
 
   /**
-   * In `verify all --for`, the steps that need a power loss are skipped once the nodes have shown that their writes
-   * cannot be tracked. A suite that runs alone ends with the error of its first power loss instead.
+   * In `verify all --for`, and in a lab with `testsFsync`, the steps that need a power loss are skipped once the nodes
+   * have shown that their writes cannot be tracked. Any other run ends with the error of its first power loss instead.
    */
   ruleOutUntrackedPowerLoss(): void {
-    const {cluster, killTraces} = this.opened
-    if (this.run.endsAtWallMs !== undefined && killTraces)
-      cluster.addLacks({'power-loss': whyWritesAreUntracked(cluster.snapshot())})
+    const {cluster, killTraces, powerLoss} = this.opened
+    const isOptional = this.run.endsAtWallMs !== undefined || (this.lab.about.cluster?.testsFsync && !powerLoss)
+    if (isOptional && killTraces) cluster.addLacks({'power-loss': whyWritesAreUntracked(cluster.snapshot())})
   }
 
   #brokerAddresses(): Address[] {

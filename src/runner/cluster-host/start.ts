@@ -55,9 +55,9 @@ export async function openCluster(
   times: Record<string, number>,
 ): Promise<OpenedCluster> {
   const beganMs = now()
-  const start = (powerLoss: boolean): Promise<Connection> => startOrConnect(run, lab, powerLoss, signal)
+  const start = (isLossy: boolean): Promise<Connection> => startOrConnect(run, lab, isLossy, signal)
   const [started, codecs] = await Promise.all([
-    withDisks({...run, powerLoss: run.request.powerLoss}, lab.about, start),
+    withDisks({...run, powerLoss: run.request.powerLoss, promise: run.request.promise}, lab.about, start),
     allCodecs(),
   ])
   times.upMs = Math.round(now() - beganMs)
@@ -108,11 +108,11 @@ export async function openCluster(
   }
 }
 
-async function startOrConnect(run: HostedRun, lab: Lab, powerLoss: boolean, signal: AbortSignal): Promise<Connection> {
+async function startOrConnect(run: HostedRun, lab: Lab, isLossy: boolean, signal: AbortSignal): Promise<Connection> {
   if (run.cluster) {
     const client = await connect(run.cluster, run.who)
     return {client, snapshot: await client.snapshot()}
   }
   const onProgress = (text: string): void => emit({say: 'progress', text})
-  return scratch({...scratchRequest(run, lab, powerLoss), onProgress, signal}, run.who)
+  return scratch({...scratchRequest(run, lab, isLossy), onProgress, signal}, run.who)
 }

@@ -37,6 +37,7 @@ export function summaryOf(parts: LabParts, {times, error, counted, left}: StageR
       ...crashStates.findings,
       ...clients.findings(history.operations),
     ],
+    limits: [...app.limits, ...lateRequests.limits],
     table: book.beforeAfter(nodes, snapshot.group),
     interrupted: signal.aborted,
     ...left,

@@ -1,0 +1,56 @@
+import type {Need} from '../contracts/capabilities.ts'
+import type {NodeSettings} from '../contracts/node-config.ts'
+import type {CrashProgram} from './crash-states-api.ts'
+
+export interface LabOptions {
+  name: string
+  /** The suite's phase number, if any. */
+  phase?: number
+  /** One sentence that describes what the lab verifies. */
+  proves: string
+  /** No cluster starts, and `crashStates` crashes this command. `--setup`, `--run` and `--check` replace its parts. */
+  command?: CrashProgram
+  /** The lab corrupts node files, so it cannot run on an existing cluster (`-c`). */
+  damages?: boolean
+  /** Fail if one node's power or disk costs an acks=all record, even where the broker's settings permit that. */
+  survivesOneNode?: boolean
+  /** The capabilities and faults that the whole lab needs. If one is missing, the lab is skipped as n/a. */
+  needs?: readonly Need[]
+  /**
+   * Continue with the next step after a timeout or a failed node start. Use it when the steps are independent. Faults
+   * are healed and stopped nodes are started first. Applies only to temporary clusters. If the cluster stalls after a
+   * failed check, timeouts are shortened and steps that need a leader are skipped.
+   */
+  continueOnFailure?: boolean
+  /** @deprecated Use `continueOnFailure`. */
+  goesOn?: boolean
+  /** The number of steps, if known in advance. Used to show progress. */
+  steps?: number
+  /** Time limit for the whole lab. Default: 3 minutes; maximum: 1 hour. `--timeout` overrides it. */
+  withinMs?: number
+  /** Roughly how long a built-in suite takes. Long suites start first, and shards are balanced by it. */
+  typicalMs?: number
+  /** With `--brief`, the lab injects each kind of its faults only once. It sees that in `isBrief`. */
+  hasBriefForm?: boolean
+  /** The cluster to create. Command-line flags take precedence. */
+  cluster?: {
+    nodes?: number
+    /**
+     * Separate controllers, numbered after the `nodes` brokers. An engine without separate controllers runs `nodes`
+     * combined nodes instead.
+     */
+    controllers?: number
+    /** The minimum number of brokers. On a smaller cluster the lab does not run. */
+    nodesMin?: number
+    settings?: Partial<NodeSettings>
+    /** Makes every kill a simulated power loss, like `--power-loss`. */
+    disk?: 'lossy'
+    /** Run without `power-loss` if it is unsupported. `true`: also if the broker may lose whole topics by it. */
+    powerLossOptional?: boolean | 'if-unsupported'
+    /**
+     * Offers `power-loss` if the engine promises an fsync, and the machine can track its writes. Kills stay plain
+     * kills, unless their action has `powerLoss`.
+     */
+    testsFsync?: boolean
+  }
+}

@@ -1,0 +1,52 @@
+// What a run judges when it ends, or when it is interrupted.
+import {expect, it} from 'vitest'
+import {EvidenceBook} from '../../src/evidence/evidence-book.ts'
+import {about, change, fault, window} from '../judge/evidence.ts'
+import {fakeRun} from './fake-run.ts'
+
+/** Its evidence has two leaders in one term, and writes that were not acknowledged in time. */
+function brokenRun(more = {}) {
+  const book = new EvidenceBook(() => performance.now())
+  const interrupt = new AbortController()
+  book.evidence.changes.push(change(1, {role: 'leader'}), change(2, {role: 'leader', vote: 2}))
+  const send = {number: 1, process: 'p', topic: 't', partition: 0, value: 'a', invokedAtMs: 0, endedAtMs: 1}
+  book.evidence.history.push({...send, do: 'send', result: 'ok', offset: 0})
+  const run = fakeRun({book, signal: interrupt.signal, about: () => ({...about, ...more})})
+  const results = () => run.verdicts.map(({check, result}) => `${check} ${result}`)
+  return {book, interrupt, run, results}
+}
+
+it('a broken invariant fails a lab that has not asked for its check', async () => {
+  const {run, results} = brokenRun()
+  await run.step('a step', async () => run.check.that('it holds', true))
+  run.close()
+  expect(results()).toEqual(['E pass', 'L1 fail'])
+})
+
+const removed = [{node: 1, bytes: 1}]
+
+it.each([
+  ['has wiped a disk', {what: 'wipe'}, undefined, []],
+  ['has cut the power without a promise', {what: 'power loss', removed}, {unsynced: {exceptTopics: []}}, []],
+  ['has cut the power despite a promise', {what: 'power loss', removed}, {}, ['L1 fail']],
+])('if the lab %s, the run ends accordingly', (_, injected, promise, expected) => {
+  const {book, run, results} = brokenRun({promise})
+  book.evidence.faults.push(fault(injected as never))
+  run.close()
+  expect(results()).toEqual(expected)
+})
+
+it.each([
+  [false, ['L8w fail', 'E fail', 'L1 fail']],
+  [true, ['L8w unknown', 'E unknown', 'L1 fail']],
+])('a wait that an interrupt has ended (%s) gives %j', async (isInterrupted, expected) => {
+  const {book, interrupt, run, results} = brokenRun()
+  await run.step('a step', async () => {
+    if (isInterrupted) interrupt.abort()
+    book.window(window({acknowledged: 0}))
+    await run.check('writes-resume')
+    run.check.that('all nodes are caught up', false)
+    await run.check('one-leader-per-term')
+  })
+  expect(results()).toEqual(expected)
+})
