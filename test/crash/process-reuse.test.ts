@@ -3,9 +3,11 @@ import {describe, expect, it} from 'vitest'
 import {ProcessReuse} from '../../src/crash/check/process-reuse.ts'
 import {checkReusing} from '../../src/crash/check/reusing-check.ts'
 import {ADAPTER_PLAN} from '../../src/crash/plan/command-plan.ts'
+import {momentAfter, powerLossAt} from '../../src/crash/plan/crashes.ts'
+import {stateOf} from '../../src/crash/plan/task.ts'
 import type {CheckOptions, CheckOutcome} from '../../src/crash/subject.ts'
 import {type CrashState, endOf} from '../../src/crash/trace/timeline.ts'
-import {FakeSubject, failedWith, resultOf, searchOn, store} from './fake-program.ts'
+import {FakeRun, FakeSubject, failedWith, resultOf, searchOn, store} from './fake-program.ts'
 
 const PASS: CheckOutcome = {result: 'pass'}
 const LOSS = failedWith({harm: 'loss'})
@@ -57,11 +59,81 @@ describe('the first state of its kind', () => {
   })
 })
 
-it('takes samples of each kind of work, to the end of a long search', () => {
+it('has the first pass of each kind repeated, and then samples to the end of a long search', () => {
   const reuse = new ProcessReuse()
-  const samples = Array.from({length: 1_000}, (_, n) => n + 1).filter(() => reuse.isSample('kill'))
-  expect(samples).toEqual([1, 4, 16, 64, 256, 512, 768])
-  expect(reuse.isSample('power loss')).toBe(true)
+  const repeated = Array.from({length: 1_000}, (_, n) => n + 1).filter(() => !reuse.acceptsPass(['kill']))
+  expect(repeated).toEqual([1, 256, 512, 768])
+  expect([reuse.acceptsPass(['kill', 'repair']), reuse.acceptsPass(['repair'])]).toEqual([false, true])
+})
+
+describe('a new process checks', () => {
+  /** Checks the states in turn, and says for each whether it had a new process. */
+  async function newProcessesFor(states: CrashState[], recover: (run: FakeRun, nth: number) => void = () => {}) {
+    const reuse = new ProcessReuse()
+    const hadNew = states.map(() => false)
+    for (const [nth, state] of states.entries()) {
+      const check = async (checked: CrashState, {reusesProcess, wantsTrace}: CheckOptions) => {
+        const recovery = new FakeRun(checked)
+        recover(recovery, nth)
+        wantsTrace?.(recovery.end())
+        hadNew[nth] ||= !reusesProcess
+        return PASS
+      }
+      const subject = Object.assign(new ReusingSubject([], () => undefined), {check})
+      await checkReusing(subject, reuse, state, {skipped: [], reusesProcess: true})
+    }
+    return hadNew
+  }
+
+  /** A kill after each write to the log. */
+  function killsAtLog(run: FakeRun) {
+    const steps = run.ownSteps(1).filter(({operation: {kind, path}}) => kind === 'write' && path === 'log')
+    return steps.map(step => momentAfter(run, {node: 1, step}))
+  }
+
+  it('each recovery of a new shape, however often its loop runs', async () => {
+    const run = new FakeRun()
+    run.open('log')
+    for (let nth = 0; nth < 6; nth++) run.write('log', 'record')
+    const hadNew = await newProcessesFor(killsAtLog(run.end()), (recovery, nth) => {
+      if (nth >= 3) recovery.call('truncate', 'log')
+      for (let written = 0; written < 2 + nth; written++) recovery.write('log', 'record')
+    })
+    expect(hadNew).toEqual([true, false, false, true, false, false])
+  })
+
+  it('each state between a rename and the late fsync of its file', async () => {
+    const run = new FakeRun()
+    const append = () => {
+      for (const part of ['header', 'body']) run.write('log', part)
+    }
+    run.open('log')
+    append()
+    run.open('snapshot.tmp')
+    run.write('snapshot.tmp', 'data')
+    run.call('rename', 'snapshot.tmp', {to: 'snapshot'})
+    append()
+    run.call('fsync', 'snapshot')
+    append()
+    expect(await newProcessesFor(killsAtLog(run.end()))).toEqual([true, false, true, true, false, false])
+  })
+
+  it('a state whose lost data the reused process has cached, whatever that has checked before', async () => {
+    const run = new FakeRun()
+    run.open('value')
+    run.write('value', 'data')
+    const [, step] = run.end().ownSteps(1)
+    const state = stateOf(powerLossAt(run, {node: 1, step}, {loses: 'data', fileSystem: 'ext4'}), () => false)
+    let isCached = false
+    const check = async ({losses}: CrashState, {reusesProcess}: CheckOptions) => {
+      if (reusesProcess && losses.size === 0) isCached = true
+      return {...PASS, responses: reusesProcess && isCached ? 'data' : 'nothing'}
+    }
+    const reuse = new ProcessReuse()
+    const subject = Object.assign(new ReusingSubject([], () => undefined), {check})
+    await checkReusing(subject, reuse, state, {skipped: [], reusesProcess: true})
+    expect(reuse.arePassesWithdrawn).toBe(true)
+  })
 })
 
 it('ends reuse after three timeouts, and withdraws its passes only after a disagreement', () => {
@@ -81,6 +153,12 @@ describe('a search', () => {
     const search = await searched(subject)
     expect([resultOf(search), search.shared.reuse.isTrusted]).toEqual(['pass', true])
     expect(subject.passedIn.new.length).toBeLessThan(subject.passedIn.reused.length / 4)
+  })
+
+  it('reuses no process without shortcuts', async () => {
+    const subject = new ReusingSubject([], () => undefined)
+    const search = await searchOn([subject], {noShortcuts: true}, () => 0)
+    expect([resultOf(search), subject.passedIn.reused]).toEqual(['pass', []])
   })
 
   it.each([

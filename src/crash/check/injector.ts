@@ -39,12 +39,14 @@ export class Injector {
   }
 
   /**
-   * Only a pass of a reused process counts. Anything else is tried again in a new one, and so is a sample of passes.
+   * Only a pass of a reused process counts. Anything else is tried again in a new one, and so is the first pass of each
+   * error at each site, because a handler may act only once in a process.
    */
   async run(injection: Injection, purpose: OfGroup): Promise<Ending> {
     const {reuse} = this.#search.shared
     const hasPassed = await this.#passesInReusedProcess(injection, purpose)
-    if (hasPassed && reuse.isTrusted && !reuse.isSample(`error ${injection.rule.action}`)) {
+    const {rule, step} = injection
+    if (hasPassed && reuse.acceptsPass([`error ${rule.action} ${rule.value} at ${step.site}`])) {
       this.#search.results.add(purpose.group, 'pass')
       return {result: 'pass'}
     }

@@ -1,15 +1,15 @@
 // Decides whether the passes of a reused process can be trusted. A library may remember something between two
 // openings, such as a cache, and so pass a state that a new process would fail, as after a real crash.
 
-/** Of each kind of work, the 1st, 4th, 16th and so on are also done in a new process, and then one in so many. */
-const SAMPLE = {factor: 4, distanceMax: 256}
+/** A process can also go wrong with age, so a new one repeats one in so many of its passes. */
+const SAMPLE = 256
 /** A reused process may time out so often on a state that a new one passes, because a busy machine can cause that. */
 const TIMEOUTS_MAX = 2
 
 export class ProcessReuse {
-  readonly #counts = new Map<string, {done: number; nextSample: number}>()
-  readonly #killedSites = new Set<string>()
+  readonly #seen = new Set<string>()
   readonly #listeners: Array<() => void> = []
+  #passes = 0
   #timeouts = 0
   #whyDistrusted: string | undefined
   #arePassesWithdrawn = false
@@ -27,20 +27,16 @@ export class ProcessReuse {
     return this.#whyDistrusted
   }
 
-  /** Counts a pass of a reused process, and says whether a new process must repeat it. */
-  isSample(kind: string): boolean {
-    const count = this.#counts.get(kind) ?? {done: 0, nextSample: 1}
-    this.#counts.set(kind, count)
-    if (++count.done < count.nextSample) return false
-    count.nextSample = Math.min(SAMPLE.factor * count.done, count.done + SAMPLE.distanceMax)
-    return true
+  /** No reused process has passed anything of this kind yet. */
+  isNew(kind: string): boolean {
+    return !this.#seen.has(kind)
   }
 
-  /** Says whether this is the first pass after a kill at its site, which a new process must repeat too. */
-  isFirstKillAt(site: string): boolean {
-    const isFirst = !this.#killedSites.has(site)
-    this.#killedSites.add(site)
-    return isFirst
+  /** Counts a pass of a reused process. False: a new process must repeat it, as it does the first of each kind. */
+  acceptsPass(kinds: readonly string[]): boolean {
+    const isFirst = kinds.some(kind => this.isNew(kind))
+    for (const kind of kinds) this.#seen.add(kind)
+    return ++this.#passes % SAMPLE !== 0 && !isFirst && this.isTrusted
   }
 
   /** The listener must have every pass repeated that may come from a reused process. */

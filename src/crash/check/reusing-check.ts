@@ -1,8 +1,11 @@
 // Checks a state in a reused process first. Only its pass counts: everything that is reported comes from a new process.
-import {lostSteps} from '../model/crash-state.ts'
+import {asKill, lostSteps} from '../model/crash-state.ts'
+import {PAGE_BYTES} from '../model/sparse-file.ts'
+import type {Step} from '../model/step.ts'
 import type {CheckOptions, CheckOutcome, Subject} from '../subject.ts'
-import type {CrashState, Timeline} from '../trace/timeline.ts'
+import {type CrashState, killAt, type Timeline} from '../trace/timeline.ts'
 import type {ProcessReuse} from './process-reuse.ts'
+import {isBehindSuspicion} from './suspicious-states.ts'
 
 export async function checkReusing(
   subject: Subject,
@@ -17,14 +20,17 @@ export async function checkReusing(
     return inNewProcess()
   }
 
+  const kinds = [kindOfCrash(state)]
+  if (reuse.isNew(kinds[0])) await fillCaches(subject, state, options)
   // The trace of a reused process has no stacks, so a recovery that gets second crashes is made again.
   let isTraceWanted = false
   const wantsTrace = (recovery: Timeline): boolean => {
+    kinds.push(shapeOfRecovery(recovery))
     isTraceWanted = options.wantsTrace?.(recovery) ?? false
     return false
   }
-  const reused = await subject.check(state, {...options, wantsTrace: options.wantsTrace && wantsTrace})
-  if (reused.result === 'pass' && !isTraceWanted && reuse.isTrusted && !isSample(reuse, state)) return reused
+  const reused = await subject.check(state, {...options, wantsTrace})
+  if (reused.result === 'pass' && reuse.acceptsPass(kinds) && !isTraceWanted && !isBehindSuspicion(state)) return reused
   if (reused.result === 'fail' && options.isAccepted?.(reused)) return reused
 
   let outcome = await inNewProcess()
@@ -42,18 +48,33 @@ export async function checkReusing(
   return outcome
 }
 
-function isSample(reuse: ProcessReuse, state: CrashState): boolean {
-  const {timeline, step, losses} = state
-  const isPlainKill = step && losses.size === 0 && !timeline.origin && !timeline.injected
-  return (isPlainKill && reuse.isFirstKillAt(step.site)) || reuse.isSample(kindOf(state))
+/** The site of the crash, and those of the changes that it has lost or torn. */
+function kindOfCrash(state: CrashState): string {
+  const lost = new Set(lostSteps(state).map(({step, isTorn}) => `${isTorn ? 'torn' : 'lost'} ${nameOf(step)}`))
+  return [`crash after ${state.step?.site}`, ...[...lost].sort()].join('|')
 }
 
-/** A recovery takes another path after each of these, so each has samples of its own. */
-function kindOf(state: CrashState): string {
-  const {origin, injected, script} = state.timeline
-  const loss = lostSteps(state).some(({isTorn}) => isTorn) ? 'torn write' : 'power loss'
-  const history = origin ? 'second crash' : injected ? 'error' : script
-  return `${state.losses.size > 0 ? loss : 'kill'} ${history}`
+/** Which operations follow each other. It does not depend on how often a loop runs. */
+function shapeOfRecovery(recovery: Timeline): string {
+  const names = [...recovery.disks.keys()].flatMap(node => recovery.ownSteps(node)).map(nameOf)
+  const successions = new Set(names.map((name, at) => `${names[at - 1]} > ${name}`))
+  return ['recovery', ...[...successions].sort()].join('|')
+}
+
+/** Stores often treat large values differently. */
+function nameOf({site, operation: {kind, length}}: Step): string {
+  return kind === 'write' && length > PAGE_BYTES ? `large ${site}` : site
+}
+
+/**
+ * Lets the reused process read the data that a state lacks. If it has a cache, it then disagrees with a new process,
+ * whichever states it has checked before.
+ */
+async function fillCaches(subject: Subject, state: CrashState, {skipped}: CheckOptions): Promise<void> {
+  const {timeline, node, atMs, losses} = state
+  const next = timeline.acknowledgements().find(one => one.atMs > atMs)
+  const intact = [...(next ? [killAt(timeline, node, next.atMs)] : []), ...(losses.size > 0 ? [asKill(state)] : [])]
+  for (const one of intact) await subject.check(one, {skipped, reusesProcess: true})
 }
 
 function showsDamage(outcome: CheckOutcome): boolean {
