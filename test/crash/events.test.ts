@@ -19,7 +19,7 @@ async function searchWith(event?: Partial<TracedEvent>, bugs: string[] = [], onl
       return Object.assign(await new FakeSubject(store(...bugs), 3).trace(), {script, event: {...REACHED, ...event}})
     },
   })
-  const events = only ? [] : [{name: 'snapshot'}, {name: 'vote', whyUnreachable: 'no state'}]
+  const events = only ? [] : [{name: 'snapshot'}, {name: 'vote', whyUnreachable: 'no state', isUntested: true}]
   return searchOn([subject], {events, only, failFast: true}, () => 1_000 * subject.checked.length)
 }
 
@@ -40,6 +40,7 @@ it.each([undefined, {isReached: false, detail: 'inexact'}])('is unknown if an ev
 it('passes once each event that applies has been reached and crashed', async () => {
   const search = await searchWith({})
   expect([resultOf(search), coverageOf(search).events?.[0]]).toMatchObject(['pass', {isReached: true, states: 1}])
+  expect(coverageOf(search).limits).toMatchObject([{id: 'raft-events'}])
 })
 
 it('reports harm in the traced run, with a regression test that needs the event', async () => {

@@ -76,6 +76,7 @@ describe('on a cluster', () => {
   it('each pair gets a kill and a power loss before any other optional state', async () => {
     const {state, subject, coverage} = await search({forMs: 400_000}, 1_000)
     expect([resultOf(state), coverage.stacks]).toEqual(['pass', {pairs: CALLERS + 1, tried: CALLERS + 1}])
+    expect(coverage.limits).toBeUndefined()
     const required = state.budget.requiredDoneMs! / 1_000
     const isOfPair = ({step, timeline}: (typeof subject.checked)[0]) => !timeline.origin && step?.operation.stack
     // The sensitivity check comes first.
@@ -94,6 +95,7 @@ describe('on a cluster', () => {
     expect(resultOf(state)).toBe('pass')
     expect(elapsedMs).toBeLessThanOrEqual(1.2 * requiredDoneMs!)
     expect(coverage.stacks!.tried).toBeLessThan(CALLERS)
+    expect(coverage.limits).toMatchObject([{id: 'stacks'}])
     expect(elapsedMs).toBeGreaterThan(requiredDoneMs!)
     expect(coverage.work).toEqual((await search({forMs: 10 * elapsedMs}, 10_000)).coverage.work)
   })

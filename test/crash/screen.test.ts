@@ -187,6 +187,22 @@ describe('damage that the cluster does not show', () => {
     const {search, findings} = await screened(new ScreenedSubject({...store('id in place'), outcome: () => pass}))
     expect(findings).toEqual([])
     expect(search.localDamage.unconfirmed.length).toBeGreaterThan(0)
+    expect(coverageOf(search).limits).toBeUndefined()
+  })
+
+  it('limits a pass if it shows in only some starts', async () => {
+    const program = {...rewritesLog, outcome: () => pass}
+    const subject = new ScreenedSubject(program)
+    let lastWhole: LoneRecovery | undefined
+    let losses = 0
+    subject.alone.recover = async (_, image) => {
+      const recovery = recoverFrom(program, image)
+      if (isLate(recovery)) lastWhole = recovery
+      else if (lastWhole && ++losses % 2 === 0) return lastWhole
+      return recovery
+    }
+    const {result, coverage} = await screened(subject)
+    expect([result, coverage.limits?.map(({id}) => id)]).toEqual(['pass', ['unrepeatable-damage']])
   })
 })
 
@@ -287,7 +303,8 @@ it.each([
   ['exits', 'unknown'],
 ])('with the optional script %s, the result is %s', async (name, expected) => {
   const options = {scripts: [{name, isOptional: true}], forMs: 2_000_000}
-  const {result, search} = await screened(new ScreenedSubject(store()), options)
+  const {result, search, coverage} = await screened(new ScreenedSubject(store()), options)
+  expect(coverage.limits).toMatchObject([{id: 'unusable-traces'}])
   expect([result, [...search.traces.untraceable.keys()]]).toEqual([expected, [name]])
 })
 

@@ -40,9 +40,11 @@ export async function confirmDamage(
     const {result} = await full.outcomeOf(one, {group})
     if (result === 'fail' || result === 'unknown') return result
   }
-  // The node has started among its peers, or the damage is not the same each time.
-  if (violation.harm === 'exit' || violation.harm === 'unavailable' || repeats.failed < repeats.tried) {
-    search.localDamage.unconfirmed.push(violation.message)
+  const startsOnlyAmongPeers = violation.harm === 'exit' || violation.harm === 'unavailable'
+  if (startsOnlyAmongPeers || repeats.failed < repeats.tried) {
+    const {unconfirmed, unrepeatable} = search.localDamage
+    const messages = startsOnlyAmongPeers || !search.severity.isPossible(state) ? unconfirmed : unrepeatable
+    messages.push(violation.message)
     return undefined
   }
   if (!search.severity.isPossible(state)) return 'pass'

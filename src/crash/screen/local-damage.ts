@@ -26,8 +26,10 @@ interface Question {
 
 export class LocalDamageLog {
   readonly byCause = new Map<string, LocalDamage>()
-  /** The messages of the failures that a lone node has had, and the cluster has not. */
+  /** The messages of the harmless failures that a lone node has had, and the cluster has not. */
   readonly unconfirmed: string[] = []
+  /** The messages of the damage that a lone node has shown in only some starts, and the cluster in none. */
+  readonly unrepeatable: string[] = []
 
   /** Says whether this loss would only show known damage again. */
   isKnownToHarm({step, isTorn}: LostStep, question: Question): boolean {

@@ -46,8 +46,9 @@ export class SensitivityCheck {
           (await this.#resultOf(statesWithoutAtomicWrites(timeline, options), true)) === 'fails'
       results.hasTriedControls = this.#hasTime('required')
     })
-    if (isFirst) this.#jobs.add({priority: 'control', activity: 'check', categories: [], jobs: [controls]})
+    // A pass needs the other controls, so a time limit cannot leave out only this one.
     if (isFirst && this.#subject.hasUserCheck) this.#addDurabilityControl(timeline)
+    if (isFirst) this.#jobs.add({priority: 'control', activity: 'check', categories: [], jobs: [controls]})
     const jobs = sites.map(site =>
       afterPass(`without ${site}`, async () => {
         const result = await this.#resultOf(statesWithoutSyncs(timeline, options, site), false)

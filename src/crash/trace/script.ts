@@ -18,4 +18,6 @@ export interface EventScript extends Pick<TraceScript, 'name' | 'isOptional'> {
   isSlow?: boolean
   /** Present if the script cannot run on this program. */
   whyUnreachable?: string
+  /** The program has the event, and only its engine lacks what the script needs. */
+  isUntested?: boolean
 }

@@ -27,7 +27,7 @@ import {
 import {MAIN_SCRIPT} from '../../trace/timeline.ts'
 import {monotonicMs} from '../../tracer/records.ts'
 import type {ClusterState, ClusterTimeline} from './cluster-timeline.ts'
-import {isOptionalEvent, whyUnreachable} from './events/index.ts'
+import {isOptionalEvent, obstacleOf} from './events/index.ts'
 import {repeatWithHooks} from './hooked-session.ts'
 import {impliedSites} from './implied-sites.ts'
 import {limitsOfCluster} from './limits.ts'
@@ -84,7 +84,7 @@ export class ClusterSubject implements Subject {
       name,
       isSlow: name === 'snapshot',
       isOptional: isOptionalEvent(lab, name),
-      whyUnreachable: whyUnreachable(lab, name, hasWorkloads),
+      ...obstacleOf(lab, name, hasWorkloads),
     }))
   }
 

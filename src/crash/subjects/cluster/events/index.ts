@@ -49,17 +49,23 @@ export function isOptionalEvent(lab: LabCluster, name: RaftEvent): boolean {
   return name === 'absent follower' && contractOf(lab.snapshot()).rules.acksFromIsr === true
 }
 
-export function whyUnreachable(lab: LabCluster, name: RaftEvent, hasWorkloads: boolean): string | undefined {
-  if (!lab.has('failover')) return lab.whyNot('failover')
-  if (name === 'absent follower' && !hasWorkloads) return 'only the basic workload applies; the engine needs workloads'
+/** What keeps the script of an event from running on this cluster. It is empty if nothing does. */
+export function obstacleOf(
+  lab: LabCluster,
+  name: RaftEvent,
+  hasWorkloads: boolean,
+): {whyUnreachable?: string; isUntested?: boolean} {
+  if (!lab.has('failover')) return {whyUnreachable: lab.whyNot('failover')}
+  if (name === 'absent follower' && !hasWorkloads)
+    return {whyUnreachable: 'only the basic workload applies; the engine needs workloads'}
   const {needs, withIsr} = EVENTS[name]
   const {acksFromIsr: hasIsr} = contractOf(lab.snapshot()).rules
-  if (hasIsr && withIsr) return withIsr
+  if (hasIsr && withIsr) return {whyUnreachable: withIsr}
   // The leader of an ISR is in the metadata.
   // The usual cluster has no proxies, and so may not show a leader that the cluster of the event does.
   const lacks = {...lab.lacks, leader: lacksOfEngine(contractOf(lab.snapshot())).leader}
   const unmet = needs.find(need => unmetNeed(lacks, [hasIsr && need === 'leader' ? 'partition-leaders' : need]))
-  return unmet && `${lab.whyNot(unmet)}; ${REMEDIES[unmet]}`
+  return unmet ? {whyUnreachable: `${lab.whyNot(unmet)}; ${REMEDIES[unmet]}`, isUntested: true} : {}
 }
 
 /** Runs the script of an event, and checks what its clients have seen. */
@@ -89,7 +95,7 @@ export async function runEvent(session: Session, name: RaftEvent): Promise<void>
     await session.connectTo(undefined)
   }
   if (!lab.has('repeatable-reads')) return
-  if (name === 'snapshot') session.cluster.forgetMostKeys(session.timeline)
+  if (name === 'snapshot' && !session.options.noShortcuts) session.cluster.forgetMostKeys(session.timeline)
   await attempt(async () => {
     await checkRecords(session, await session.write(1))
     // After a miss, a replica may still be catching up.
