@@ -3,6 +3,7 @@ import {join} from 'node:path'
 import {afterAll, describe, expect, it} from 'vitest'
 import {Home} from '../helpers/chronik.ts'
 import {SQLITE, STORE, verifyIn} from '../helpers/crash-points.ts'
+import {expectServerFails, SERVER_MISTAKES} from '../helpers/planted/server.ts'
 import {sized} from '../helpers/sized.ts'
 
 const home = new Home()
@@ -10,26 +11,9 @@ afterAll(() => home.remove(), 60_000)
 const verify = (...words: string[]) => verifyIn(home, ...words)
 
 describe.runIf(process.platform === 'linux')('crash-points', {timeout: 900_000}, () => {
-  it.each([
-    ['manifest-in-place', 'rewritten-in-place'],
-    ['recovery-rewrites', 'rewritten-in-place'],
-    ['no-directory-fsync', 'directory-not-synced'],
-    ['fsync-error-ignored', 'fsync-error-ignored'],
-    ['renamed-before-fsync', 'renamed-before-fsync'],
-    ['stale-temporary-file', 'temporary-file-left'],
-    ['merge-not-synced', 'not-synced'],
-    ['deletes-first', 'deleted-too-early'],
-    ['fails-on-zeros', 'incomplete-write'],
-    ['torn-tail-kept', 'incomplete-write'],
-    ['short-write-ignored', 'error-ignored'],
-    ['no-fsync', 'not-synced'],
-    ['responds-first', 'acknowledged-before-write'],
-  ])('fails a store in mode %s', async (mode, cause) => {
+  it.each(SERVER_MISTAKES)('fails a store in mode %s', async (mode, cause) => {
     const words = [...STORE, '--set', `mode=${mode}`]
-    const model = mode === 'no-directory-fsync' ? ['--file-system', 'posix'] : []
-    const {code, stdout, bugs, out} = await verify('crash-points', ...words, ...model, '--fail-fast')
-    expect(code, stdout).toBe(1)
-    expect(bugs, stdout).toMatchObject([{cause}])
+    const {bugs, out} = await expectServerFails(home, mode, cause)
     if (!sized({long: mode === 'manifest-in-place', large: true})) return
     // The finding's regression test fails with the bug, and only with it.
     const lab = join(out, `${bugs[0]?.dir}.ts`)
