@@ -1,5 +1,5 @@
 // Finds the labs that `verify` can run. A built-in suite is a file in labs/; the build indexes their options.
-import {existsSync, readdirSync, readFileSync, statSync} from 'node:fs'
+import {existsSync, readdirSync, readFileSync, realpathSync, statSync} from 'node:fs'
 import {basename, extname, join, resolve} from 'node:path'
 import {ChronikError, EXIT, UsageError} from '../base/errors.ts'
 import {nearest} from '../base/nearest.ts'
@@ -151,12 +151,28 @@ export function isLabFolder(word: string): boolean {
   return !isSuite && existsSync(word) && statSync(word).isDirectory()
 }
 
-/** Helpers can be in a folder below it, or have a name that begins with `_`. */
 function labFilesIn(folder: string): string[] {
-  const names = readdirSync(folder).filter(name => isLabFile(name) && !/^[._]|\.d\.m?ts$/.test(name))
-  if (names.length === 0)
+  const files = labFilesBelow(folder, [])
+  if (files.length === 0)
     throw new UsageError(`${folder} has no tests: no file in it ends in .ts or .js.`, 'chronik finding save --help')
-  return names.sort((a, b) => a.localeCompare(b, 'en', {numeric: true})).map(name => join(folder, name))
+  return files
+}
+
+/**
+ * A helper has a name that begins with `_`, or is in such a folder. In a subfolder, a file without a default export is
+ * a helper too. `above`: the real paths of the folders that lead here, to which a symbolic link may return.
+ */
+function labFilesBelow(folder: string, above: readonly string[]): string[] {
+  const real = realpathSync(folder)
+  if (above.includes(real)) return []
+  const names = readdirSync(folder).filter(name => !/^[._]|\.d\.m?ts$|^node_modules$/.test(name))
+  return names
+    .sort((a, b) => a.localeCompare(b, 'en', {numeric: true}))
+    .flatMap(name => {
+      const path = join(folder, name)
+      if (statSync(path, {throwIfNoEntry: false})?.isDirectory()) return labFilesBelow(path, [...above, real])
+      return isLabFile(name) && (above.length === 0 || DEFAULT_EXPORT.test(readFileSync(path, 'utf8'))) ? path : []
+    })
 }
 
 export function appLab(): LabModule {
@@ -173,6 +189,7 @@ export interface LabModule extends SuiteTraits, Pick<Suite, 'requires' | 'cluste
   foreign?: boolean
 }
 
+const DEFAULT_EXPORT = /\bexport\s+default\b|\bexport\s*\{[^}]*\bdefault\b|\bmodule\.exports\s*=/
 const FILE = /\.(ts|mts|js|mjs)$/
 const ONE_SCENARIO = /^scenarios\/[a-z-]+$/
 
