@@ -8,6 +8,9 @@ export const ACCEPTED_FILE = 'chronik-accepted.json'
 
 export const SIGNATURE_FAULTS = ['kill', 'power-loss', 'error'] as const
 
+/** It stands between a function of a call path and its caller. */
+export const CALLER_SEPARATOR = ' < '
+
 /** What identifies a finding of the crash search in other traces. */
 export interface CrashSignature {
   /** Absent: it has none, and the site is that of the crash. */
@@ -22,6 +25,12 @@ export interface CrashSignature {
   anomalies?: string[]
   /** The kinds of request whose data it loses, such as `delete`. An entry of an earlier release lacks it. */
   requests?: string[]
+  /** The kinds of request that make the guilty operation. An entry without it accepts all. */
+  during?: string[]
+  /** The functions that lead to that operation, such as `save < compact < main`. An entry without it accepts all. */
+  callPaths?: string[]
+  /** A search does not meet it every time, so its entry does not expire. */
+  intermittent?: true
   /** The program had acknowledged nothing yet. */
   beforeFirstAcknowledgement?: true
 }
@@ -47,6 +56,10 @@ export type AcceptedFinding<Of extends Signature = Signature> = Of &
     reason: string
     /** For the reader only. */
     title?: string
+    /** The flags of the search that has found it. Only a search with the same ones lets it expire. */
+    program?: string
+    /** A search does not meet it every time, so it does not expire. */
+    intermittent?: true
   }
 
 /** The entries of a file that apply to one run. */
@@ -62,6 +75,6 @@ export interface AcceptedList {
 export interface AcceptedReport extends Pick<AcceptedList, 'file' | 'scope'> {
   /** The entries that no finding has matched. */
   unmatched: AcceptedFinding[]
-  /** Those of them that the run could have shown. */
+  /** Those of them that the run would have shown. Each fails it. */
   gone: AcceptedFinding[]
 }

@@ -75,7 +75,7 @@ export interface CrashSelector {
   /** The phase of the trace, such as `writes` or `recovery`. If the site is not in that phase, all are tried. */
   during?: string
   fault?: CrashFault
-  /** Makes it a regression test, which fails for this bug and for one that the original program did not have. */
+  /** Makes it a regression test, which tries the crash of this bug first, and then searches further. */
   finding?: ExpectedFinding
 }
 
@@ -100,10 +100,18 @@ export interface SiteChange {
 /** What the search that found a bug has seen of the program. */
 export interface OriginalProgram {
   sites: string[]
-  /** The bugs that it has found, as `not-synced log: loss`. Absent in the labs of earlier releases. */
+  /** Only in the labs of earlier releases, and ignored: the bugs that it has found. */
   bugs?: string[]
-  /** Only in the labs of earlier releases: the sites at which states failed, if every state was tried. */
+  /** Only in the labs of earlier releases, and ignored: the sites at which states failed. */
   failing?: string[]
+}
+
+/** The bug of a regression test, with the site of its guilty operation. */
+export interface TestedBug {
+  cause?: string
+  call?: string
+  file?: string
+  harm?: Harm
 }
 
 /** A bug as `crash-points` has found it. Sites are written as `rename manifest`. */
@@ -121,7 +129,7 @@ export interface ExpectedFinding {
   variant?: string
   /** The change that was lost alone, or kept alone. */
   change?: SiteChange
-  /** Tells a bug that the program had already from one that a fix has added. */
+  /** Tells the operations that the program had already from those that a fix has added. */
   original?: OriginalProgram
   /** The model that its state needs, if that is not the default. */
   fileSystem?: FileSystemModel
@@ -170,6 +178,8 @@ export interface EventCoverage {
 }
 
 export interface CrashCoverage {
+  /** Of a regression test that has searched wherever its bug could still show. */
+  regression?: TestedBug
   /** The states that were checked on the whole cluster, and those on the crashed node alone. */
   states: number
   screened?: number

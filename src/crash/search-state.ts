@@ -72,7 +72,7 @@ export class SearchState {
     this.timeLeft = new TimeLeft(this.ledger, this.budget)
     this.results = new CheckResults(plan.work.evidence, options.powerLoss !== undefined, this.ledger)
     const keys = new BugKeys(options.accepted !== undefined)
-    this.severity = new Severity(options, plan.failures, keys)
+    this.severity = new Severity(options, plan.failures)
     this.findings = new Findings(keys, this.severity)
     this.knownBugs = new KnownBugs(plan.failures, this.findings, this.severity)
     const ordersRecoveries = plan.checks.secondCrashGoesTo === 'earliest crash'
@@ -110,8 +110,6 @@ export class SearchState {
   addFinding(finding: Finding, suspect?: Suspect): void {
     this.findings.add(finding)
     this.knownBugs.add(finding, suspect ?? finding)
-    if (!suspect?.group?.isOwnCrash || suspect.key !== suspect.group.required[0].key) return
-    if (!this.knownBugs.hasKnownLoss(suspect)) this.severity.markOwnCrash(finding)
   }
 
   /** Says whether this loss would only show known harm again. With `script`, harm counts that was repaired there. */

@@ -1,15 +1,19 @@
 // Matches findings with the entries of a list of accepted findings.
 import {sameJson} from '../base/same-json.ts'
-import type {
-  AcceptedFinding,
-  AcceptedList,
-  CrashSignature,
-  RestartSignature,
-  Signature,
+import {
+  type AcceptedFinding,
+  type AcceptedList,
+  CALLER_SEPARATOR,
+  type CrashSignature,
+  type RestartSignature,
+  type Signature,
 } from '../contracts/accepted-findings.ts'
+import type {TestedBug} from '../contracts/crash-search.ts'
 import type {Judgement} from './verdict.ts'
 
 const EXACT = ['cause', 'call', 'file', 'fault', 'harm', 'workload'] as const
+/** One signature can stand for findings that differ in these. */
+export const LISTS = ['requests', 'during', 'callPaths'] as const
 
 export function isOfRestart(signature: Signature): signature is RestartSignature {
   return 'differences' in signature
@@ -22,13 +26,35 @@ export function covers(entry: Signature, found: Signature): boolean {
   return !isOfRestart(found) && coversCrash(entry, found)
 }
 
-function coversCrash(entry: CrashSignature, found: CrashSignature): boolean {
+/** Says whether the entry covers one of the findings for which this signature stands. */
+export function isMetBy(entry: Signature, found: Signature): boolean {
+  if (isOfRestart(entry) || isOfRestart(found)) return covers(entry, found)
+  return coversCrash(entry, found, 'some')
+}
+
+function coversCrash(entry: CrashSignature, found: CrashSignature, how: 'every' | 'some' = 'every'): boolean {
+  const coversList = (field: (typeof LISTS)[number]): boolean => {
+    const [listed, seen = []] = [entry[field], found[field]]
+    const isSame = field === 'callPaths' ? isSameCallPath : Object.is
+    return !listed || seen.length === 0 || seen[how](one => listed.some(other => isSame(one, other)))
+  }
   return (
     EXACT.every(field => entry[field] === found[field]) &&
     includesAll(entry.anomalies, found.anomalies) &&
-    (entry.requests === undefined || includesAll(entry.requests, found.requests)) &&
+    LISTS.every(coversList) &&
     (!entry.beforeFirstAcknowledgement || found.beforeFirstAcknowledgement === true)
   )
+}
+
+/** The outer functions of a call path are not known in every run. */
+function isSameCallPath(one: string, other: string): boolean {
+  const [a, b] = [one + CALLER_SEPARATOR, other + CALLER_SEPARATOR]
+  return a.startsWith(b) || b.startsWith(a)
+}
+
+/** Says whether the entry accepts the bug of a regression test. */
+export function isOfTest(entry: Signature, bug: TestedBug): boolean {
+  return !isOfRestart(entry) && (['cause', 'call', 'file', 'harm'] as const).every(field => entry[field] === bug[field])
 }
 
 export function includesAll(all: readonly string[] = [], some: readonly string[] = []): boolean {
@@ -55,8 +81,16 @@ export function withAcceptance(failure: Judgement, signature?: Signature, list?:
   if (!signature) return withLine('note', 'it cannot be accepted, because nothing tells it from other failures')
   return withLine(
     'note',
-    reason === undefined ? `it is not in ${list.file}` : `its entry in ${list.file} needs a reason`,
+    reason === undefined ? whyNotListed(signature, list) : `its entry in ${list.file} needs a reason`,
   )
+}
+
+function whyNotListed(found: Signature, {file, entries}: AcceptedList): string {
+  if (isOfRestart(found)) return `it is not in ${file}`
+  const {during = [], callPaths = [], ...anywhere} = found
+  if (!entries.some(entry => covers(entry, anywhere))) return `it is not in ${file}`
+  const places = [...during.map(request => `during ${request}`), ...callPaths.map(path => `from ${path}`)]
+  return `${file} accepts this bug only in other requests or call paths; here it is ${places.join(', ')}`
 }
 
 export function describeEntry(entry: AcceptedFinding): string {

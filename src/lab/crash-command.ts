@@ -54,7 +54,7 @@ export interface CrashCommandResult {
   problems: string[]
   /** The bugs that fail the run. Their `dir` is relative to the one below. */
   findings: CrashFinding[]
-  /** The bugs that `accepted` lists, and its entries that were not found again. */
+  /** The bugs that `accepted` lists, and its entries that were not found again, which fail the run. */
   accepted: CrashFinding[]
   gone: AcceptedFinding[]
   coverage?: CrashCoverage

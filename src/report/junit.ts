@@ -6,7 +6,7 @@ import {limitWords} from './limit-words.ts'
 import {recordsLine} from './records-line.ts'
 import {type Report, type SummaryReport, verdictsOf} from './report.ts'
 import type {NumberedVerdict} from './results.ts'
-import {type Concluded, STRICT_WORDS} from './run-work.ts'
+import {type Concluded, STRICT_WORDS, whyOnlySummaryFails} from './run-work.ts'
 import {WORD} from './text.ts'
 
 /** How a test case ends: the name of its element. */
@@ -32,7 +32,7 @@ export function junitReport(report: Report): string {
   }
   if (report.result === 'fail' && !endings.includes('failure')) {
     endings.push('failure')
-    suites.push(...warningSuite(report.suite, report.cluster?.warnings))
+    suites.push(...resultSuite(report.suite, [STRICT_WORDS, ...(report.cluster?.warnings ?? [])]))
   }
   return document(
     `name="${attribute(`chronik ${report.suite}`)}" ${totals(endings)} time="${inSeconds(report.tookMs)}"`,
@@ -42,9 +42,9 @@ export function junitReport(report: Report): string {
 
 /** Each run has its own file, so that of several runs has only the test case of their required work. */
 export function junitSummary(summary: SummaryReport): string {
-  const isWarned = summary.result === 'fail' && summary.runs.every(run => run.result !== 'fail')
-  const endings: Ending[] = isWarned ? [endingOfWork(summary), 'failure'] : [endingOfWork(summary)]
-  const suites = [...workSuite('verify', summary), ...(isWarned ? warningSuite('verify') : [])]
+  const why = whyOnlySummaryFails(summary)
+  const endings: Ending[] = why ? [endingOfWork(summary), 'failure'] : [endingOfWork(summary)]
+  const suites = [...workSuite('verify', summary), ...(why ? resultSuite('verify', [why]) : [])]
   return document(`name="chronik" ${totals(endings)}`, suites)
 }
 
@@ -83,12 +83,12 @@ function workSuite(name: string, of: Concluded): string[] {
   ]
 }
 
-/** For a warning that fails the run with `--strict`, and that no other test case shows as a failure. */
-function warningSuite(name: string, warnings: readonly string[] = []): string[] {
-  const failure = `<failure message="${attribute([STRICT_WORDS, ...warnings].join('\n'))}"/>`
+/** For a failure that no other test case shows, such as a warning about a setting with `--strict`. */
+function resultSuite(name: string, reasons: readonly string[]): string[] {
+  const failure = `<failure message="${attribute(reasons.join('\n'))}"/>`
   return [
-    `  <testsuite name="warnings" ${totals(['failure'])}>`,
-    `    <testcase classname="${attribute(`chronik.${name}`)}" name="there is no warning">${failure}</testcase>`,
+    `  <testsuite name="result" ${totals(['failure'])}>`,
+    `    <testcase classname="${attribute(`chronik.${name}`)}" name="the run passes">${failure}</testcase>`,
     '  </testsuite>',
   ]
 }

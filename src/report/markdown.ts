@@ -3,7 +3,7 @@ import {describeRemoved} from '../contracts/power-loss.ts'
 import {coverageWords, describeCoverage, gapsOf} from '../crash/summary/coverage-words.ts'
 import {outcomeOf, type VerdictLine} from '../judge/verdict.ts'
 import {hardStateWords} from '../judge/words.ts'
-import {goneNotes} from './accepted-findings.ts'
+import {goneLines} from './accepted-findings.ts'
 import {claimRows} from './claims.ts'
 import {repeatWords, runsOfFailure} from './distinct-failures.ts'
 import {adviceInstructions, INCIDENT_COLUMNS, incidentRows} from './durability-table.ts'
@@ -150,7 +150,7 @@ export function markdownSummary(summary: SummaryReport): string {
   if (summary.coverage)
     for (const line of [`Coverage: ${describeCoverage(summary.coverage)}.`, ...gapsOf(summary.coverage)])
       out.push(text(line), '')
-  for (const note of goneNotes(summary.acceptedFindings)) out.push(text(note), '')
+  for (const {line, command} of goneLines(summary.acceptedFindings)) out.push(text(line), '', codeBlock([command]), '')
   for (const failure of summary.failures ?? [])
     out.push(
       text(`FAIL ${failure.title}: ${failure.seen}; ${runsOfFailure(failure)}. ${repeatWords(failure)}`),

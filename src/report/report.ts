@@ -45,6 +45,8 @@ export interface Report {
   promise?: PromiseName
   /** Each check is counted once. `warnings` and `accepted` are absent if there are none. */
   counts: {passed: number; failed: number; unknown: number; notApplicable: number; warnings?: number; accepted?: number}
+  /** The flags that say which program it has tested, as an accepted finding stores them. Absent up to 0.6.0. */
+  program?: string
   /** From `--accepted`. */
   acceptedFindings?: AcceptedReport
   /** What the run's last crash search tried. */

@@ -4,7 +4,8 @@ import type {WorkItem} from '../contracts/work.ts'
 import {type Circumstances, conclude} from '../judge/conclusion.ts'
 import {outcomeOf, type Verdict} from '../judge/verdict.ts'
 import {workOf} from '../judge/work-of-verdicts.ts'
-import type {Report} from './report.ts'
+import {GONE_TITLE} from './accepted-findings.ts'
+import type {Report, SummaryReport} from './report.ts'
 
 export type Concluded = Pick<Report, 'result' | 'partial' | 'exitCode' | 'required' | 'closed' | 'open'>
 
@@ -14,6 +15,12 @@ type Run = Partial<
 
 /** For a last line, if the result is a failure although no check has failed. */
 export const STRICT_WORDS = '--strict fails on a warning'
+
+/** Undefined unless several runs have failed although none of their checks has. */
+export function whyOnlySummaryFails({result, runs, acceptedFindings}: SummaryReport): string | undefined {
+  if (result !== 'fail' || runs.some(({counts}) => counts.failed > 0)) return undefined
+  return acceptedFindings?.gone.length ? GONE_TITLE : STRICT_WORDS
+}
 
 export function concluded(work: readonly WorkItem[], circumstances: Circumstances): Concluded {
   const {result, isPartial, exitCode, required, closed, open} = conclude(work, circumstances)

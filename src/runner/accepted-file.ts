@@ -12,6 +12,7 @@ import {crashSignatureSchema} from '../crash/finding/signature-schema.ts'
 import {DEFAULT_ENGINE} from '../engines/index.ts'
 import {covers} from '../judge/accepted-findings.ts'
 import type {Verdict} from '../judge/verdict.ts'
+import {idOfEntry} from '../report/accepted-findings.ts'
 import {type Report, verdictsOf} from '../report/report.ts'
 
 const SCHEMA = 1
@@ -20,6 +21,8 @@ const text = z.string().min(1)
 const common = {
   reason: z.string().trim().default(''),
   title: z.string().optional(),
+  program: z.string().optional(),
+  intermittent: z.literal(true).optional(),
   engine: text.optional(),
   fileSystem: z.enum(FILE_SYSTEM_MODELS).optional(),
 }
@@ -52,7 +55,7 @@ export function addAccepted(file: string, reports: readonly Report[]): string {
   for (const report of reports)
     for (const verdict of verdictsOf(report)) {
       const scope = report.acceptedFindings?.scope
-      if (scope && verdict.result === 'fail') addEntries(entries, verdict, scope, '')
+      if (scope && verdict.result === 'fail') addEntries(entries, verdict, scope, {reason: '', program: report.program})
     }
   if (entries.length > known || !existsSync(file)) attempt(file, 'write', () => writeEntries(file, entries))
   const blank = entries.filter(({reason}) => reason === '').length
@@ -60,10 +63,12 @@ export function addAccepted(file: string, reports: readonly Report[]): string {
   return `Added ${count(entries.length - known, 'finding')} to ${file}.${next}`
 }
 
+type Given = Pick<AcceptedFinding, 'reason' | 'program'>
+
 /** Lists one finding of a stored run with its reason. Returns the number of entries that were added or completed. */
-export function acceptFinding(file: string, verdict: Verdict, run: AcceptedScope, reason: string): number {
+export function acceptFinding(file: string, verdict: Verdict, run: AcceptedScope, given: Given): number {
   const entries = existsSync(file) ? readEntries(file) : []
-  const changed = addEntries(entries, verdict, withoutDefaults(run), reason)
+  const changed = addEntries(entries, verdict, withoutDefaults(run), given)
   // A report may come from a bundle that was modified.
   if (!entries.every(entry => ofCrash.safeParse(entry).success || ofRestart.safeParse(entry).success))
     throw invalid('The report describes this finding in a way that no list can hold.')
@@ -71,15 +76,36 @@ export function acceptFinding(file: string, verdict: Verdict, run: AcceptedScope
   return changed
 }
 
+/** Removes the entries with these ids, and returns them. It changes nothing unless the file has them all. */
+export function removeEntries(file: string, ids: readonly string[]): AcceptedFinding[] {
+  const entries = readEntries(file)
+  const absent = ids.find(id => !entries.some(entry => idOfEntry(entry) === id))
+  if (absent !== undefined) throw invalid(`${file} has no entry ${absent}. It may have been changed or removed.`)
+  const isRemoved = (entry: AcceptedFinding): boolean => ids.includes(idOfEntry(entry))
+  attempt(file, 'write', () =>
+    writeEntries(
+      file,
+      entries.filter(entry => !isRemoved(entry)),
+    ),
+  )
+  return entries.filter(isRemoved)
+}
+
 /** An entry that covers a failure already gets the reason if it has none. */
-function addEntries(entries: AcceptedFinding[], verdict: Verdict, scope: AcceptedScope, reason: string): number {
-  const {signature, acceptedBy, title, seen} = verdict
+function addEntries(
+  entries: AcceptedFinding[],
+  verdict: Verdict,
+  scope: AcceptedScope,
+  {reason, program}: Given,
+): number {
+  const {signature, acceptedBy, title, seen, restart} = verdict
+  const intermittent = (restart && restart.repeats.failed < restart.repeats.tried) || undefined
   let changed = 0
   for (const one of acceptedBy ?? (signature ? [signature] : [])) {
     const covering = entries.filter(entry => isIn(scope, entry) && covers(entry, one))
     if (covering.some(entry => entry.reason !== '' || reason === '')) continue
     if (covering.length > 0) covering[0].reason = reason
-    else entries.push({reason, title: `${title}: ${seen}`, ...scope, ...one})
+    else entries.push({reason, title: `${title}: ${seen}`, program, intermittent, ...scope, ...one})
     changed++
   }
   return changed
@@ -94,7 +120,8 @@ function withoutDefaults({engine, fileSystem}: AcceptedScope): AcceptedScope {
 
 function isIn(scope: AcceptedScope, entry: AcceptedScope): boolean {
   const {engine, fileSystem} = withoutDefaults(entry)
-  return engine === scope.engine && fileSystem === scope.fileSystem
+  // By default, the states of XFS count too.
+  return engine === scope.engine && (fileSystem === scope.fileSystem || (fileSystem === 'xfs' && !scope.fileSystem))
 }
 
 function readEntries(file: string): AcceptedFinding[] {

@@ -15,7 +15,6 @@ import {timeoutClock} from '../io/node/timeout-clock.ts'
 import {withReaper} from '../io/node/tracer-path.ts'
 import {WRITE_TRACKING} from '../io/node/undo-journal/mechanism.ts'
 import {worstLoss} from '../judge/verdict.ts'
-import {acceptedReport, goneNotes} from '../report/accepted-findings.ts'
 import {basisOf} from '../report/basis.ts'
 import {writeReports} from '../report/json.ts'
 import {limitsOfRun} from '../report/limits.ts'
@@ -26,6 +25,7 @@ import type {HostLine} from '../report/run-events.ts'
 import {concludeRun} from '../report/run-work.ts'
 import {readSpecFile, specPath} from '../supervisor/files/spec.ts'
 import {runsRoot} from '../supervisor/registry.ts'
+import {withAcceptedFindings} from './accepted-run.ts'
 import {awaitRelease, type ClusterRelease} from './cluster-release.ts'
 import {addAdvice} from './durability/advice.ts'
 import {engineRemedies, withChanges} from './durability/changed-run.ts'
@@ -258,14 +258,12 @@ export function assemble(
   }))
   const verdicts = steps.flatMap(s => s.checks)
   const coverage = events.search?.coverage
-  const isWhole = !o.interrupted && !o.error && verdicts.every(({result}) => result !== 'fail')
-  const accepted = run.accepted && acceptedReport(run.accepted, verdicts, isWhole ? coverage : undefined)
-  const notes = [...(events.end?.findings ?? []), ...goneNotes(accepted)]
+  const notes = events.end?.findings ?? []
   const unfinished = {
     leftOpen: events.end?.leftOpen?.length ? events.end.leftOpen : undefined,
     timeLimitMs: run.endsAtWallMs && Math.max(0, Math.round(run.endsAtWallMs - o.startedWallMs)),
   }
-  return {
+  const report: Report = {
     schema: 1,
     ...machine(events.withheldMs),
     run: basename(o.dir),
@@ -286,7 +284,6 @@ export function assemble(
     ...unfinished,
     loss: worstLoss([events.end ?? {}, ...verdicts]),
     counts: countsOf(verdicts),
-    acceptedFindings: accepted,
     coverage,
     basis: basisOf(verdicts, run.app ? "the program's input and output" : events.search && 'recoveries from crashes'),
     limits: limitsOfRun({steps, coverage, records: events.end?.records}, events.end?.limits),
@@ -310,6 +307,7 @@ export function assemble(
     again,
     ...(events.end ? {stopped: events.end.stopped} : {}),
   }
+  return withAcceptedFindings(report, run.accepted)
 }
 
 /** The version of chronik, and the machine that it ran on. */

@@ -71,13 +71,11 @@ describe('a lab', () => {
   })
 
   it.each([
-    [{bugs: ['not-atomic away: loss']}, 'other bug', 'pass'],
-    [{bugs: ['not-atomic away: exit']}, undefined, 'fail'],
-    [{sites: ['rename away', 'rename log']}, undefined, 'fail'],
-    // The labs of earlier releases list no bugs.
-    [{sites: ['rename away', 'rename log'], bugs: undefined}, 'other bug', 'pass'],
-    [{bugs: undefined}, undefined, 'fail'],
-  ])('if the original program had %j, another bug in its file is: %s', async (original, warning, result) => {
+    {},
+    // The labs of earlier releases list what the original program had.
+    {bugs: ['not-atomic away: loss']},
+    {sites: ['rename away', 'rename log'], failing: ['rename away']},
+  ])('fails for another bug, even if the original program had %j', async original => {
     const only = await labOf('no checksum')
     Object.assign(only.finding!.original!, original)
     const put: FakeProgram['put'] = (disk, value, count) => {
@@ -88,7 +86,7 @@ describe('a lab', () => {
       disk.call('fsync', '.')
     }
     const {search, findings} = await searched({...store(), put}, {only})
-    expect([search.severity.whyWarning(findings[0]), resultOf(search)]).toEqual([warning, result])
+    expect([findings[0].culprit?.cause, resultOf(search)]).toEqual(['not-atomic', 'fail'])
   })
 
   it('is unknown if no trace has an operation on its file', async () => {

@@ -56,7 +56,16 @@ describe.runIf(canTrace)('a finding in a project', {timeout: 180_000}, () => {
     expect((await home.run([...SEARCH, '--accepted', 'chronik-accepted.json'])).code).toBe(0)
   })
 
-  it('after the whole fix, each test answers for its own crash, and only the first searches further', async () => {
+  it('after the whole fix, its test and the search fail until its entry is removed', async () => {
+    use(CORRECT)
+    const search = await home.run([...SEARCH, '--accepted', 'chronik-accepted.json'])
+    const tests = await home.run(['verify', 'crash-tests'])
+    const [removal, ofTests] = [search, tests].map(({stdout}) => /finding remove .*/.exec(stdout)?.[0] ?? '')
+    expect([search.code, tests.code, ofTests]).toEqual([1, 1, removal])
+    expect((await home.run(removal.split(' '))).code).toBe(0)
+  })
+
+  it('then each test answers for its own crash, and only the first searches further', async () => {
     use(CORRECT)
     const {code, stdout} = await home.run(['verify', 'crash-tests'])
     const states = [...stdout.matchAll(/^PASS +1 .*?(\d+) crash states/gm)].map(([, count]) => Number(count))

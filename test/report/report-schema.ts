@@ -95,6 +95,10 @@ const coverage = z.strictObject({
     }),
   ),
   covered: count,
+  regression: z
+    .strictObject({cause: z.string(), call: z.string(), file: z.string(), harm: z.string()})
+    .partial()
+    .optional(),
   stacks: z.strictObject({pairs: count, tried: count}).optional(),
   hasUntriedOperations: z.literal(true).optional(),
   neededMs: ms.optional(),
@@ -325,6 +329,7 @@ export const reportSchema = z.strictObject({
     warnings: count.optional(),
     accepted: count.optional(),
   }),
+  program: z.string().optional(),
   acceptedFindings: z
     .strictObject({
       file: z.string(),

@@ -170,7 +170,7 @@ describe('with an accepted finding', () => {
   it('has gone once its case passes', async () => {
     const accepted = await listOf('known')
     const {verdicts} = await searched({}, {accepted})
-    expect(acceptedReport(accepted, verdicts, undefined).gone).toEqual(accepted.entries)
+    expect(acceptedReport(accepted, verdicts, {}).gone).toEqual(accepted.entries)
   })
 })
 
@@ -226,7 +226,7 @@ it('is unknown if a few states begin to change after a restart, and never settle
 
 it('counts what a server has compared when the time ends', async () => {
   const {exitCode, counts} = await searched({endsInRestart: 2})
-  expect([exitCode, counts?.sequences, counts?.comparisons]).toEqual([0, 3, 3])
+  expect([exitCode, counts?.sequences, counts?.comparisons]).toEqual([3, 3, 3])
 })
 
 it('keeps a difference of the server during which the time ends', async () => {

@@ -2,8 +2,9 @@ import {readFileSync, writeFileSync} from 'node:fs'
 import {join} from 'node:path'
 import {expect, it} from 'vitest'
 import {covers} from '../../src/judge/accepted-findings.ts'
+import {idOfEntry} from '../../src/report/accepted-findings.ts'
 import type {Report} from '../../src/report/report.ts'
-import {acceptedList, addAccepted} from '../../src/runner/accepted-file.ts'
+import {acceptedList, addAccepted, removeEntries} from '../../src/runner/accepted-file.ts'
 import {temporaryFolder} from '../crash/subjects/programs/search.ts'
 
 const SIGNATURE = {cause: 'not-synced', call: 'write', file: '*.log', fault: 'power-loss', harm: 'loss'} as const
@@ -52,6 +53,29 @@ it.each([
   {anomalies: ['duplicate']},
 ])('does not accept a finding with %o', change => {
   expect([covers(ENTRY, SIGNATURE), covers(ENTRY, {...SIGNATURE, ...change})]).toEqual([true, false])
+})
+
+it.each([
+  [{during: ['repair'], callPaths: ['save < repair < main']}, true],
+  [{callPaths: ['save < repair']}, true],
+  [{during: ['put', 'repair']}, false],
+  [{callPaths: ['save < put < main']}, false],
+  [{callPaths: ['save < repairAll < main']}, false],
+])('an entry of one request and call path covers %o: %s', (callers, isCovered) => {
+  const entry = {...ENTRY, during: ['repair'], callPaths: ['save < repair < main']}
+  expect([covers(entry, {...SIGNATURE, ...callers}), covers(ENTRY, {...SIGNATURE, ...callers})]).toEqual([
+    isCovered,
+    true,
+  ])
+})
+
+it('removes entries by their ids, and none if an id is unknown', () => {
+  const other = {...ENTRY, file: 'other', engine: 'etcd'}
+  const file = fileWith(textOf(other, ENTRY))
+  const id = idOfEntry({...ENTRY, reason: 'another one'})
+  expect(() => removeEntries(file, [id, 'ffff'])).toThrow(expect.objectContaining({code: 'CHRONIK_ACCEPTED_FILE'}))
+  expect(removeEntries(file, [id])).toEqual([ENTRY])
+  expect(JSON.parse(readFileSync(file, 'utf8')).findings).toEqual([other])
 })
 
 it('adds each new failure once, and keeps the other entries', () => {

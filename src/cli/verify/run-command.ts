@@ -64,8 +64,7 @@ export abstract class RunCommand extends BaseCommand {
     this.track(running)
     stop?.addEventListener('abort', running.interrupt)
     const report = await running.done.finally(() => stop?.removeEventListener('abort', running.interrupt))
-    // A bug that is only a warning in one test may fail another.
-    if (report.result === 'pass' && !report.counts.warnings) this.#passedSearches.push(...widerSearches)
+    if (report.result === 'pass') this.#passedSearches.push(...widerSearches)
     if (stop?.aborted && report.interrupted && report.result !== 'fail') live.stopped(report)
     else live.end(report)
     if (run.accepted?.isWritten) {

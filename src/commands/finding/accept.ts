@@ -26,17 +26,17 @@ export default class FindingAccept extends BaseCommand {
     // The command that a finding prints has this word in place of a reason.
     if (reason === '' || reason === 'WHY') throw new UsageError('Say with --reason why you accept this bug.', HELP)
     if (flags.accepted === '') throw new UsageError('The name of the file of accepted findings is empty.')
-    if (result !== 'fail' && !accepted) throw new UsageError(`${number} is only a warning, so it fails no run.`)
+    if (result !== 'fail' && !accepted) throw new UsageError(`${number} is only a warning, which cannot be accepted.`)
     if (!signature)
       throw new UsageError(
         `${number} cannot be accepted, because nothing tells it from other failures. It needs a diagnosis.`,
       )
 
-    const {acceptedFindings, cluster, request} = report
+    const {acceptedFindings, cluster, request, program} = report
     const file = flags.accepted ?? ACCEPTED_FILE
     const engine = cluster?.command ? undefined : cluster?.engine
     const scope = acceptedFindings?.scope ?? {engine, fileSystem: request?.fileSystem}
-    const changed = acceptFinding(file, verdict, scope, reason)
+    const changed = acceptFinding(file, verdict, scope, {reason, program})
     if (this.asJson) this.json({run: report.run, number, file, entries: changed})
     else if (changed === 0) this.out(oneLine(`${file} accepts ${number} already.`))
     else

@@ -8,7 +8,7 @@ import {exitFlags} from '../../cli/strict.ts'
 import {columns, painted, terminalColumns} from '../../cli/terminal.ts'
 import {gapsOf} from '../../crash/summary/coverage-words.ts'
 import {outcomeOf} from '../../judge/verdict.ts'
-import {goneNotes} from '../../report/accepted-findings.ts'
+import {goneLines} from '../../report/accepted-findings.ts'
 import {resultLine} from '../../report/text.ts'
 import {openWorkLines} from '../../report/tty.ts'
 import {addAccepted} from '../../runner/accepted-file.ts'
@@ -55,7 +55,7 @@ export default class ReportMerge extends BaseCommand {
       ]
       this.out(columns([['RESULT', 'RUN', 'CHECKS'], ...rows]))
       for (const gap of summary.coverage ? gapsOf(summary.coverage) : []) this.out(oneLine(gap))
-      for (const note of goneNotes(summary.acceptedFindings)) this.out(oneLine(note))
+      for (const {line, command} of goneLines(summary.acceptedFindings)) this.out(line, command)
       for (const line of openWorkLines(summary, {
         paint: (text, tone) => painted(text, tone, this.colour),
         columns: terminalColumns(),

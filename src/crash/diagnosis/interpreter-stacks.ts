@@ -17,6 +17,8 @@ const LIMIT = {factor: 10, minMs: 30_000}
 
 type TimeLeft = Pick<Budget, 'msForStacks'>
 
+type Located = Pick<Finding, 'subject' | 'state' | 'recovery'>
+
 /** After a failure, it lacks `reachedMs`, or both. */
 interface ExtraRun {
   callers?: SameCaller
@@ -26,9 +28,35 @@ interface ExtraRun {
 const extraRuns = new WeakMap<Timeline, ExtraRun>()
 
 export async function withInterpreterStacks(finding: Finding, budget: TimeLeft): Promise<Finding> {
+  const stacks = await stacksOf(stepsOf(finding), finding, budget)
+  return stacks.size > 0 ? {...finding, stacks} : finding
+}
+
+/** Makes the extra run that `knownInterpreterStack` needs for this step. With `isWhole`, that covers all its trace. */
+export async function learnInterpreterStack(
+  step: Step,
+  finding: Located,
+  budget: TimeLeft,
+  isWhole: boolean,
+): Promise<void> {
+  await stacksOf([step], finding, budget, isWhole)
+}
+
+/** Undefined: no extra run has shown the stack of this operation of the timeline. */
+export function knownInterpreterStack(timeline: Timeline, operation: FileOperation): CallStack | undefined {
+  const frames = extraRuns.get(timeline)?.callers?.framesOf(operation) ?? []
+  return frames.length > 0 ? stackOf([...extensionFramesOf(operation), ...frames]) : undefined
+}
+
+async function stacksOf(
+  wanted: readonly Step[],
+  finding: Located,
+  budget: TimeLeft,
+  isWhole = false,
+): Promise<Map<Step, CallStack>> {
   const {subject, state} = finding
   const stacks = new Map<Step, CallStack>()
-  let left = stepsOf(finding).filter(
+  let left = wanted.filter(
     ({operation}) => isOfInterpreter(operation) || (subject.canPreload && lacksJavaFrames(operation)),
   )
   // A recovery inherits the steps that were not durable at the first crash.
@@ -36,15 +64,15 @@ export async function withInterpreterStacks(finding: Finding, budget: TimeLeft):
   for (let timeline: Timeline | undefined = last; timeline && left.length > 0; ) {
     const own = operationsOf(timeline)
     const steps = left.filter(({operation}) => own.has(operation))
-    const callers = steps.length > 0 ? await callersFor(steps, timeline, subject, budget) : undefined
+    if (steps.length > 0) await makeExtraRun(steps, timeline, subject, budget, isWhole)
     for (const step of steps) {
-      const frames = callers?.framesOf(step.operation) ?? []
-      if (frames.length > 0) stacks.set(step, stackOf([...extensionFramesOf(step.operation), ...frames]))
+      const stack = knownInterpreterStack(timeline, step.operation)
+      if (stack) stacks.set(step, stack)
     }
     left = left.filter(({operation}) => !own.has(operation))
     timeline = timeline.origin?.timeline
   }
-  return stacks.size > 0 ? {...finding, stacks} : finding
+  return stacks
 }
 
 function stepsOf({state, culprit, recovery}: Finding): Step[] {
@@ -62,22 +90,22 @@ function operationsOf(timeline: Timeline): Set<FileOperation> {
  * A long script is repeated only as far as these steps. If that does not explain the first of them, or ends before
  * those of a later finding, it is repeated once more, to its end.
  */
-async function callersFor(
+async function makeExtraRun(
   steps: readonly Step[],
   timeline: Timeline,
   subject: Subject,
   budget: TimeLeft,
-): Promise<SameCaller | undefined> {
-  const untilMs = steps.reduce((ms, {operation}) => Math.max(ms, operation.endedMs), -Infinity)
+  isWhole: boolean,
+): Promise<void> {
+  const untilMs = isWhole ? Infinity : steps.reduce((ms, {operation}) => Math.max(ms, operation.endedMs), -Infinity)
   const isPreloaded = lacksJavaFrames(steps[0].operation)
   const run = extraRuns.get(timeline) ?? (await repeat(timeline, subject, budget, {untilMs, isPreloaded}))
   extraRuns.set(timeline, run)
   const {callers, reachedMs = Infinity} = run
   const isEnough = untilMs <= reachedMs && callers?.framesOf(steps[0].operation).length !== 0
-  if (isEnough || reachedMs === Infinity) return callers
+  if (isEnough || reachedMs === Infinity) return
   const whole = await repeat(timeline, subject, budget, {untilMs: Infinity, isPreloaded})
   extraRuns.set(timeline, whole.reachedMs === undefined ? {callers} : whole)
-  return extraRuns.get(timeline)?.callers
 }
 
 async function repeat(

@@ -2,6 +2,7 @@
 import {FILE_SYSTEM_MODELS, type FileSystemModel} from '../../contracts/power-loss.ts'
 import type {Checker} from '../check/checker.ts'
 import type {Finding, Suspect} from '../finding/finding.ts'
+import {guiltyStepOf} from '../finding/signature.ts'
 import {fileSystemsAllowing, keeping, withPowerLoss} from '../model/crash-state.ts'
 import {nameOfSite} from '../model/power-loss.ts'
 import {killsAt} from '../plan/injections.ts'
@@ -14,7 +15,7 @@ import {type Diagnosis, type DiagnosisContext, diagnose, REPEATS} from './diagno
 import {injectedStep} from './error.ts'
 import {smallestExampleOf} from './example.ts'
 import {fails, type Probe} from './hypothesis.ts'
-import {withInterpreterStacks} from './interpreter-stacks.ts'
+import {learnInterpreterStack, withInterpreterStacks} from './interpreter-stacks.ts'
 import {withMildestFaults} from './milder-faults.ts'
 import {withRecoveryOperation} from './recovery-operation.ts'
 import {FaultRepeater} from './same-faults.ts'
@@ -38,11 +39,18 @@ async function addWithDetails(finding: Finding, search: SearchState, suspect?: S
     const mayShrink = severity.isWarning(finding) ? () => false : budget.forShrinking()
     const example = await budget.examples.time(() => smallestExampleOf(finding, {hasTime, mayShrink}))
     const shown = example ?? finding
+    await learnCallPath(finding, finding.subject, search)
     const detailed = await withInterpreterStacks(hasTime() ? await withRecoveryOperation(shown) : shown, budget)
     Object.assign(finding, example ? {example: detailed} : detailed)
   } finally {
     findings.incomplete.delete(finding)
   }
+}
+
+/** A list of accepted findings tells bugs apart by their call paths, so it needs the same ones for the whole search. */
+async function learnCallPath(diagnosis: Diagnosis, subject: Subject, {budget, options}: SearchState): Promise<void> {
+  const step = guiltyStepOf(diagnosis)
+  if (step) await learnInterpreterStack(step, {state: diagnosis.state, subject}, budget, options.accepted !== undefined)
 }
 
 async function findingOf(suspect: Suspect, checker: Checker, search: SearchState): Promise<Finding> {
@@ -62,6 +70,7 @@ async function findingOf(suspect: Suspect, checker: Checker, search: SearchState
   }
   let context = contextOf(separatesBugs)
   let diagnosis = await diagnose(suspect, context)
+  if (separatesBugs) await learnCallPath(diagnosis, subject, search)
   // The search for the cause has ended at a known bug with other harm, which may have hidden this one.
   const isHidden = findings.isKnown(diagnosis) && harmKindOf(diagnosis) !== harmKindOf(suspect)
   if (isHidden && !separatesBugs && search.knownBugs.hasNewHarm(suspect)) {
@@ -70,10 +79,12 @@ async function findingOf(suspect: Suspect, checker: Checker, search: SearchState
     if (findings.isOfOtherFile(other)) [context, diagnosis] = [exact, other]
   }
   const isNew = !findings.isKnown(diagnosis) && diagnosis.undecided !== 'no time'
-  if (isNew) diagnosis = await withoutNeedlessFaults(diagnosis, new FaultRepeater(subject, scope), context, search)
+  if (isNew) diagnosis = await withoutNeedlessFaults(diagnosis, {subject, scope}, context, search)
+  if (separatesBugs) await learnCallPath(diagnosis, subject, search)
 
   const {probe} = context
   const finding: Finding = {...diagnosis, subject, scope, fileSystems: fileSystemsAllowing(diagnosis.state)}
+  if (suspect.key === undefined) finding.isOptional = true
   if (!fsyncs && mayLackMappedWrites(diagnosis)) finding.isUnconfirmed = true
   if (findings.isKnown(diagnosis) || diagnosis.undecided === 'no time') return finding
   try {
@@ -96,15 +107,17 @@ function scopeOfDiagnosis({scope, violation}: Suspect): Scope {
 
 async function withoutNeedlessFaults(
   diagnosis: Diagnosis,
-  repeater: FaultRepeater,
+  {subject, scope}: Pick<Finding, 'subject' | 'scope'>,
   context: DiagnosisContext,
-  {findings, severity}: SearchState,
+  search: SearchState,
 ): Promise<Diagnosis> {
+  const {findings, severity} = search
   if (diagnosis.undecided === 'intermittent') return diagnosis
   const {probe} = context
   const confirm = async (state: CrashState): Promise<Diagnosis | undefined> => {
     const milder = await diagnose((await probe(state)).failures[0], context)
     if (!severity.isPossible(milder.state)) return undefined
+    if (search.options.accepted) await learnCallPath(milder, subject, search)
     if (diagnosis.culprit) return findings.areSameBug(milder, diagnosis) ? milder : undefined
     // A failure without a cause gives way to one with the same harm that has a cause. Nothing proves that they are one
     // bug, so that one must fail the run too.
@@ -112,7 +125,7 @@ async function withoutNeedlessFaults(
     return milder.culprit && !isExcused ? milder : undefined
   }
   try {
-    return await withMildestFaults(diagnosis, {repeater, probe, confirm})
+    return await withMildestFaults(diagnosis, {repeater: new FaultRepeater(subject, scope), probe, confirm})
   } catch (error) {
     if (error instanceof SearchTimeOver) return diagnosis
     throw error
@@ -177,6 +190,7 @@ export async function investigateReplay(
     culprit: step && culprit('error-ignored', step),
     isOfErrorRun: true,
   }
+  if (search.options.accepted) await learnCallPath(finding, subject, search)
   if (!search.findings.isKnown(finding)) {
     for (; repeats.tried < REPEATS && search.budget.canDiagnose; repeats.tried++) {
       const again = await subject.replay(injection)

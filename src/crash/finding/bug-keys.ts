@@ -1,13 +1,18 @@
 // Decides which diagnoses show the same bug.
-import {keyOf} from '../diagnosis/causes.ts'
+import {type Culprit, keyOf} from '../diagnosis/causes.ts'
 import {harmKindOf, symptomOf} from '../subject.ts'
-import {SAME_BUG} from './other-bug.ts'
 import {type Diagnosed, signatureOf} from './signature.ts'
 
 /**
  * A check may quote its data, and so never fail twice alike. Only so many kinds of harm of one cause are told apart.
  */
 const HARMS_MAX = 3
+
+/** Causes that one fix removes, if they concern the same file. */
+const SAME_BUG: ReadonlyArray<ReadonlyArray<Culprit['cause']>> = [
+  ['created-in-place', 'rewritten-in-place'],
+  ['acknowledged-before-write', 'not-synced'],
+]
 
 export class BugKeys {
   readonly #usesSignatures: boolean

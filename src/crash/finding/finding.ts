@@ -18,6 +18,8 @@ export interface Finding extends Diagnosis, Pick<Suspect, 'subject' | 'scope'> {
   fileSystems: FileSystemModel[]
   /** It may come from changes to mapped files that the trace does not show. */
   isUnconfirmed?: boolean
+  /** Only optional work has shown it. */
+  isOptional?: boolean
   /** Only a lone node shows it. */
   isRepaired?: true
   /** The stacks of Python and Node.js for the steps that it shows. They take the place of those in the trace. */

@@ -8,7 +8,7 @@ import {harmKindOf} from '../subject.ts'
 import {explanationOf} from './advice.ts'
 import {ownFramesOf} from './code.ts'
 import {type Finding, shownOf} from './finding.ts'
-import {isBeforeFirstAcknowledgement, signatureOf} from './signature.ts'
+import {isBeforeFirstAcknowledgement, keyWithoutCallers, signatureOf} from './signature.ts'
 
 /** The first has the mildest fault. It is reported, and names the others. */
 export type SameFix = [Finding, ...Finding[]]
@@ -87,7 +87,7 @@ function mildestFirst(group: SameFix): SameFix {
 
 /**
  * A list of accepted findings has an entry for each file and harm. So with one, findings are grouped only if they
- * differ in their requests alone, and the same entry accepts them, or none does.
+ * differ in their callers alone, and the same entry accepts them, or none does.
  */
 export function groupedByEntry(
   findings: readonly Finding[],
@@ -98,7 +98,7 @@ export function groupedByEntry(
   for (const finding of findings) {
     const signature = signatureOf(finding)
     const entry = signature && entries.findIndex(one => one.reason !== '' && covers(one, signature))
-    const key = signature ? JSON.stringify([{...signature, requests: undefined}, entry, resultOf(finding)]) : finding
+    const key = signature ? JSON.stringify([keyWithoutCallers(signature), entry, resultOf(finding)]) : finding
     if (!groups.get(key)?.push(finding)) groups.set(key, [finding])
   }
   return [...groups.values()].map(mildestFirst)

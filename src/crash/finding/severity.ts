@@ -7,11 +7,10 @@ import {countedFileSystems} from '../plan/file-systems.ts'
 import type {FailurePolicy} from '../plan/search-plan.ts'
 import type {PlanRequest} from '../plan/whole-search.ts'
 import type {CrashState} from '../trace/timeline.ts'
-import type {BugKeys} from './bug-keys.ts'
 import type {Finding} from './finding.ts'
 import {signatureOf} from './signature.ts'
 
-export type WarningReason = 'other file system' | 'other bug' | 'repaired' | 'accepted'
+export type WarningReason = 'other file system' | 'repaired' | 'accepted'
 
 /** The parts of a finding that decide its severity. */
 type Rated = Omit<Finding, 'subject' | 'scope'>
@@ -19,14 +18,10 @@ type Rated = Omit<Finding, 'subject' | 'scope'>
 export class Severity {
   readonly #request: PlanRequest
   readonly #policy: FailurePolicy
-  readonly #keys: BugKeys
-  /** The keys of the findings that a regression test's own crash has shown. */
-  readonly #ofOwnCrash = new Set<string>()
 
-  constructor(request: PlanRequest, policy: FailurePolicy, keys: BugKeys) {
+  constructor(request: PlanRequest, policy: FailurePolicy) {
     this.#request = request
     this.#policy = policy
-    this.#keys = keys
   }
 
   /** Returns why a finding does not fail the run, or undefined if it does. */
@@ -34,7 +29,6 @@ export class Severity {
     const {accepted} = this.#request
     if (finding.isRepaired) return 'repaired'
     if (!this.#counts(finding.fileSystems)) return 'other file system'
-    if (this.#policy.isOtherBug?.(finding) && !this.#ofOwnCrash.has(this.#keys.of(finding))) return 'other bug'
     const isAccepted = accepted && !finding.isUnconfirmed && reasonFor(signatureOf(finding), accepted)
     return isAccepted ? 'accepted' : undefined
   }
@@ -66,10 +60,5 @@ export class Severity {
     if (why === 'accepted') return {result: 'not applicable', detail: 'it shows an accepted finding'}
     if (why !== undefined) return {result: 'not applicable', detail: 'it shows a bug that is a warning'}
     return finding.isUnconfirmed ? {result: 'open', reason: 'no verdict'} : {result: 'fail'}
-  }
-
-  /** A regression test fails for its own crash, whatever the diagnosis calls it. */
-  markOwnCrash(finding: Finding): void {
-    this.#ofOwnCrash.add(this.#keys.of(finding))
   }
 }

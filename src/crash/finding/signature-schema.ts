@@ -15,5 +15,8 @@ export const crashSignatureSchema = z.strictObject({
   workload: text.optional(),
   anomalies: z.array(text).optional(),
   requests: z.array(text).optional(),
+  during: z.array(text).optional(),
+  callPaths: z.array(text).optional(),
+  intermittent: z.literal(true).optional(),
   beforeFirstAcknowledgement: z.literal(true).optional(),
 })

@@ -138,9 +138,7 @@ export function describeFileSystems({fileSystems}: Finding): string {
 
 function describeWarning(why: WarningReason, {fileSystems}: Finding): string {
   if (why === 'repaired') return 'the cluster recovers from this crash, so replication repairs or hides the damage'
-  return why === 'other bug'
-    ? 'this is another bug, which the original program had too; it fails verify crash-points'
-    : `it fails the run with --file-system ${fileSystems.at(-1)}`
+  return `it fails the run with --file-system ${fileSystems.at(-1)}`
 }
 
 export function describeRepeats({repeats: {failed, tried}, undecided}: Finding): string {

@@ -1,6 +1,6 @@
 // The plan of the regression test that is written for a finding. regression.ts has its tasks.
-import type {CrashSelector} from '../../contracts/crash-search.ts'
-import {isOtherBug} from '../finding/other-bug.ts'
+import type {CrashSelector, TestedBug} from '../../contracts/crash-search.ts'
+import {isOfTest} from '../../judge/accepted-findings.ts'
 import type {Timeline} from '../trace/timeline.ts'
 import {isEvidenceFor, lacksOperationOf, type RegressionOptions, regressionGroups} from './regression.ts'
 import type {SearchPlan} from './search-plan.ts'
@@ -20,9 +20,17 @@ export function regressionTest(
   const whole = wholeSearch(subject, request)
   const {work, checks, workers, failures} = selectedSites(subject, request, selector)
   const isAtOperation = selector.file !== undefined
+  const bug: TestedBug = {
+    cause: selector.finding?.cause,
+    call: selector.call,
+    file: selector.file,
+    harm: selector.finding?.harm,
+  }
+  // Only the wider search can show that an accepted bug has gone.
+  const skipsWiderSearch = request.hasHadWiderSearch && !request.accepted?.entries.some(entry => isOfTest(entry, bug))
   const options = {
     ...request,
-    keeps: keptBy(subject, request, selector),
+    keeps: skipsWiderSearch ? keptAfterWiderSearch(selector) : subject.planner.withSelector.regressionKeeps,
     hasOptional: request.forMs !== undefined,
   }
   // A fix may have moved the operation to another script.
@@ -44,6 +52,7 @@ export function regressionTest(
       cleanRestarts: isAtOperation ? 1 : REPEATS.cleanRestarts,
       runsOfFirstEvent: () => (isAtOperation ? 1 : REPEATS.events),
       firstStep: {isAtOperation},
+      testedBug: skipsWiderSearch ? undefined : bug,
       evidence: {
         counts: group => isEvidenceFor(selector, group),
         isNeeded: () => isAtOperation,
@@ -56,13 +65,11 @@ export function regressionTest(
       ...failures,
       limitsDuplicates: false,
       testedLoss: selector.finding?.lost,
-      isOtherBug: diagnosis => isOtherBug(diagnosis, selector),
     },
   }
 }
 
 /** A test of a second crash needs other tasks in any case, because they lead to the recoveries. */
-function keptBy({planner}: PlannedSubject, request: PlanRequest, selector: CrashSelector): RegressionOptions['keeps'] {
-  if (!request.hasHadWiderSearch) return planner.withSelector.regressionKeeps
+function keptAfterWiderSearch(selector: CrashSelector): RegressionOptions['keeps'] {
   return selector.finding?.after?.fault ? 'those near the bug' : 'none'
 }

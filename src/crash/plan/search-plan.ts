@@ -1,10 +1,9 @@
 // The policy of one search: what is required, in which order, how it is checked, and what a failure does to the rest.
 // The stages only carry it out. There are three plans: whole-search.ts, selected-sites.ts and regression-test.ts.
-import type {Culprit} from '../diagnosis/causes.ts'
+import type {TestedBug} from '../../contracts/crash-search.ts'
 import type {Priority} from '../scheduling/schedule.ts'
 import type {EventScript, TraceScript} from '../trace/script.ts'
-import type {CrashState, Timeline} from '../trace/timeline.ts'
-import type {Violation} from '../violation.ts'
+import type {Timeline} from '../trace/timeline.ts'
 import type {Context} from './contexts.ts'
 import type {PlanOptions, TaskGroup, TimelinePlan} from './task.ts'
 
@@ -46,6 +45,8 @@ export interface WorkPolicy {
   evidence: EvidencePolicy
   /** Present in a regression test, which reports on its own crash before it searches further. */
   firstStep?: {isAtOperation: boolean}
+  /** Present in a regression test that searches wherever its bug could still show. */
+  testedBug?: TestedBug
 }
 
 /** A search cannot pass unless one of its states has shown something about its subject. */
@@ -107,8 +108,6 @@ export interface FailurePolicy {
   testedLoss?: string
   /** A directory without an fsync is reported as a warning, and not as a note, even if only POSIX can lose it. */
   warnsOfDirectories: boolean
-  /** Says whether a diagnosis shows another bug than the one that the plan tests, which is then only a warning. */
-  isOtherBug?(diagnosis: {culprit?: Culprit; violation: Violation; state: CrashState}): boolean
 }
 
 /** The part of a plan that depends on the kind of subject. Its tasks depend only on the trace and the flags. */

@@ -14,7 +14,6 @@ import {type Judgement, pass, unknown} from '../../judge/verdict.ts'
 import {isCovered} from '../check/coverage.ts'
 import {describeCause} from '../diagnosis/causes.ts'
 import {describeState} from '../finding/describe.ts'
-import {nameOfBug} from '../finding/other-bug.ts'
 import {countedFileSystems} from '../plan/file-systems.ts'
 import type {SearchState} from '../search-state.ts'
 import {sensitivityItem, sensitivityNotes} from '../sensitivity/verdict.ts'
@@ -61,6 +60,7 @@ export function coverageOf(search: SearchState): CrashCoverage {
     hasUntriedOperations: (hasOpenStates && covered === sites.length) || undefined,
     usesAio: traces.usesAio || undefined,
     neededMs: neededMsOf(search, open),
+    regression: plan.work.testedBug,
     shard: options.shard,
     leftToOthers: options.shard && coverage.unplanned,
     earlier: options.record?.earlier,
@@ -114,9 +114,8 @@ function eventsOf({events}: SearchState, work: readonly WorkItem[]): EventCovera
 }
 
 /** What the regression test of a finding must know about this program. */
-export function originalOf({results, findings}: SearchState): OriginalProgram {
-  const bugs = findings.diagnosed.flatMap(({culprit, violation}) => (culprit ? nameOfBug(culprit, violation) : []))
-  return {sites: results.coverage.traced.sort(), bugs: [...new Set(bugs)].sort()}
+export function originalOf({results}: SearchState): OriginalProgram {
+  return {sites: results.coverage.traced.sort()}
 }
 
 /** The verdict on the work that gave no finding. The findings have verdicts of their own. */

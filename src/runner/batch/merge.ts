@@ -10,7 +10,7 @@ import type {WorkItem} from '../../contracts/work.ts'
 import {differencesOf} from '../../crash/continuation/earlier-runs.ts'
 import {readProgress} from '../../crash/continuation/progress-file.ts'
 import {addShards} from '../../crash/summary/site-results.ts'
-import {mergeAccepted} from '../../report/accepted-findings.ts'
+import {GONE_TITLE, mergeAccepted} from '../../report/accepted-findings.ts'
 import {writeSummary} from '../../report/json.ts'
 import {countsOf, type Report, type SummaryReport, verdictsOf} from '../../report/report.ts'
 import {longFlag} from '../../report/request.ts'
@@ -70,6 +70,12 @@ export function mergeShards(
     ...searched.filter(({kind}) => kind !== 'run' || missing.length === 0),
     ...missing.map((name): WorkItem => ({kind: 'run', name, result: 'open', reason: 'no report'})),
   ]
+  const isComplete = work.every(({result}) => result !== 'open' && result !== 'fail')
+  const acceptedFindings = mergeAccepted(
+    runs.flatMap(({report}) => report.acceptedFindings ?? []),
+    isComplete ? {coverage, program: runs[0].report.program} : undefined,
+  )
+  for (const _entry of acceptedFindings?.gone ?? []) work.push({kind: 'check', name: GONE_TITLE, result: 'fail'})
   const summary: SummaryReport = {
     ...summaryOf(top, runs, work, {
       hasTimeLimit: plan.flags.for !== undefined,
@@ -77,10 +83,7 @@ export function mergeShards(
       isStrict: isStrict || plan.flags.strict === true,
     }),
     coverage,
-    acceptedFindings: mergeAccepted(
-      runs.flatMap(({report}) => report.acceptedFindings ?? []),
-      runs.some(({report}) => report.result === 'fail') ? undefined : coverage,
-    ),
+    acceptedFindings,
     missing: missing.length > 0 ? missing : undefined,
   }
   if (new Set(summary.runs.flatMap(run => run.engine ?? [])).size > 1) summary.engines = engineTables(runs)

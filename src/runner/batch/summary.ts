@@ -12,7 +12,7 @@ import {type Outcome, outcomeOf, worstLoss} from '../../judge/verdict.ts'
 import {distinctFailures} from '../../report/distinct-failures.ts'
 import {limitWords} from '../../report/limit-words.ts'
 import {type Report, runName, type SideBySide, type SummaryReport, verdictsOf} from '../../report/report.ts'
-import {concluded, hasWarning, STRICT_WORDS, workOfStoredRun} from '../../report/run-work.ts'
+import {concluded, hasWarning, whyOnlySummaryFails, workOfStoredRun} from '../../report/run-work.ts'
 import {sideBySide} from '../../report/side-by-side.ts'
 import {hasOpenWork, openWorkLine} from '../../report/text.ts'
 
@@ -89,10 +89,6 @@ export function engineTables(runs: readonly FinishedRun[]): SideBySide[] {
   return suites.map(suite => sideBySide(reports.filter(r => r.suite === suite)))
 }
 
-function failsOnWarning({result, runs}: SummaryReport): boolean {
-  return result === 'fail' && runs.every(({counts}) => counts.failed === 0)
-}
-
 /** `36 runs: 35 passed, 1 failed, 0 unknown`. `ruledOut`: suites that were known not to apply. */
 export function totalsLine(summary: SummaryReport, ruledOut = 0, columns?: number): string {
   const {runs, missing, coverage, requiredDoneMs} = summary
@@ -106,7 +102,7 @@ export function totalsLine(summary: SummaryReport, ruledOut = 0, columns?: numbe
   const warnings = [
     accepted > 0 && count(accepted, 'accepted finding'),
     warningCount > 0 && count(warningCount, 'warning'),
-    failsOnWarning(summary) && STRICT_WORDS,
+    whyOnlySummaryFails(summary),
   ].filter(Boolean)
   const counts = [
     ...lost,

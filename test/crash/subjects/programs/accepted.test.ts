@@ -1,8 +1,11 @@
+import {writeFileSync} from 'node:fs'
+import {join} from 'node:path'
 import {describe, expect, it} from 'vitest'
+import {shellWord} from '../../../../src/base/shell-word.ts'
 import type {AcceptedList} from '../../../../src/contracts/accepted-findings.ts'
 import type {CrashCommand} from '../../../../src/contracts/crash-search.ts'
 import {acceptedReport} from '../../../../src/report/accepted-findings.ts'
-import {canTrace, searched} from './search.ts'
+import {canTrace, searched, temporaryFolder} from './search.ts'
 
 const SAVE = {
   setup: 'echo old > f',
@@ -30,7 +33,7 @@ describe.runIf(canTrace)('a search with accepted findings', () => {
     const {result, verdicts, coverage} = await searched(changed, {accepted})
     expect([result, coverage?.work?.filter(item => item.result === 'open')]).toEqual(['pass', []])
     expect(verdicts.flatMap(one => (one.accepted ? one.crash?.cause : []))).toContain('rewritten-in-place')
-    expect(acceptedReport(accepted, verdicts, coverage).unmatched).toEqual([])
+    expect(acceptedReport(accepted, verdicts, {coverage}).unmatched).toEqual([])
   })
 
   it.each([
@@ -50,11 +53,47 @@ describe.runIf(canTrace)('a search with accepted findings', () => {
     })
     const accepted = await listOf(storeWith('sync log'))
     expect(accepted.entries).toMatchObject([{cause: 'not-synced', requests: ['delete']}])
-    const ofEarlierRelease = {...accepted, entries: accepted.entries.map(entry => ({...entry, requests: undefined}))}
+    const ofEarlierRelease = {
+      ...accepted,
+      entries: accepted.entries.map(entry => ({...entry, requests: undefined, during: undefined})),
+    }
     const resultWith = async (sync: string, list: AcceptedList) =>
       (await searched(storeWith(sync), {accepted: list})).result
     expect([await resultWith('sync log', accepted), await resultWith(':', accepted)]).toEqual(['pass', 'fail'])
     expect(await resultWith(':', ofEarlierRelease)).toBe('pass')
+  })
+
+  it('fails once an accepted rewrite in place is made in another kind of request', async () => {
+    const storeWith = (put: string) => ({
+      setup: 'echo a > db',
+      run: `set -e; ${put}; echo put; echo a > db; sync db; echo repaired`,
+      check: 'grep -q a db',
+    })
+    const safe = storeWith('echo a > t; sync t; mv t db; sync .')
+    const accepted = await listOf(safe)
+    const {result, verdicts} = await searched(storeWith('echo a > db; sync db'), {accepted})
+    const failed = verdicts.find(one => one.result === 'fail')
+    expect([result, failed?.signature]).toMatchObject(['fail', {cause: 'rewritten-in-place', during: ['put']}])
+    expect((await searched(safe, {accepted})).result).toBe('pass')
+  })
+
+  it('fails once it is made through another function of Node.js, in the same request', {tags: 'long'}, async () => {
+    const file = join(temporaryFolder(), 'store.cjs')
+    const command = {setup: 'echo a > db', run: `${shellWord(process.execPath)} ${file}`, check: 'grep -q a db'}
+    const use = (calls: string): void =>
+      writeFileSync(
+        file,
+        `function rewrite() { require('fs').writeFileSync('db', 'a', {flush: true}) }
+         function repair() { rewrite() }
+         function put() { rewrite() }
+         ${calls}; console.log('saved')`,
+      )
+    use('repair()')
+    const accepted = await listOf(command)
+    expect(accepted.entries[0]).toMatchObject({callPaths: [expect.stringMatching(/^rewrite < repair/)]})
+    expect((await searched(command, {accepted})).result).toBe('pass')
+    use('repair(); put()')
+    expect((await searched(command, {accepted})).result).toBe('fail')
   })
 
   it('checks a state again without the accepted loss', async () => {
@@ -88,7 +127,7 @@ describe.runIf(canTrace)('a search with accepted findings', () => {
     const fixed = {...SAVE, run: 'set -e; echo new > t; sync t; mv t f; sync .; echo saved'}
     const goneIn = async (shard?: {index: number; count: number}) => {
       const {verdicts, coverage} = await searched(fixed, {accepted, shard})
-      return acceptedReport(accepted, verdicts, coverage).gone
+      return acceptedReport(accepted, verdicts, {coverage}).gone
     }
     expect([await goneIn(), await goneIn({index: 1, count: 2})]).toEqual([accepted.entries, []])
   })
