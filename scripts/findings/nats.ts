@@ -137,7 +137,7 @@ export const NATS: readonly Finding[] = [
     id: 'nats-scale-up-loss',
     program: 'NATS 2.12.15',
     kind: 'new',
-    text: 'All nodes are killed while a stream grows from one replica to three. The new replicas stay empty, and one of them can be elected.',
+    text: 'All nodes are killed while a stream grows from one replica to three. The new replicas stay empty, and one of them can be elected. A kill while the only replica moves can do the same.',
     upstream: 'Like nats-server 7509 (Maurice van Veen)',
     search: 'verify crash-points -e nats@2.12.15',
   },
