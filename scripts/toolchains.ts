@@ -1,4 +1,4 @@
-// The pinned tools that build the committed binaries and check the workflows. Each is installed once, in the user's cache.
+// The pinned tools that build the committed binaries, and those of the long tier. Each is installed once, in the cache.
 import {existsSync, mkdirSync, rmSync, writeFileSync} from 'node:fs'
 import {delimiter, join} from 'node:path'
 import {execa} from 'execa'
@@ -14,6 +14,8 @@ const VERSIONS = {
   /** The jar is compiled against the classes of this release. */
   kafka: '4.4.0',
   actionlint: '1.7.12',
+  /** The oldest supported release that conda-forge has. chronik cannot build 3.4. */
+  etcd: '3.4.3',
 }
 
 /** The environment variables with which a program finds a tool. */
@@ -40,17 +42,25 @@ export function actionlint(): Promise<ToolEnvironment> {
   return fromCondaForge(['actionlint'], VERSIONS.actionlint)
 }
 
+/** Returns the path of the program. */
+export async function oldEtcd(): Promise<string> {
+  return join(await condaPrefix(['etcd'], VERSIONS.etcd), 'bin/etcd')
+}
+
 /** Returns the folder of Kafka's jars. */
 export async function kafkaJars(): Promise<string> {
   return join(await installKafka(() => {}, VERSIONS.kafka), 'libs')
 }
 
 async function fromCondaForge(packages: string[], version: string): Promise<ToolEnvironment> {
-  const folder = await installOnce(`${packages[0]}-${version}`, 'micromamba', into => [
+  return withPath(join(await condaPrefix(packages, version), 'bin'))
+}
+
+function condaPrefix(packages: string[], version: string): Promise<string> {
+  return installOnce(`${packages[0]}-${version}`, 'micromamba', into => [
     ...['create', '--yes', '--quiet', '--prefix', into, '--override-channels', '--channel', 'conda-forge'],
     ...packages.map(name => `${name}==${version}`),
   ])
-  return withPath(join(folder, 'bin'))
 }
 
 function withPath(folder: string, others: ToolEnvironment = {}): ToolEnvironment {

@@ -131,6 +131,17 @@ export const PARTS = {
     ],
     workers: 3,
   },
+  'oldest-brokers': {
+    about: 'each kind of test on the oldest supported etcd and NATS; needs Go and micromamba',
+    minutes: 13,
+    files: ['test/releases/etcd.test.ts', 'test/releases/nats.test.ts'],
+  },
+  'oldest-kafka': {
+    about: 'each kind of test on the oldest supported Apache Kafka; needs Java and Maven',
+    minutes: 13,
+    runsAlone: true,
+    files: ['test/releases/kafka.test.ts'],
+  },
   damage: {
     about: 'the predictions of wal verify against starts of the four brokers on damaged files',
     minutes: 10,

@@ -1,0 +1,130 @@
+// Runs each kind of test briefly on one release. Each must reach verdicts, and may fail only for a known bug.
+import {existsSync, readFileSync} from 'node:fs'
+import {join} from 'node:path'
+import {afterEach, beforeEach, describe, expect, it} from 'vitest'
+import {EXIT} from '../../src/base/errors.ts'
+import type {OpenItem} from '../../src/contracts/work.ts'
+import type {Report} from '../../src/report/report.ts'
+import type {NumberedVerdict} from '../../src/report/results.ts'
+import {BrokerHome} from '../helpers/broker-home.ts'
+import {expectIntact} from '../helpers/intact-files.ts'
+
+const MINUTES = 60_000
+
+/** A bug of the release, besides those that the crash search recognises itself. */
+export interface KnownBug {
+  /** Its id in docs/findings.md, or its upstream report. */
+  name: string
+  /** `logs`: the output of the run's nodes. */
+  explains(failure: NumberedVerdict, run: {failures: readonly NumberedVerdict[]; logs: string}): boolean
+}
+
+export interface Release {
+  /** Installs it, and returns the flags that select it. */
+  install(): Promise<string>
+  /** The time in which a crash search checks its first states. */
+  searchFor: string
+  bugs: readonly KnownBug[]
+  /** Does a known bug explain that a running node's term and vote differ from those on its disk? */
+  explainsHardState?(row: HardStateRow): boolean
+}
+
+interface HardStateRow {
+  disk: {term: number}
+  live: {term: number}
+  verdict: string
+}
+
+export function testRelease(name: string, {install, searchFor, bugs, explainsHardState}: Release): void {
+  describe(name, {timeout: 10 * MINUTES}, () => {
+    let home: BrokerHome
+    let engine: string
+    beforeEach(async () => {
+      engine ??= await install()
+      home = new BrokerHome()
+    }, 20 * MINUTES)
+    afterEach(() => home.remove())
+
+    /** Runs a suite, and expects that known bugs explain its failures, and that only its limits leave work open. */
+    async function verify(suite: string): Promise<Report> {
+      const out = join(home.dir, 'run')
+      const {code, stdout, stderr} = await home.run(`verify ${suite} ${engine} --seed 1 --out ${out}`.split(' '))
+      const output = stdout + stderr
+      const report: Report = JSON.parse(readFileSync(join(out, 'report.json'), 'utf8'))
+      expect(report.error, output).toBeUndefined()
+      const failures = checksOf(report).filter(check => check.result === 'fail')
+      const run = {failures, logs: logsIn(out)}
+      const unexplained = failures.filter(one => !one.crash?.known && !bugs.some(bug => bug.explains(one, run)))
+      expect(unexplained.map(titleOf), output).toEqual([])
+      // Further symptoms of a known bug stay undecided if the time ends before they have been shrunk.
+      const isExpected = ({kind, reason}: OpenItem): boolean =>
+        reason === 'out of time' || (kind === 'difference' && failures.length > 0)
+      const open = (report.open ?? []).filter(item => !isExpected(item))
+      expect(open, output).toEqual([])
+      expect(code, output).toBe(failures.length > 0 ? EXIT.failed : report.partial ? EXIT.unknown : EXIT.ok)
+      return report
+    }
+
+    it.for([
+      ['kills', 'recovery --brief', 'kill'],
+      ['power losses', 'power-loss --brief', 'power loss'],
+      ['partitions', 'network --brief', 'partition'],
+    ])('judges %s', async ([, suite, fault]) => {
+      const report = await verify(suite)
+      expect(report.faults).toContain(fault)
+      expect(report.records?.acknowledged).toBeGreaterThan(0)
+    })
+
+    it('changes the leader with rapid faults', async () => {
+      const {rapidFaults} = await verify('raft --leader-changes 2')
+      expect(rapidFaults?.leaderChanges).toBeGreaterThanOrEqual(2)
+    })
+
+    it('compares the states of generated calls', async () => {
+      const report = await verify(`restart --for ${searchFor} --jobs 1`)
+      const counts = checksOf(report).findLast(check => check.restartCounts)?.restartCounts
+      expect(counts?.comparisons).toBeGreaterThan(0)
+      expect(counts?.unknown).toBe(0)
+    })
+
+    it('checks crash states', async () => {
+      const {coverage} = await verify(`crash-points --for ${searchFor}`)
+      expect(coverage?.covered).toBeGreaterThan(0)
+    })
+
+    it('explores', async () => {
+      const flags = `${engine} --runs 1 --seed 1 --faults kill,partition --shrink-for 0s --replays 1 --json`
+      const {stdout, stderr} = await home.run(`explore ${flags}`.split(' '))
+      expect(JSON.parse(stdout), stdout + stderr).toMatchObject({result: 'pass', runs: {total: 1, passed: 1}})
+    })
+
+    it('reads the files with the wal commands', async () => {
+      await home.typed(`cluster up --new-ports ${engine}`)
+      expect(await home.rows('load --rate 50/s --for 2s')).toMatchObject([{missing: 0}])
+      const {stdout} = await home.run(['hardstate', '--json'])
+      const states = stdout.split('\n').flatMap((line): HardStateRow[] => (line ? [JSON.parse(line)] : []))
+      const agreeing = states.filter(row => ['same', 'ahead'].includes(row.verdict) || explainsHardState?.(row))
+      expect(agreeing, stdout).toHaveLength(3)
+      await home.typed('kill --all')
+      expectIntact(await home.rows('wal verify'))
+      expect((await home.rows('wal ls 1')).length).toBeGreaterThan(0)
+      expect((await home.rows('wal dump 1')).length).toBeGreaterThan(0)
+      const pairs = await home.rows<{same?: object}>('wal diff')
+      expect(pairs.filter(pair => pair.same).length).toBeGreaterThanOrEqual(3)
+    })
+  })
+}
+
+function checksOf({steps}: Report): NumberedVerdict[] {
+  return steps.flatMap(step => step.checks)
+}
+
+function titleOf({number, title, seen}: NumberedVerdict): string {
+  return `${number} ${title}: ${seen}`
+}
+
+/** A run keeps them if it fails. */
+function logsIn(out: string): string {
+  const files = ['n1', 'n2', 'n3'].map(node => join(out, 'nodes', `${node}.log`))
+  return files.flatMap(file => (existsSync(file) ? readFileSync(file, 'utf8') : [])).join('')
+}
