@@ -20,6 +20,7 @@ import {Search} from '../explore/search.ts'
 import {enabledFaults, RAPID, searchSpace} from '../explore/space.ts'
 import {parseWorkloads} from '../explore/workload-choice.ts'
 import {FAULT_NAMES} from '../faults/catalogue.ts'
+import {limitWords, settingWarningWords} from '../report/limit-words.ts'
 import {STRICT_WORDS} from '../report/run-work.ts'
 import {openWorkLine} from '../report/text.ts'
 import {jobsOf, parseShard} from '../runner/batch/schedule.ts'
@@ -149,13 +150,16 @@ export default class Explore extends BaseCommand {
         seed,
         tookMs: elapsedMs(),
         ...conclusion,
+        limits: search.limits,
         interrupted: runner.isInterrupted,
         findings,
         ...coverage,
         states,
       })
     this.#print(coverageText(search, enabledFaults(space)))
-    const line = `${totals(search)} in ${formatDuration(elapsedMs())}${runner.isInterrupted ? ' (interrupted)' : ''}`
+    const counts = `${totals(search)} in ${formatDuration(elapsedMs())}${runner.isInterrupted ? ' (interrupted)' : ''}`
+    const limits = conclusion.result === 'fail' ? undefined : limitWords(search.limits)
+    const line = oneLine([counts, settingWarningWords(search.warnings), limits].filter(Boolean).join('; '))
     this.#print(conclusion.result === 'unknown' && conclusion.open?.length ? openWorkLine(conclusion, line) : line)
     if (conclusion.result === 'fail' && findings.length === 0) this.#print(`FAIL: ${STRICT_WORDS}`)
     return conclusion.exitCode
@@ -194,7 +198,8 @@ function durationText(forMs: number, {shrinkMs, replays}: {shrinkMs: number; rep
 }
 
 function totals({coverage, findings}: Search): string {
-  return `${count(coverage.runs.total, 'run')}, ${count(coverage.incidents, 'incident')}, ${count(coverage.states.size, 'state')}, ${count(findings.length, 'finding')}`
+  const lost = coverage.runs.permittedLoss > 0 ? `, ${coverage.runs.permittedLoss} LOST data (permitted)` : ''
+  return `${count(coverage.runs.total, 'run')}${lost}, ${count(coverage.incidents, 'incident')}, ${count(coverage.states.size, 'state')}, ${count(findings.length, 'finding')}`
 }
 
 function coverageText({coverage, findings}: Search, enabled: readonly string[]): string {

@@ -1,8 +1,10 @@
 import {ChronikError, EXIT} from '../base/errors.ts'
 import {oneLine} from '../base/one-line.ts'
 import {type Random, SeededRandom} from '../base/random.ts'
+import type {Limit} from '../contracts/limits.ts'
 import type {WorkItem} from '../contracts/work.ts'
 import type {WorkloadName} from '../contracts/workload-names.ts'
+import {distinctLimits} from '../report/limits.ts'
 import {verdictsOf} from '../report/report.ts'
 import {type Concluded, concluded} from '../report/run-work.ts'
 import {ADJUST_EVERY_MS, JobLimit, type Jobs, loadMeter} from '../runner/batch/job-limit.ts'
@@ -66,6 +68,7 @@ export class Search {
   readonly #kinds = new RunKinds()
   /** What the runs have shown as WARN about the settings. */
   readonly #warnings = new Set<string>()
+  #limits: Limit[] | undefined
   #falseStarts = 0
   #keptInconclusive = false
 
@@ -82,6 +85,15 @@ export class Search {
     await this.#search()
     for (const [at, finding] of this.#deferred.entries()) this.#reduce(finding, 1 / (this.#deferred.length - at))
     await this.#reducing
+  }
+
+  get warnings(): string[] {
+    return [...this.#warnings]
+  }
+
+  /** What the runs have not tested. */
+  get limits(): Limit[] | undefined {
+    return this.#limits
   }
 
   /** `--for` and `--runs` both limit the search. A finding exits 1 even after Ctrl-C, which often ends a search. */
@@ -173,6 +185,9 @@ export class Search {
       if (!this.#warnings.has(warning)) this.#o.warn(`WARN  ${oneLine(warning)}`)
       this.#warnings.add(warning)
     }
+    // The step of one schedule may miss its moment. The counts of the triggers show what all of them have hit.
+    const limits = (first.report.limits ?? []).filter(({id}) => id !== 'missed-moment')
+    this.#limits = distinctLimits([...(this.#limits ?? []), ...limits])
     if (first.report.interrupted || this.#withdrawsPowerLoss(testCase, first)) return
     const result = await this.#confirmed(testCase, await this.#decided(testCase, first))
     this.coverage.add(testCase, first, result)

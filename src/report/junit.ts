@@ -1,8 +1,8 @@
 import {EXIT} from '../base/errors.ts'
+import type {Limit} from '../contracts/limits.ts'
 import {coverageWords} from '../crash/summary/coverage-words.ts'
 import {openLines} from '../judge/open-work.ts'
 import {outcomeOf} from '../judge/verdict.ts'
-import {limitWords} from './limit-words.ts'
 import {recordsLine} from './records-line.ts'
 import {type Report, type SummaryReport, verdictsOf} from './report.ts'
 import type {NumberedVerdict} from './results.ts'
@@ -34,6 +34,9 @@ export function junitReport(report: Report): string {
     endings.push('failure')
     suites.push(...resultSuite(report.suite, [STRICT_WORDS, ...(report.cluster?.warnings ?? [])]))
   }
+  const limits = report.limits ?? []
+  endings.push(...limits.map((): Ending => 'skipped'))
+  suites.push(...limitsSuite(report.suite, limits))
   return document(
     `name="${attribute(`chronik ${report.suite}`)}" ${totals(endings)} time="${inSeconds(report.tookMs)}"`,
     suites,
@@ -83,6 +86,19 @@ function workSuite(name: string, of: Concluded): string[] {
   ]
 }
 
+/** Each limit of the verdict is a skipped test case. */
+function limitsSuite(name: string, limits: readonly Limit[]): string[] {
+  if (limits.length === 0) return []
+  return [
+    `  <testsuite name="not tested" ${totals(limits.map(() => 'skipped'))}>`,
+    ...limits.map(
+      ({what, why}) =>
+        `    <testcase classname="${attribute(`chronik.${name}`)}" name="${attribute(what)}"><skipped message="${attribute(why)}"/></testcase>`,
+    ),
+    '  </testsuite>',
+  ]
+}
+
 /** For a failure that no other test case shows, such as a warning about a setting with `--strict`. */
 function resultSuite(name: string, reasons: readonly string[]): string[] {
   const failure = `<failure message="${attribute(reasons.join('\n'))}"/>`
@@ -95,12 +111,10 @@ function resultSuite(name: string, reasons: readonly string[]): string[] {
 
 /** JUnit has no place for output of the whole run, so it goes with the last step. */
 function recordsOutput({coverage, loss, records, steps}: Report): string[] {
-  const limits = limitWords(coverage?.limits)
   const text = [
     ...(records ? [recordsLine(records, {steps}), ...records.examples] : []),
     ...(loss ? [loss.summary] : []),
     ...(coverage ? [coverageWords(coverage)] : []),
-    ...(limits ? [limits] : []),
   ]
   return text.length === 0 ? [] : [`    <system-out>${content(text.join('\n'))}</system-out>`]
 }

@@ -23,6 +23,11 @@ export function limitsOfRun(
     ...(records?.staleReads ? [READ_FRESHNESS] : []),
     ...others,
   ]
+  return distinctLimits(all)
+}
+
+/** Each limit once. Undefined: there is none. */
+export function distinctLimits(all: readonly Limit[]): Limit[] | undefined {
   const distinct = [...new Map(all.map(limit => [limit.what, limit])).values()]
   return distinct.length > 0 ? distinct : undefined
 }

@@ -153,9 +153,14 @@ export interface SummaryReport {
     loss?: DataLoss
     counts: Report['counts']
     coverage?: CrashCoverage
+    limits?: Limit[]
     tookMs: number
     engine?: string
   }>
+  /** The limits of all runs, each once. The last line names each. */
+  limits?: Limit[]
+  /** The warnings of all runs about their settings, each once. */
+  settingWarnings?: string[]
   /** Of the merged shards of one crash search, by site. */
   coverage?: CrashCoverage
   /** Of merged shards that had `--accepted`. */

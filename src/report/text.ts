@@ -5,7 +5,7 @@ import type {WorkKind} from '../contracts/work.ts'
 import {briefCoverage} from '../crash/summary/coverage-words.ts'
 import {openLines, openWords} from '../judge/open-work.ts'
 import {type Outcome, outcomeOf} from '../judge/verdict.ts'
-import {limitWords} from './limit-words.ts'
+import {limitWords, settingWarningWords} from './limit-words.ts'
 import type {Report} from './report.ts'
 import type {ClusterReport, NumberedVerdict, StepReport} from './results.ts'
 import {type Concluded, STRICT_WORDS} from './run-work.ts'
@@ -110,7 +110,10 @@ export function beforeCoverage(run: Totals): string {
 function withLimits(run: Totals): string {
   const isFailedByWarning = run.result === 'fail' && run.counts.failed === 0
   const limits = limitsShown(run)
-  return [totalsOf(run), isFailedByWarning && STRICT_WORDS, limits && oneLine(limits)].filter(Boolean).join('; ')
+  const warnings = settingWarningWords(run.cluster?.warnings)
+  return [totalsOf(run), warnings, isFailedByWarning && STRICT_WORDS, limits && oneLine(limits)]
+    .filter(Boolean)
+    .join('; ')
 }
 
 /** A failure stands whatever the run has left untested. */

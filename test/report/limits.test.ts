@@ -1,8 +1,14 @@
 import {expect, it} from 'vitest'
+import {judgeAgain, recheckedLines} from '../../src/commands/report/check.ts'
+import type {Limit} from '../../src/contracts/limits.ts'
 import {claimRows} from '../../src/report/claims.ts'
+import {junitReport} from '../../src/report/junit.ts'
 import {limitsOfRun} from '../../src/report/limits.ts'
+import {resultLine} from '../../src/report/text.ts'
 import {lastLine} from '../../src/report/tty.ts'
+import {temporaryFolder} from '../crash/subjects/programs/search.ts'
 import {sample} from './sample-report.ts'
+import {RECOVERED, searchReport} from './sample-search.ts'
 
 const VOTES = {id: 'votes', what: 'reported votes', why: 'None.'} as const
 
@@ -41,4 +47,19 @@ it("a report has its suite's claim only if every check has a verdict", () => {
   const tested = ['tested', [...new Set(titles)].join('; ')]
   expect(claimRows(passWithoutVotes())).toEqual([tested, ['not tested', 'votes are kept']])
   expect(claimRows({...whole, interrupted: true})).toEqual([tested])
+})
+
+it('a limit is a skipped case in JUnit, and is in the last line of report check', () => {
+  const limits: Limit[] = [{id: 'io-uring', what: 'io_uring <all>', why: 'It was refused.'}]
+  const cluster = {scratch: true, name: 'command', nodes: 1, engine: 'command', command: {adapter: './store'}}
+  const report = {...searchReport([RECOVERED]), cluster, limits}
+  expect(junitReport(report)).toMatch(/^<testsuites [^>]*skipped="1".*name="io_uring &lt;all&gt;"><skipped/ms)
+  const judged = judgeAgain({id: 'run', dir: temporaryFolder(), report})
+  expect([judged.exitCode, judged.limits]).toEqual([0, limits])
+  expect(recheckedLines(judged, false).at(-1)).toContain(limits[0].what)
+})
+
+it('the last line counts the warnings about settings', () => {
+  const cluster = {scratch: true, name: 'a', nodes: 3, engine: 'kafka', warnings: ['Persistence is off.']}
+  expect(resultLine({...searchReport([RECOVERED]), cluster})).toContain('1 warning')
 })

@@ -1,6 +1,8 @@
 import fc from 'fast-check'
 import {describe, expect, it} from 'vitest'
+import type {Limit} from '../../src/contracts/limits.ts'
 import type {OpenItem} from '../../src/contracts/work.ts'
+import {HIDDEN_DAMAGE} from '../../src/crash/summary/coverage-words.ts'
 import {type Judgement, unknown} from '../../src/judge/verdict.ts'
 import type {Report} from '../../src/report/report.ts'
 import {reachOf} from '../../src/runner/batch/reach.ts'
@@ -45,6 +47,52 @@ describe('a suite that is stopped at the deadline', () => {
     expect(rows).toContainEqual(
       expect.objectContaining({of: 'suites', why: expect.stringMatching(/step 1.* 2 checks/)}),
     )
+  })
+})
+
+describe('the closing table', () => {
+  const faultsOf = (report: Report, isReached: boolean): string[] =>
+    reachOf({reports: [report], late: [], ruledOut: [], isStopped: false, hasEngineFile: false, lacks: {}})
+      .filter(row => row.of === 'faults' && row.isReached === isReached)
+      .flatMap(({what}) => what)
+
+  it('lists a pause as reached if the crash search has paused a leader', () => {
+    const events = [{name: 'paused leader', isReached: true, states: 3, detail: ''}] as const
+    const report = searchReport([RECOVERED], {coverage: {states: 3, covered: 0, sites: [], events: [...events]}})
+    expect(faultsOf(report, true)).toContain('pause')
+    expect(faultsOf(reportOf('wal', [RECOVERED]), false)).toContain('pause')
+  })
+
+  it('lists clock changes and leadership transfers', () => {
+    const report = reportOf('chaos', [RECOVERED])
+    expect(faultsOf(report, false)).toEqual(expect.arrayContaining(['clock change', 'leadership transfer']))
+    expect(faultsOf({...report, faults: ['clock']}, true)).toEqual(['clock change'])
+  })
+})
+
+describe('the last line of several runs', () => {
+  function lineOf(required: Partial<Report>, optional: Partial<Report>): string {
+    const suites = new RequiredSuites([SUITES[2]], COMMAND)
+    suites.ended(SUITES[2], {dir: 'a', report: {...reportOf('network', [RECOVERED]), ...required}})
+    suites.ended(SUITES[4], {dir: 'b', report: {...reportOf('chaos', [RECOVERED]), ...optional}})
+    expect(suites.summary('.').exitCode).toBe(0)
+    return totalsLine(suites.summary('.'))
+  }
+
+  it('names each limit once, and the warnings about settings', () => {
+    const [votes, reads] = ['votes', 'reads'].map((what): Limit => ({id: 'votes', what, why: ''}))
+    const cluster = {scratch: true, name: 'a', nodes: 3, engine: 'kafka', warnings: ['Persistence is off.']}
+    const line = lineOf({limits: [votes]}, {limits: [votes, reads], cluster})
+    expect(line).toMatch(/1 warning about the settings; not tested: votes, reads$/)
+  })
+
+  it('names the permitted loss of a run that was cut short', () => {
+    expect(lineOf({}, {interrupted: true, loss: {permitted: true, summary: 'LOST 5 of 9'}})).toContain('1 LOST')
+  })
+
+  it('names the damage that replication hides in one of several searches', () => {
+    const coverage = {states: 1, covered: 0, sites: []}
+    expect(lineOf({coverage}, {coverage: {...coverage, hiddenDamage: 1}})).toContain(HIDDEN_DAMAGE)
   })
 })
 

@@ -8,10 +8,12 @@ import {tildePath} from '../../cli/status-table.ts'
 import {exitFlags} from '../../cli/strict.ts'
 import {painted, terminalColumns} from '../../cli/terminal.ts'
 import type {CrashCoverage} from '../../contracts/crash-search.ts'
+import type {Limit} from '../../contracts/limits.ts'
 import {readEvidence, type StoredEvidence} from '../../evidence/stored-evidence.ts'
 import type {DataLoss} from '../../judge/verdict.ts'
 import {isViolation, outcomeOf, worstLoss} from '../../judge/verdict.ts'
 import {loadWorkload} from '../../lab/own-workload.ts'
+import {distinctLimits} from '../../report/limits.ts'
 import {countsOf, type Report} from '../../report/report.ts'
 import {type Concluded, circumstancesOf, concluded, workOfStoredRun} from '../../report/run-work.ts'
 import {resultLine, WORD} from '../../report/text.ts'
@@ -28,6 +30,7 @@ export interface RecheckedRun extends Concluded {
   loss?: DataLoss
   coverage?: CrashCoverage
   cluster?: Report['cluster']
+  limits?: Limit[]
   /** The run did not reach all of its checks. */
   endedEarly: boolean
 }
@@ -95,6 +98,8 @@ export function judgeAgain(
     loss: worstLoss(verdicts),
     coverage: run.report.coverage,
     cluster: run.report.cluster,
+    // Today's checks may have limits that the run has not stored.
+    limits: distinctLimits([...(run.report.limits ?? []), ...verdicts.flatMap(({limit}) => limit ?? [])]),
     endedEarly,
   }
 }
@@ -109,6 +114,7 @@ export function recheckedJson(judged: RecheckedRun) {
     open: judged.open,
     loss: judged.loss,
     coverage: judged.coverage,
+    limits: judged.limits,
     exitCode: judged.exitCode,
     checks: judged.checks.map(r => ({
       number: r.was.number,

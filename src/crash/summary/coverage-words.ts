@@ -10,6 +10,9 @@ import {siteName} from '../trace/sites.ts'
 const SITES_MAX = 12
 const EXTENTS = {'every state': 'every crash', 'each kind of state': 'each kind of crash'} as const
 
+/** For a last line, if a crash has damaged a node and its cluster has recovered. */
+export const HIDDEN_DAMAGE = 'replication hides damage'
+
 /** `31 crash states`, or `900 screened and 31 cluster states` */
 export function statesWords({states, screened}: Pick<CrashCoverage, 'states' | 'screened'>): string {
   return screened
@@ -52,7 +55,7 @@ export function briefCoverage(coverage: CrashCoverage): string {
     sitesWords([coverage]),
     extent && work.every(({result}) => result !== 'open') && `, ${EXTENTS[extent]}`,
     fileSystems?.length === 1 && `, on ${fileSystemWords(fileSystems)}`,
-    hiddenDamage && '; replication hides damage',
+    hiddenDamage && `; ${HIDDEN_DAMAGE}`,
   ]
     .filter(Boolean)
     .join('')

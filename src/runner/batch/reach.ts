@@ -2,7 +2,7 @@
 
 import {count} from '../../base/plural.ts'
 import type {Lacks, Need, UnmetNeed} from '../../contracts/capabilities.ts'
-import {CRASH_FAULTS, type CrashCoverage, type CrashFault} from '../../contracts/crash-search.ts'
+import {CRASH_FAULTS, type CrashCoverage, type CrashFault, type RaftEvent} from '../../contracts/crash-search.ts'
 import {NO_COMMIT_INDEX} from '../../contracts/reported-indexes.ts'
 import {WORKLOAD_NAMES} from '../../contracts/workload-names.ts'
 import {sitesTriedWith, sitesWords, timeAdvice} from '../../crash/summary/coverage-words.ts'
@@ -40,14 +40,23 @@ const FIELDS: Partial<Record<Need, string>> = {
   ...Object.fromEntries(WORKLOAD_NAMES.map(name => [name, `workloads.${name}`])),
 }
 
-/** The faults of the suites, by the kinds in their reports, and what each needs. */
-const FAULTS: ReadonlyArray<{name: string; kinds: readonly string[]; needs?: readonly Need[]}> = [
+interface ListedFault {
+  name: string
+  /** Its kinds in the reports of the suites. */
+  kinds: readonly string[]
+  /** The events of the crash search that inject it too. */
+  events?: readonly RaftEvent[]
+  needs?: readonly Need[]
+}
+
+const FAULTS: readonly ListedFault[] = [
   {name: 'kill under load', kinds: ['kill']},
   {name: 'power loss under load', kinds: ['power loss'], needs: ['power-loss']},
-  {name: 'pause', kinds: ['pause']},
-  {name: 'partition', kinds: ['partition'], needs: ['links', 'peers']},
+  {name: 'pause', kinds: ['pause'], events: ['paused leader']},
+  {name: 'partition', kinds: ['partition'], events: ['paused leader', 'log conflict'], needs: ['links', 'peers']},
   {name: 'damaged file', kinds: ['cut', 'tear', 'flip', 'lost file', 'damage'], needs: ['damage']},
   {name: 'membership change', kinds: ['add', 'remove', 'replace'], needs: ['members']},
+  {name: 'clock change', kinds: ['clock'], needs: ['clock']},
 ]
 
 const AT_SITES: Record<CrashFault, string> = {
@@ -104,9 +113,10 @@ function faultRows(runs: TimedRuns, coverage: CrashCoverage | undefined, noTime:
   const kinds = new Set(runs.reports.flatMap(report => report.faults ?? []))
   const lacks = new Map(unmetNeeds(runs).map(({need, reason}) => [need, remedyOf({need, reason}, runs) ?? reason]))
   const wasShort = runs.late.length > 0 || runs.reports.some(isCutShort)
-  const rows = FAULTS.map(({name, kinds: own, needs = []}) => {
+  const rows = FAULTS.map(({name, kinds: own, events = [], needs = []}) => {
     const limit = coverage?.usesAio && needs.includes('power-loss') ? AIO_WORDS : undefined
-    if (own.some(kind => kinds.has(kind))) return {...reached('faults', [name]), why: limit}
+    const isInEvent = coverage?.events?.some(one => one.isReached && events.some(event => event === one.name))
+    if (isInEvent || own.some(kind => kinds.has(kind))) return {...reached('faults', [name]), why: limit}
     const lacked = needs.map(need => lacks.get(need)).find(Boolean)
     const why = wasShort ? noTime : 'no suite could inject it'
     return missed('faults', [name], lacked ?? (limit ? `${why}; ${limit}` : why))
@@ -117,7 +127,8 @@ function faultRows(runs: TimedRuns, coverage: CrashCoverage | undefined, noTime:
     if (of === 0) return []
     return tried > 0 ? reached('faults', what) : missed('faults', what, noTime)
   })
-  return [...rows, ...atSites].sort((a, b) => Number(b.isReached) - Number(a.isReached))
+  const transfer = missed('faults', ['leadership transfer'], 'no suite injects it as a fault')
+  return [...rows, ...atSites, transfer].sort((a, b) => Number(b.isReached) - Number(a.isReached))
 }
 
 function siteRows(runs: TimedRuns, coverage: CrashCoverage | undefined, noTime: string): ReachRow[] {

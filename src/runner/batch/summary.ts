@@ -1,16 +1,19 @@
 import {relative} from 'node:path'
 import {EXIT} from '../../base/errors.ts'
+import {distinct} from '../../base/lists.ts'
+import {oneLine} from '../../base/one-line.ts'
 import {packageVersion} from '../../base/package-root.ts'
 import {count} from '../../base/plural.ts'
 import {formatDuration} from '../../base/units.ts'
 import {withCommand, wrapText} from '../../base/wrap.ts'
 import type {WorkItem} from '../../contracts/work.ts'
-import {briefCoverage, sitesWords} from '../../crash/summary/coverage-words.ts'
+import {briefCoverage, HIDDEN_DAMAGE, sitesWords} from '../../crash/summary/coverage-words.ts'
 import type {Circumstances} from '../../judge/conclusion.ts'
 import {openWords} from '../../judge/open-work.ts'
 import {type Outcome, outcomeOf, worstLoss} from '../../judge/verdict.ts'
 import {distinctFailures} from '../../report/distinct-failures.ts'
-import {limitWords} from '../../report/limit-words.ts'
+import {limitWords, settingWarningWords} from '../../report/limit-words.ts'
+import {distinctLimits} from '../../report/limits.ts'
 import {type Report, runName, type SideBySide, type SummaryReport, verdictsOf} from '../../report/report.ts'
 import {concluded, hasWarning, whyOnlySummaryFails, workOfStoredRun} from '../../report/run-work.ts'
 import {sideBySide} from '../../report/side-by-side.ts'
@@ -48,6 +51,7 @@ export function summaryOf(
 ): SummaryReport {
   const reports = runs.map(run => run.report)
   const failures = distinctFailures(reports)
+  const settingWarnings = distinct(reports.flatMap(({cluster}) => cluster?.warnings ?? []))
   return {
     schema: 1,
     chronik: packageVersion(),
@@ -62,6 +66,8 @@ export function summaryOf(
       error: reports.find(({error, exitCode}) => error && exitCode !== EXIT.unknown),
     }),
     loss: worstLoss(reports),
+    limits: distinctLimits(reports.flatMap(({limits}) => limits ?? [])),
+    settingWarnings: settingWarnings.length > 0 ? settingWarnings : undefined,
     failures: failures.length > 0 ? failures : undefined,
     runs: runs.map(({dir, report, isOptional}) => ({
       dir: relative(top, dir),
@@ -76,6 +82,7 @@ export function summaryOf(
       loss: report.loss,
       counts: report.counts,
       coverage: report.coverage,
+      limits: report.limits,
       tookMs: report.tookMs,
       engine: report.cluster?.engine,
     })),
@@ -96,12 +103,15 @@ export function totalsLine(summary: SummaryReport, ruledOut = 0, columns?: numbe
   const ifAny = (outcome: Outcome, words: string): string[] => (of(outcome) > 0 ? [`${of(outcome)} ${words}`] : [])
   const isComplete = summary.result === 'pass' && requiredDoneMs !== undefined
   const done = isComplete && `PASS: required work complete after ${formatDuration(requiredDoneMs)}`
-  const lost = ifAny('lost', 'LOST data (permitted)')
+  // A run that was cut short may have lost data too.
+  const lostCount = runs.filter(({loss, result}) => loss?.permitted && result !== 'fail').length
+  const lost = lostCount > 0 ? [`${lostCount} LOST data (permitted)`] : []
   const warningCount = runs.reduce((sum, run) => sum + (run.counts.warnings ?? 0), 0)
   const accepted = runs.reduce((sum, run) => sum + (run.counts.accepted ?? 0), 0)
   const warnings = [
     accepted > 0 && count(accepted, 'accepted finding'),
     warningCount > 0 && count(warningCount, 'warning'),
+    settingWarningWords(summary.settingWarnings),
     whyOnlySummaryFails(summary),
   ].filter(Boolean)
   const counts = [
@@ -115,10 +125,12 @@ export function totalsLine(summary: SummaryReport, ruledOut = 0, columns?: numbe
   const line = isOpen
     ? openWorkLine(summary, [count(runs.length, 'run'), ...lost, '0 failed', ...warnings].join(', '))
     : [done, `${count(runs.length, 'run')}: ${counts.join(', ')}`, ...more, ...warnings].filter(Boolean).join('; ')
+  // A failure stands whatever the runs have left untested.
+  const limits = summary.result === 'fail' ? undefined : limitWords(summary.limits)
+  const named = limits ? `${line}; ${oneLine(limits)}` : line
   const searches = coverage ? [coverage] : runs.flatMap(run => run.coverage ?? [])
-  if (searches.length === 0) return wrapText(isComplete ? `${line}; no crash search` : line, columns)
-  const covered = searches.length === 1 ? briefCoverage(searches[0]) : sitesWords(searches)
-  const limits = limitWords(searches.flatMap(one => one.limits ?? []))
-  if (limits) return wrapText(`${line};${isOpen ? ' checked:' : ''} ${covered}; ${limits}`, columns)
-  return withCommand(`${line};${isOpen ? ' checked:' : ''}`, covered, columns)
+  if (searches.length === 0) return wrapText(isComplete ? `${named}; no crash search` : named, columns)
+  const hidden = searches.some(one => one.hiddenDamage) ? `; ${HIDDEN_DAMAGE}` : ''
+  const covered = searches.length === 1 ? briefCoverage(searches[0]) : sitesWords(searches) + hidden
+  return withCommand(`${named};${isOpen || limits ? ' checked:' : ''}`, covered, columns)
 }
