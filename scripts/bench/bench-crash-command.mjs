@@ -58,7 +58,7 @@ function rateAlone(check) {
 
 /** It counts the different states, in all the time of the search, which also traces and injects errors. */
 async function rateOfSearch(check, seconds) {
-  const {report} = await searchedWith(['--run', RUN, '--check', check, '--for', `${seconds}s`], 0)
+  const {report} = await searchedWith(['--run', RUN, '--check', check, '--for', `${seconds}s`, '--allow-partial'], 0)
   return 1_000 / report.times.crashStateMs
 }
 

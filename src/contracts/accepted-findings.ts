@@ -56,7 +56,7 @@ export type AcceptedFinding<Of extends Signature = Signature> = Of &
     reason: string
     /** For the reader only. */
     title?: string
-    /** The flags of the search that has found it. Only a search with the same ones lets it expire. */
+    /** The flags of the search that has found it. It applies only to searches with the same ones. */
     program?: string
     /** A search does not meet it every time, so it does not expire. */
     intermittent?: true
@@ -66,7 +66,9 @@ export type AcceptedFinding<Of extends Signature = Signature> = Of &
 export interface AcceptedList {
   file: string
   scope: AcceptedScope
-  entries: AcceptedFinding[]
+  entries: readonly AcceptedFinding[]
+  /** They accept nothing, and only explain a failure. */
+  ofOtherPrograms?: readonly AcceptedFinding[]
   /** The run adds its findings to the file, so none of them may hide another either. */
   isWritten?: boolean
 }

@@ -85,7 +85,9 @@ export function withAcceptance(failure: Judgement, signature?: Signature, list?:
   )
 }
 
-function whyNotListed(found: Signature, {file, entries}: AcceptedList): string {
+function whyNotListed(found: Signature, {file, entries, ofOtherPrograms}: AcceptedList): string {
+  const other = ofOtherPrograms?.find(entry => covers(entry, found))
+  if (other) return `${file} accepts this bug only in a search with ${other.program || 'no flags'}`
   if (isOfRestart(found)) return `it is not in ${file}`
   const {during = [], callPaths = [], ...anywhere} = found
   if (!entries.some(entry => covers(entry, anywhere))) return `it is not in ${file}`

@@ -11,11 +11,10 @@ export const GONE_TITLE = 'an accepted finding was not found again'
 
 /** A run that has ended by itself, and in which nothing has failed. */
 export interface CompleteRun {
-  program?: string
   coverage?: CrashCoverage
 }
 
-/** `complete` is absent for any other run. */
+/** The list has only the entries of the run's program. `complete` is absent for any other run. */
 export function acceptedReport(
   {file, scope, entries}: AcceptedList,
   verdicts: readonly Judgement[],
@@ -28,7 +27,7 @@ export function acceptedReport(
   const gone = unmatched.filter(
     entry =>
       complete &&
-      expires(entry, complete) &&
+      expires(entry) &&
       (isOfRestart(entry) ? verdictsOn(entry).length > 0 : wasTried(entry, complete.coverage, scope)),
   )
   return {file, scope, unmatched, gone}
@@ -50,13 +49,13 @@ export function mergeAccepted(
   ]
   const unmatched = distinct(all.flatMap(one => one.unmatched)).filter(isUnmatched)
   const ofSearch = unmatched.filter(
-    entry => complete && expires(entry, complete) && !isOfRestart(entry) && wasTried(entry, complete.coverage, scope),
+    entry => complete && expires(entry) && !isOfRestart(entry) && wasTried(entry, complete.coverage, scope),
   )
   return {file, scope, unmatched, gone: distinct([...all.flatMap(one => one.gone).filter(isUnmatched), ...ofSearch])}
 }
 
-function expires({reason, intermittent, program}: AcceptedFinding, run: CompleteRun): boolean {
-  return reason !== '' && !intermittent && (program === undefined || program === run.program)
+function expires({reason, intermittent}: AcceptedFinding): boolean {
+  return reason !== '' && !intermittent
 }
 
 function wasTried(

@@ -14,6 +14,7 @@ import {covers} from '../judge/accepted-findings.ts'
 import type {Verdict} from '../judge/verdict.ts'
 import {idOfEntry} from '../report/accepted-findings.ts'
 import {type Report, verdictsOf} from '../report/report.ts'
+import {programToStore} from './accepted-program.ts'
 
 const SCHEMA = 1
 
@@ -96,13 +97,15 @@ function addEntries(
   entries: AcceptedFinding[],
   verdict: Verdict,
   scope: AcceptedScope,
-  {reason, program}: Given,
+  {reason, ...given}: Given,
 ): number {
+  const program = programToStore(given.program)
+  const applies = (entry: AcceptedFinding): boolean => isIn(scope, entry) && (entry.program ?? program) === program
   const {signature, acceptedBy, title, seen, restart} = verdict
   const intermittent = (restart && restart.repeats.failed < restart.repeats.tried) || undefined
   let changed = 0
   for (const one of acceptedBy ?? (signature ? [signature] : [])) {
-    const covering = entries.filter(entry => isIn(scope, entry) && covers(entry, one))
+    const covering = entries.filter(entry => applies(entry) && covers(entry, one))
     if (covering.some(entry => entry.reason !== '' || reason === '')) continue
     if (covering.length > 0) covering[0].reason = reason
     else entries.push({reason, title: `${title}: ${seen}`, program, intermittent, ...scope, ...one})

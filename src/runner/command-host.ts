@@ -82,7 +82,7 @@ function crashStatesOf(
   recorder: () => StepRecorder,
 ): CommandCrashStates {
   return new CommandCrashStates(command, {
-    ...searchHostOf(run, signal, recorder),
+    ...searchHostOf(run, signal, recorder, command),
     env: run.commandEnv ?? process.env,
     recorded: run.lab.isCrashSearch ? {continuation: run.continuation} : undefined,
   })

@@ -3,12 +3,15 @@ import {writeSync} from 'node:fs'
 import {ChronikError, EXIT} from '../base/errors.ts'
 import {echoRedactor} from '../base/secrets.ts'
 import {parseDuration} from '../base/units.ts'
+import type {AcceptedList} from '../contracts/accepted-findings.ts'
+import type {CrashProgram} from '../contracts/crash-search.ts'
 import type {SearchHost} from '../crash/search.ts'
 import {timeoutClock} from '../io/node/timeout-clock.ts'
 import {messageInPlace} from '../lab/source-location.ts'
 import {LabStopped, type StepRecorder} from '../lab/step-recorder.ts'
 import {hasCommand, rerunCommand} from '../report/request.ts'
 import type {HostLine} from '../report/run-events.ts'
+import {listForProgram} from './accepted-program.ts'
 import {secretsOf} from './redaction.ts'
 import type {HostedRun} from './resolved-run.ts'
 
@@ -37,8 +40,9 @@ export function searchHostOf(
   run: HostedRun,
   signal: AbortSignal,
   recorder: () => StepRecorder,
+  command?: CrashProgram,
 ): Omit<SearchHost, 'known'> {
-  const {request, runDir, endsAtWallMs, jobs, shard, failFast, accepted, passedSearches} = run
+  const {request, runDir, endsAtWallMs, jobs, shard, failFast, passedSearches} = run
   return {
     signal,
     runDir,
@@ -51,7 +55,7 @@ export function searchHostOf(
     jobs,
     shard,
     failFast,
-    accepted,
+    accepted: acceptedOf(run, command),
     passedSearches,
     rerun: suite => rerunCommand({...request, suite, ...SET_BY_LAB}, {hasSeed: !hasCommand(request)}),
     redact: echoRedactor(secretsOf(run, process.env)),
@@ -61,6 +65,12 @@ export function searchHostOf(
     time: (name, ms) => recorder().time(name, ms),
     emit,
   }
+}
+
+/** The regression test of a cluster has its size and settings in its lab, so its flags do not name its program. */
+function acceptedOf({accepted, lab, request}: HostedRun, command?: CrashProgram): AcceptedList | undefined {
+  const isNamedByFlags = command !== undefined || !lab.foreign
+  return accepted && isNamedByFlags ? listForProgram(accepted, {...request, ...command}) : accepted
 }
 
 /** The lab's own failure is already a verdict; only what is no verdict ends the run with an error. */

@@ -19,7 +19,7 @@ export async function onOwnServers(run: HostedRun, lab: Lab, signal: AbortSignal
   const contract = contractOf(run)
   const unmet = unmetNeed(lacksOfEngine(contract), lab.about.needs)
   const servers = unmet ? undefined : await RestartServers.of(run, lab)
-  const {judged, note, rerun} = searchHostOf(run, signal, () => context)
+  const {accepted, judged, note, rerun} = searchHostOf(run, signal, () => context)
   const forMs = timeOf(run)
   const workers = run.jobs ?? WORKERS[contract.lightweight ? 'lightweight' : 'other']
   const progress = (text: string): void => emit({say: 'progress', text})
@@ -33,7 +33,7 @@ export async function onOwnServers(run: HostedRun, lab: Lab, signal: AbortSignal
       forMs,
       workers,
       failFast,
-      accepted: run.accepted,
+      accepted,
       isShare,
       runDir,
       judged,

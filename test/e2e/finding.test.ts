@@ -1,5 +1,5 @@
 // The way from a finding to a project in which its test passes.
-import {readdirSync, readFileSync, writeFileSync} from 'node:fs'
+import {mkdirSync, readdirSync, readFileSync, writeFileSync} from 'node:fs'
 import {join} from 'node:path'
 import {afterAll, beforeAll, describe, expect, it} from 'vitest'
 import {canTrace} from '../crash/subjects/programs/search.ts'
@@ -16,6 +16,7 @@ describe.runIf(canTrace)('a finding in a project', {timeout: 180_000}, () => {
   let home: Home
   beforeAll(() => {
     home = new Home()
+    mkdirSync(join(home.dir, 'empty', 'below'), {recursive: true})
   })
   afterAll(() => home.remove())
 
@@ -76,7 +77,8 @@ describe.runIf(canTrace)('a finding in a project', {timeout: 180_000}, () => {
   it.each([
     [['finding', 'save', '9.9']],
     [['finding', 'accept', 'latest']],
-    [['verify', '.local']],
+    [['finding', 'remove', 'ffffffff']],
+    [['verify', 'empty']],
   ])('%j is refused', async words => {
     expect((await home.run(words)).code).toBe(2)
   })

@@ -1,10 +1,13 @@
 import {readFileSync, writeFileSync} from 'node:fs'
-import {join} from 'node:path'
+import {dirname, join} from 'node:path'
 import {expect, it} from 'vitest'
+import {REDACTED} from '../../src/base/secrets.ts'
 import {covers} from '../../src/judge/accepted-findings.ts'
+import type {Verdict} from '../../src/judge/verdict.ts'
 import {idOfEntry} from '../../src/report/accepted-findings.ts'
 import type {Report} from '../../src/report/report.ts'
-import {acceptedList, addAccepted, removeEntries} from '../../src/runner/accepted-file.ts'
+import {acceptedList, acceptFinding, addAccepted, removeEntries} from '../../src/runner/accepted-file.ts'
+import {listForProgram} from '../../src/runner/accepted-program.ts'
 import {temporaryFolder} from '../crash/subjects/programs/search.ts'
 
 const SIGNATURE = {cause: 'not-synced', call: 'write', file: '*.log', fault: 'power-loss', harm: 'loss'} as const
@@ -67,6 +70,21 @@ it.each([
     isCovered,
     true,
   ])
+})
+
+it('an entry applies only to its program, from any directory, and an entry without one to all', () => {
+  const file = fileWith(textOf({...ENTRY, program: '--adapter ./store'}, {...ENTRY, file: 'old'}))
+  const filesFor = (adapter: string) => listForProgram(acceptedList(file, {}, false), {adapter}).entries
+  expect(['./store', join(dirname(file), 'store'), './other'].map(one => filesFor(one).length)).toEqual([2, 2, 1])
+})
+
+it('adds an entry for each program that has the bug, and stores no flags that have lost a secret', () => {
+  const file = fileWith(textOf())
+  const verdict = {title: 'a', seen: 'b', signature: SIGNATURE} as Verdict
+  const programs = ['--adapter ./a', '--adapter ./a', '--adapter ./b', `--set password=${REDACTED}`]
+  for (const program of programs) acceptFinding(file, verdict, {}, {reason: 'known', program})
+  const {entries} = acceptedList(file, {}, false)
+  expect(entries.map(({program}) => program)).toEqual(['--adapter ./a', '--adapter ./b', undefined])
 })
 
 it('removes entries by their ids, and none if an id is unknown', () => {

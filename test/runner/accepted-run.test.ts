@@ -49,7 +49,7 @@ describe('an entry that a search has not met', () => {
       sites: [{call: 'write', file: 'log', faults: {'power-loss': 'not tried'}}],
     })
     expect([partial, shard, untried].map(({exitCode}) => exitCode)).toEqual([0, 0, 0])
-    const merged = mergeAccepted([shard.acceptedFindings!], {coverage: COVERAGE, program: shard.program})
+    const merged = mergeAccepted([shard.acceptedFindings!], {coverage: COVERAGE})
     expect(merged?.gone).toEqual([ENTRY])
   })
 

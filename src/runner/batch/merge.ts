@@ -73,7 +73,7 @@ export function mergeShards(
   const isComplete = work.every(({result}) => result !== 'open' && result !== 'fail')
   const acceptedFindings = mergeAccepted(
     runs.flatMap(({report}) => report.acceptedFindings ?? []),
-    isComplete ? {coverage, program: runs[0].report.program} : undefined,
+    isComplete ? {coverage} : undefined,
   )
   for (const _entry of acceptedFindings?.gone ?? []) work.push({kind: 'check', name: GONE_TITLE, result: 'fail'})
   const summary: SummaryReport = {

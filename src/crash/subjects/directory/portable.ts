@@ -3,9 +3,10 @@ import {existsSync, readFileSync, statSync} from 'node:fs'
 import {dirname, isAbsolute, join, relative, resolve, sep} from 'node:path'
 import {systemCode} from '../../../base/errors.ts'
 import {shellWord} from '../../../base/shell-word.ts'
-import type {CrashProgram} from '../../../contracts/crash-search.ts'
 import {COMMAND_PARTS} from '../../../report/request.ts'
 import {programsOf} from './shell-programs.ts'
+
+type CommandTexts = Partial<Record<(typeof COMMAND_PARTS)[number], string>>
 
 const SCRIPT_BYTES_MAX = 1 << 20
 /** `$NAME` and `${NAME}` in a shell, `env.NAME` in JavaScript, and a quoted name in any language. */
@@ -15,7 +16,7 @@ const GIVEN =
   /^(?:_|PATH|HOME|USER|LOGNAME|SHELL|SHLVL|(?:OLD)?PWD|TMPDIR|TERM|TZ|LANG|HOSTNAME|CI|(?:LC|XDG|CHRONIK|GITHUB|RUNNER)_.*)$/
 
 /** The programs of the project get paths that are relative to `dir`. */
-export function withRelativePrograms<T extends CrashProgram>(command: T, dir: string): T {
+export function withRelativePrograms<T extends CommandTexts>(command: T, dir: string): T {
   const convert = (text: string): string =>
     programsOf(text)
       .filter(({name}) => isAbsolute(name) && isInProject(name, dir))
