@@ -250,8 +250,8 @@ describe('tidy', () => {
     const asking = ['src/supervisor/processes/process-id.ts']
     // It starts hundreds of checks a second, and execa's streams and promises would cost more than a small one does.
     const frequent = ['src/crash/subjects/directory/traced-shell.ts', 'src/io/node/metadata.ts']
-    // Every command loads it, and an engine's `env` cannot wait for an import.
-    const synchronous = ['src/engines/go-program.ts']
+    // Every command loads them, and an engine's `env` and `disk` cannot wait for an import.
+    const synchronous = ['src/engines/go-program.ts', 'src/engines/remedies/users.ts']
     const direct = files.filter(file => imports.get(file)?.includes('node:child_process'))
     expect(direct.sort()).toEqual([...synchronous, ...frequent, ...asking].sort())
   })

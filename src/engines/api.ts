@@ -194,6 +194,8 @@ export interface NextStep {
   losses?: readonly Loss[]
   /** The address of the documentation. */
   source?: string
+  /** A sentence that names the processes which use the directory. `wal verify` prints it before anything else. */
+  inUse?: string
 }
 
 /** A file that the broker needs beside its logs. */
@@ -230,6 +232,11 @@ export interface DiskRecord extends DiskItem {
  */
 export interface DiskProblem extends FilePosition {
   problem: 'corrupt' | 'torn' | 'undecoded' | 'warning'
+  /**
+   * With `torn` or `warning`: acknowledged data is missing, or will be after the next start. `wal verify` reports a
+   * `known` loss as CORRUPT, and one that the files leave `possible` as UNKNOWN.
+   */
+  loss?: 'known' | 'possible'
   why: string
   nextStart?: NextStart
 }

@@ -168,7 +168,8 @@ function* filesOf(log: DiskState, place: Place): Generator<DecodedFile> {
 }
 
 function problemOf(item: DiskProblem, place: Place): DecodedItem & {kind: 'Problem'} {
-  return {kind: 'Problem', problem: item.problem, why: item.why, nextStart: item.nextStart, ...place(item)}
+  const {problem, loss, why, nextStart} = item
+  return {kind: 'Problem', problem, loss, why, nextStart, ...place(item)}
 }
 
 function markerOf(definition: Definition, item: DiskMarker, place: Place): DecodedItem {

@@ -29,11 +29,11 @@ async function compared(paths: string[]) {
     undefined,
     true,
   )
-  const rows: Array<{verdict: string; right: {dir: string; absent?: string}}> = []
+  const rows: Array<{verdict: string; right?: {dir: string; absent?: string}}> = []
   const screen = {asJson: true, out() {}, json: (row: unknown) => rows.push(row as (typeof rows)[number])}
   const inspection = {targets: targets.map(({name}) => name), absent, cluster: '', dir: home.dir, group: undefined}
   const exit = await diff(await detect(targets), {...inspection, ...screen})
-  const missing = rows.filter(row => row.right.absent).map(row => row.right.dir)
+  const missing = rows.flatMap(({right}) => (right?.absent ? right.dir : []))
   return {exit, hasPairs: rows.some(row => row.verdict === 'same'), missing}
 }
 

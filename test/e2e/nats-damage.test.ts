@@ -1,7 +1,8 @@
 // Compares the predictions of `wal verify` with real starts of NATS. Installs it, which needs Go.
-import {cpSync, mkdtempSync} from 'node:fs'
+import {cpSync, mkdtempSync, rmSync} from 'node:fs'
 import {join} from 'node:path'
-import {afterAll, beforeAll, expect, it} from 'vitest'
+import type {JetStreamManager, StreamConfig} from '@nats-io/jetstream'
+import {afterAll, beforeAll, describe, expect, it} from 'vitest'
 import {sameJson} from '../../src/base/same-json.ts'
 import type {RecoveredLog} from '../../src/engines/api.ts'
 import {findProgram, installProgram} from '../../src/engines/go-program.ts'
@@ -11,6 +12,8 @@ import {RealNats} from '../engines/nats/real-nats.ts'
 import {Home} from '../helpers/chronik.ts'
 import {expectAgreement, runTrials, tally, tallyText} from '../helpers/damage-agreement.ts'
 import {sized} from '../helpers/sized.ts'
+import {edit, empty, flipText, remove} from '../remedies/files.ts'
+import {verified} from '../remedies/printed.ts'
 
 const FAILURE = /\[FTL\] (.*)|^panic: (.*)/m
 /** Without its newest block, or with an older copy of it, a store looks as it did at an earlier time. */
@@ -46,5 +49,62 @@ it.each([
   }
   const found = await tally(dirs, await runTrials(dirs, start, {count}))
   console.log(`NATS ${NATS_SERVER.latest}, ${mode}: ${tallyText(found)}`)
-  expectAgreement(found, UNDETECTABLE)
+  expectAgreement(found, UNDETECTABLE, /^(delete|empty) \S+\/streams\/\S+\/1\.blk/)
+})
+
+describe.each(['SIGTERM', 'SIGKILL'] as const)('gaps in a stream, after %s and after the next start', signal => {
+  type Change = (manager: JetStreamManager) => Promise<unknown>
+  const MESSAGES = 110
+  const block = (dir: string, number: number): string => join(dir, `jetstream/$G/streams/s/msgs/${number}.blk`)
+  const deleting =
+    (from: number, to: number): Change =>
+    async ({streams}) => {
+      for (let sequence = from; sequence <= to; sequence++) await streams.deleteMessage('s', sequence, false)
+    }
+
+  /** The limit makes blocks of about 30 messages. Sequences 20 to 70 have a subject of their own. */
+  async function exitCodes(config: Partial<StreamConfig>, change: Change, damage?: (dir: string) => unknown) {
+    const work = mkdtempSync(join(home.dir, 'gaps-'))
+    const [nats, dir] = [new RealNats(findProgram(NATS_SERVER, {}), work, 1), join(work, 'store')]
+    const written = await nats.serve(dir, signal, async manager => {
+      await manager.streams.add({name: 's', subjects: ['s.*'], max_bytes: 128_000, ...config})
+      for (let n = 1; n <= MESSAGES; n++)
+        await manager.jetstream().publish(n >= 20 && n <= 70 ? 's.middle' : 's.other', `message ${n} `.padEnd(1_000))
+      await change(manager)
+      return (await manager.streams.info('s')).state.messages
+    })
+    damage?.(dir)
+    const before = (await verified(dir)).code
+    const {state} = await nats.serve(dir, 'SIGTERM', ({streams}) => streams.info('s'))
+    if (damage) expect(state.messages).toBeLessThan(written)
+    return [before, (await verified(dir)).code]
+  }
+
+  it.each<[string, Partial<StreamConfig>, Change]>([
+    ['no removal', {}, async () => {}],
+    ['deleted messages', {}, deleting(25, 65)],
+    ['the first messages deleted', {}, deleting(1, 40)],
+    ['a purge', {}, ({streams}) => streams.purge('s')],
+    ['a purge up to a sequence', {}, ({streams}) => streams.purge('s', {seq: 45})],
+    ['a purge that keeps some', {}, ({streams}) => streams.purge('s', {keep: 5})],
+    ['a purge of a subject', {}, ({streams}) => streams.purge('s', {filter: 's.middle'})],
+    ['a limit on the count', {max_msgs: 35}, async () => {}],
+    ['a limit on the size', {max_bytes: 50_000}, async () => {}],
+    ['a limit for each subject', {max_msgs_per_subject: 3}, async () => {}],
+  ])('%s exits 0', async (_, config, change) => {
+    expect(await exitCodes(config, change)).toEqual([0, 0])
+  })
+
+  it.each<[string, (dir: string) => unknown]>([
+    ['a missing middle block', dir => remove(block(dir, 2))],
+    ['a missing first block', dir => remove(block(dir, 1))],
+    ['an empty middle block', dir => empty(block(dir, 2))],
+    ['a cut middle block', dir => edit(block(dir, 2), bytes => bytes.subarray(0, 5_000))],
+    [
+      'a changed message',
+      dir => [flipText([block(dir, 2)], 'message 45 '), rmSync(join(block(dir, 2), '../index.db'), {force: true})],
+    ],
+  ])('%s does not', async (_, damage) => {
+    expect(await exitCodes({}, deleting(100, 100), damage)).not.toContain(0)
+  })
 })

@@ -17,12 +17,18 @@ export interface Outcome {
   note?: string
 }
 
-export type Trial = DamageCase & Outcome
+export interface Trial extends DamageCase, Outcome {
+  /** After a start with a loss, `wal verify` exits 0. */
+  passesAfterStart?: boolean
+}
 
 interface Predicted {
   willStart: boolean | null
   /** `wal verify --strict` exits 0. */
   isClean: boolean
+  /** It exits 0 without `--strict`. */
+  passes: boolean
+  hasWarning: boolean
   /** The damaged file is listed as NOT CHECKED. */
   isUnchecked: boolean
   hasNextStep: boolean
@@ -42,6 +48,10 @@ export interface Tally {
   missedLosses: string[]
   /** The same, in a file that is listed as not checked. */
   uncheckedLosses: string[]
+  /** The broker lost data, but it exits 0 beside a warning. */
+  warnedLosses: string[]
+  /** The broker lost data, and it exits 0 on the files that this start has left. */
+  forgottenLosses: string[]
   /** A refusal without a next step. */
   withoutStep: string[]
 }
@@ -63,7 +73,11 @@ export async function runTrials(
   }
   const trials: Trial[] = []
   for (const one of damageCases(dirs, chosen)) {
-    trials.push({...one, ...(await onDamagedCopy(dirs, one, start))})
+    const trial = await onDamagedCopy(dirs, one, async (dir): Promise<Trial> => {
+      const outcome = await start(dir)
+      return {...one, ...outcome, ...(outcome.lostData && {passesAfterStart: (await predict(dir, one)).passes})}
+    })
+    trials.push(trial)
     if (record) writeFileSync(join(record, 'trials.json'), `[\n${trials.map(t => JSON.stringify(t)).join(',\n')}\n]\n`)
   }
   return trials
@@ -89,12 +103,23 @@ export async function tally(dirs: Directories, trials: readonly Trial[]): Promis
     undecided: named(one => one.willStart === null),
     missedLosses: named(one => one.lostData && one.isClean && !one.isUnchecked),
     uncheckedLosses: named(one => one.lostData && one.isClean && one.isUnchecked),
+    warnedLosses: named(one => one.lostData && one.passes && one.hasWarning),
+    forgottenLosses: named(one => one.passesAfterStart),
     withoutStep: named(one => one.willStart === false && !one.hasNextStep),
   }
 }
 
-/** `mayMissLoss`: the cases in which the files cannot show the loss, such as an older copy of the only log. */
-export function expectAgreement(found: Tally, mayMissLoss?: RegExp): void {
+/** An empty state is also that of a new NATS consumer. Its loss only makes NATS deliver messages again. */
+const ONLY_REDELIVERS = /\/o\.dat/
+
+/**
+ * `mayMissLoss`: the cases in which the files cannot show the loss, such as an older copy of the only log.
+ * `leavesEvidence`: those in which they still show it after a start.
+ */
+export function expectAgreement(found: Tally, mayMissLoss?: RegExp, leavesEvidence?: RegExp): void {
+  expect.soft(found.warnedLosses.filter(name => !ONLY_REDELIVERS.test(name))).toEqual([])
+  expect.soft(found.forgottenLosses.filter(name => leavesEvidence?.test(name))).toEqual([])
+  if (process.env.SHOW) console.log(found.forgottenLosses, found.missedLosses, found.warnedLosses)
   expect.soft(found.wrongStarts).toEqual([])
   expect.soft(found.withoutStep).toEqual([])
   expect.soft(found.missedLosses.filter(name => !mayMissLoss?.test(name))).toEqual([])
@@ -121,12 +146,14 @@ async function predict(path: string, {file}: DamageCase): Promise<Predicted> {
       willStart: answers.includes(false) ? false : answers.includes(null) ? null : true,
       // Unchecked files are there without the damage too, so they do not report it.
       isClean: exitOfDiagnoses(nodes.map(withoutUnchecked), true) === EXIT.ok,
+      passes: exitOfDiagnoses(nodes, false) === EXIT.ok,
+      hasWarning: files.some(({verdict}) => verdict === 'WARNING'),
       isUnchecked: files.some(({verdict, json}) => verdict === 'NOT CHECKED' && isDamaged(json)),
       hasNextStep: nodes.some(node => node.steps.length > 0),
     }
   } catch (error) {
     if (!(error instanceof ChronikError)) throw error
-    return {willStart: null, isClean: false, isUnchecked: false, hasNextStep: false}
+    return {willStart: null, isClean: false, passes: false, hasWarning: false, isUnchecked: false, hasNextStep: false}
   }
 }
 

@@ -10,6 +10,7 @@ import {edit, empty, find, flip, flipText, remove} from './files.ts'
 import {printedSteps, verified} from './printed.ts'
 import {NODE, unpack} from './recorded.ts'
 import {Stubs} from './shell.ts'
+import {StubCluster, variablesFor} from './stub-clusters.ts'
 
 const home = new Home()
 afterAll(() => home.remove())
@@ -37,7 +38,7 @@ describe('NATS', () => {
   it.each([
     {deliveries: 60, sequence: 60, code: 0, known: undefined},
     {deliveries: 61, sequence: 61, code: 1, known: 1},
-    {deliveries: 0, sequence: 65, code: 0, known: 5},
+    {deliveries: 0, sequence: 65, code: 3, known: 5},
   ] as const)('compares the end of a stream with its consumers: %j', async ({deliveries, sequence, code, known}) => {
     const {dir} = recorded('NATS', 1)
     setPosition(dir, deliveries, sequence)
@@ -58,9 +59,9 @@ describe('NATS', () => {
     const {dir, work, stubs} = recorded('NATS', 1)
     flipText(blocks(dir), 'orders 3 ')
     flip(orders(dir, 'obs/audit/o.dat'), 0)
-    for (const tool of ['nats', 'chronik']) stubs.add(tool)
     const {id, scripts} = (await printedSteps(dir))[1]
-    const {code} = stubs.run(scripts.join(''), {env: {BACKUP: join(work, 'backup')}})
+    new StubCluster(stubs, scripts.join('')).reset()
+    const {code} = stubs.run(scripts.join(''), {env: variablesFor('NATS', work)})
     expect([id, code]).toEqual(['reset-consumer+restore-stream', 0])
   })
 
@@ -107,7 +108,7 @@ describe('NATS', () => {
     const consumer = orders(dir, 'obs/billing')
     writeFileSync(join(consumer, 'meta.inf'), 'ciphertext')
     writeFileSync(join(consumer, 'meta.sum'), checksumOf('orders/billing', Buffer.from('ciphertext')))
-    writeFileSync(join(consumer, 'meta.key'), 'key')
+    writeFileSync(join(consumer, 'meta.key'), 'key'.repeat(24))
     remove(join(consumer, 'o.dat'))
     expect((await printedSteps(dir))[0].losses).toMatchObject([{kind: 'unbounded'}])
   })
@@ -142,11 +143,20 @@ describe('NATS', () => {
     flipText(blocks(dir), 'orders 3 ')
     const [first, second] = (await printedSteps(dir))[1].scripts
     const env = {BACKUP: join(work, 'backup'), NATS_URL: 'url'}
-    for (const tool of ['nats', 'chronik']) stubs.add(tool)
+    const cluster = new StubCluster(stubs, second)
     expect(stubs.run(first, {env}).code).toBe(0)
     spoil(env.BACKUP, stubs)
     expect(stubs.run(second, {env}).code).toBe(1)
-    expect(stubs.takeCalls().filter(call => call.startsWith('nats'))).toEqual([])
+    expect(cluster.takeChanges()).toEqual([])
+  })
+
+  it('deletes no stream with a release of nats that cannot restore it', async () => {
+    const {dir, work, stubs} = recorded('NATS', 3)
+    flipText(blocks(dir), 'orders 3 ')
+    const script = (await printedSteps(dir))[1].scripts.join('')
+    const cluster = new StubCluster(stubs, script)
+    stubs.add('nats', `case $1 in backup) echo 'error: expected command but got "backup"'; exit 1;; esac; echo orders`)
+    expect([stubs.run(script, {env: variablesFor('NATS', work)}).code, cluster.takeChanges()]).toEqual([1, []])
   })
 })
 
@@ -161,9 +171,35 @@ describe('Kafka', () => {
     remove(marker)
     const [{scripts}] = await printedSteps(dir)
     writeFileSync(marker, '')
+    new StubCluster(stubs, scripts[0]).reset()
     stubs.add('rm', '[ "$1" = -f ] && command -p rm "$@"')
-    expect(stubs.run(scripts[0]).code).toBe(1)
+    expect(stubs.run(scripts[0], {env: {BOOTSTRAP: 'address'}}).code).toBe(1)
     expect(existsSync(marker)).toBe(false)
+  })
+
+  it.each([
+    ['another leader', 'Leader: 1 Replicas: 0,1 Isr: 1', 'Leader: none Replicas: 0 Isr: 0', 0],
+    ['no leader', 'Leader: none Replicas: 0,1 Isr: 0', 'Leader: 1 Replicas: 1 Isr: 1', 1],
+    ['this broker in its ISR', 'Leader: 1 Replicas: 0,1 Isr: 1,0', 'Leader: 1 Replicas: 1 Isr: 1', 1],
+    ['a neighbour without a leader', 'Leader: 1 Replicas: 0,1 Isr: 1', 'Leader: none Replicas: 2,0 Isr: Elr: 0', 1],
+  ])('removes a replica only if the cluster is healthy: %s', async (_, pair, other, code) => {
+    const {dir, stubs} = recorded('Kafka', 3)
+    flipText([segment(dir, 'pair-0')], 'pair 7')
+    stubs.add('kafka-topics', `echo Topic: pair Partition: 0 ${pair}; echo Topic: other Partition: 0 ${other}`)
+    expect(stubs.run((await printedSteps(dir))[0].scripts[0], {env: {BOOTSTRAP: 'address'}}).code).toBe(code)
+  })
+
+  it.each([
+    ['Some(AAAAAAAAAAAAAAAAAAAAAQ)', 0],
+    ['my-cluster', 0],
+    ['two words', 1],
+    ['back\\slash', 1],
+  ])('writes the cluster ID %s only if the file can hold it', async (CLUSTER_ID, code) => {
+    const {dir, stubs} = recorded('Kafka', 1)
+    const file = join(dir, 'meta.properties')
+    empty(file)
+    expect(stubs.run((await printedSteps(dir))[0].scripts[0], {env: {CLUSTER_ID}}).code).toBe(code)
+    expect(readFileSync(file, 'utf8').includes(`cluster.id=${CLUSTER_ID}\n`)).toBe(code === 0)
   })
 
   it.each([
@@ -202,11 +238,32 @@ describe('Kafka', () => {
 })
 
 describe('etcd', () => {
+  const MEMBERS = 'echo "a1, started, n1, http://p1, http://c1"; echo "b2, started, n2, http://p2, http://c2"'
+
+  it('removes no member while another one is down, although the rest have a quorum', async () => {
+    const {dir, work, stubs} = recorded('etcd', 3)
+    empty(join(dir, 'member/snap/db'))
+    const [script] = (await printedSteps(dir))[0].scripts
+    const cluster = new StubCluster(stubs, script)
+    edit(join(stubs.dir, 'cluster/member'), own => `${own}d4, started, n4, http://p4, http://c4, false\n`)
+    expect([stubs.run(script, {env: variablesFor('etcd', work)}).code, cluster.takeChanges()]).toEqual([1, []])
+  })
+
+  it.each([
+    ['has every later entry', () => {}, 'remove-newer-snapshots'],
+    ['lacks some', (dir: string) => remove(...find(dir, /\.wal$/).slice(0, -1)), 'restore-database'],
+  ])('a database before the snapshot, with a WAL that %s', async (_, change, id) => {
+    const {dir, work} = recorded('old etcd', 1)
+    cpSync(join(work, 'older/early.db'), join(dir, 'member/snap/db'))
+    change(dir)
+    expect((await printedSteps(dir))[0].id).toBe(id)
+  })
+
   it('replaces no member that the cluster does not list with the given ID, name and URL', async () => {
     const {dir, stubs} = recorded('etcd', 3)
     for (const file of find(dir, /(\.wal|db)$/)) empty(file)
     const step = (await printedSteps(dir)).find(({id}) => id === 'replace-member')
-    stubs.add('etcdctl', 'echo "a1, started, n1, http://p1, http://c1"; echo "b2, started, n2, http://p2, http://c2"')
+    stubs.add('etcdctl', `case "$*" in *status*) echo 'c1, a1, '; echo 'c2, b2, ';; *) ${MEMBERS};; esac`)
     const env = {ENDPOINTS: 'endpoints', NAME: 'n1', PEER_URLS: 'http://p1'}
     const removals = ['b2', '1', 'a1'].map(MEMBER_ID => {
       stubs.run(step?.scripts[0] ?? '', {env: {...env, MEMBER_ID}})
@@ -220,8 +277,9 @@ describe('RabbitMQ', () => {
   it('gives a replaced node the replicas that it had, and no others', async () => {
     const {dir, stubs} = recorded('RabbitMQ', 3)
     flipText(find(dir, /quorum\/.*\.wal$/), 'orders 31 ')
-    for (const tool of ['rabbitmqctl', 'rabbitmq-queues']) stubs.add(tool)
-    stubs.run((await printedSteps(dir))[1].scripts.join(''), {env: {OTHER_NODE: 'n2'}})
+    const script = (await printedSteps(dir))[1].scripts.join('')
+    new StubCluster(stubs, script).reset()
+    stubs.run(script, {env: {OTHER_NODE: 'n2'}})
     expect(stubs.takeCalls().filter(call => call.startsWith('rabbitmq-queues'))).toEqual([
       'rabbitmq-queues -n n1@localhost add_member -p / orders n1@localhost',
     ])

@@ -1,5 +1,5 @@
 // Carries out the steps of `wal verify` on real brokers, and compares what survives with the stated loss.
-import {cpSync, mkdtempSync, realpathSync, rmSync} from 'node:fs'
+import {cpSync, existsSync, mkdtempSync, realpathSync, rmSync} from 'node:fs'
 import {tmpdir} from 'node:os'
 import {basename, dirname, join} from 'node:path'
 import {afterAll, afterEach, beforeAll, describe, expect, it, vi} from 'vitest'
@@ -10,6 +10,8 @@ import {applyDamage, damageCases, nameOf} from '../helpers/damage-cases.ts'
 import {contentsOf} from './files.ts'
 import {type PrintedStep, printedSteps, runScript, verified} from './printed.ts'
 import {record} from './recorded.ts'
+import {describeRepetition} from './repetition.ts'
+import {TOOL_NAMES} from './stub-clusters.ts'
 
 const PATIENTLY = {timeout: 150_000, interval: 250}
 const MINUTES = 60_000
@@ -50,6 +52,8 @@ export interface Scenario {
   lost?: number | 'as stated'
   /** The leader fails between the commands and the start of the first node. */
   losesLeader?: boolean
+  /** The files still show the loss after the node has run, so `wal verify` must not exit 0 then. */
+  staysReported?: boolean
 }
 
 interface Suite {
@@ -62,6 +66,7 @@ interface Suite {
 
 /** `CHRONIK_DAMAGE_SEED` and `CHRONIK_DAMAGE_CASES` change the random cases. */
 export function describeRemedies({broker, scenarios, deploy, cases}: Suite): void {
+  describeRepetition(broker, scenarios)
   describe.each<[string, Size]>([
     ['one node', 1],
     ['cluster', 3],
@@ -100,15 +105,33 @@ export function describeRemedies({broker, scenarios, deploy, cases}: Suite): voi
       return printedSteps(nodes.dirs[0])
     }
 
+    /**
+     * Each change of the cluster takes effect, but is reported as failed the first time, like a request that times out.
+     * A script also refuses until the other nodes are healthy.
+     */
+    async function pasteUntilDone(script: string): Promise<void> {
+      const failed = mkdtempSync(join(work, 'failed-'))
+      const prelude = `flaky() {
+        command "$@" || return
+        echo "$*" | grep -Eq ' (member (add|remove)|restore|stream (add|rm)|[a-z]+_member|forget_[a-z_]+|join_cluster) ' &&
+          ! echo "$*" | grep -q -e --help || return 0
+        ! mkdir '${failed}'/"$(echo "$*" | cksum)" 2> /dev/null
+      }\n${TOOL_NAMES.map(tool => `alias ${tool}='flaky ${tool}'\n`).join('')}`
+      await vi.waitFor(() => runScript(`${prelude}${script}`, env()), PATIENTLY)
+    }
+
+    /** Other tests run servers, whose configurations may be gone. */
+    const env = () => ({...nodes.env, NODE_IS_STOPPED: 'yes'})
+
     /** Returns the number of lost records. */
     async function carryOut(step: PrintedStep, name: string, losesLeader = false): Promise<number> {
       const [stopped, started] = step.scripts
       const before = contentsOf(nodes.dirs[0])
       await nodes.prepare(step)
-      await runScript(stopped, nodes.env)
+      await pasteUntilDone(stopped)
       expect(contentsOf(`${nodes.dirs[0]}.copy`)).toEqual(before)
       await (losesLeader ? nodes.startWithoutLeader(step) : nodes.start(step))
-      if (started) await runScript(started, nodes.env)
+      if (started) await pasteUntilDone(started)
       await nodes.finish?.(step)
       const found = new Set(await nodes.read())
       const lost = records.filter(record => !found.has(record))
@@ -126,13 +149,27 @@ export function describeRemedies({broker, scenarios, deploy, cases}: Suite): voi
       expect([code, files[0].nextSteps]).toEqual([0, undefined])
     })
 
+    it('refuses a step while the node runs', async () => {
+      const [{damage}] = scenarios.filter(one => one.size === size)
+      const [step] = await damaged(damage)
+      await damaged(() => {})
+      await nodes.prepare(step)
+      await nodes.start(step)
+      await nodes.read()
+      await expect(runScript(step.scripts[0], env())).rejects.toMatchObject({stderr: expect.stringMatching(/: \d+/)})
+      expect(existsSync(`${nodes.dirs[0]}.copy`)).toBe(false)
+    })
+
     it.each(
       scenarios.filter(one => one.size === size).map(one => [`${one.steps.at(-1)}: ${one.name}`, one] as const),
-    )('%s', async (_, {name, steps, damage, lost = 0, losesLeader}) => {
+    )('%s', async (_, {name, steps, damage, lost = 0, losesLeader, staysReported}) => {
       const printed = (await damaged(damage)).slice(0, steps.length)
       expect(printed.map(({id}) => id)).toEqual(steps)
       const found = await carryOut(printed[steps.length - 1], name, losesLeader)
       if (lost !== 'as stated') expect(found).toBe(lost)
+      if (!staysReported) return
+      await nodes.stop()
+      expect((await verified(nodes.dirs[0])).code).not.toBe(0)
     })
 
     // A skipped test would make the part incomplete.

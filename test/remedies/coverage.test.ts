@@ -3,14 +3,20 @@ import {REMEDIES as OF_ETCD} from '../../src/engines/etcd/disk/next-steps.ts'
 import {REMEDIES as OF_KAFKA} from '../../src/engines/kafka/disk/next-steps.ts'
 import {REMEDIES as OF_NATS} from '../../src/engines/nats/disk/next-steps.ts'
 import {REMEDIES as OF_RABBITMQ} from '../../src/engines/rabbitmq/disk/next-steps.ts'
-import {ETCD_SCENARIOS, YOUNG_ETCD_SCENARIOS} from './etcd.ts'
+import {ETCD_SCENARIOS, OLD_ETCD_SCENARIOS, YOUNG_ETCD_SCENARIOS} from './etcd.ts'
 import {KAFKA_SCENARIOS} from './kafka.ts'
 import {NATS_SCENARIOS} from './nats.ts'
 import {RABBITMQ_SCENARIOS} from './rabbitmq.ts'
 
 /** The remedies that need peers, and those whose commands are carried out on one node only. */
 const BROKERS = [
-  ['etcd', OF_ETCD, [...ETCD_SCENARIOS, ...YOUNG_ETCD_SCENARIOS], ['replace-member'], ['truncate-wal']],
+  [
+    'etcd',
+    OF_ETCD,
+    [...ETCD_SCENARIOS, ...YOUNG_ETCD_SCENARIOS, ...OLD_ETCD_SCENARIOS],
+    ['replace-member'],
+    ['truncate-wal'],
+  ],
   ['NATS', OF_NATS, NATS_SCENARIOS, ['reset-metadata', 'reset-replica'], ['write-checksum', 'create-stream']],
   ['Kafka', OF_KAFKA, KAFKA_SCENARIOS, ['fetch-metadata', 'replace-replica'], []],
   ['RabbitMQ', OF_RABBITMQ, RABBITMQ_SCENARIOS, ['replace-member', 'replace-node'], ['remove-terms']],

@@ -1,6 +1,6 @@
 import {sized} from '../helpers/sized.ts'
 import {describeRemedies} from './carry-out.ts'
-import {deployEtcd, ETCD_SCENARIOS, YOUNG_ETCD_SCENARIOS} from './etcd.ts'
+import {deployEtcd, ETCD_SCENARIOS, OLD_ETCD_RELEASE, OLD_ETCD_SCENARIOS, YOUNG_ETCD_SCENARIOS} from './etcd.ts'
 
 describeRemedies({
   broker: 'etcd',
@@ -14,4 +14,11 @@ describeRemedies({
   scenarios: YOUNG_ETCD_SCENARIOS,
   deploy: (dirs, work) => deployEtcd(dirs, work, 10_000),
   cases: {1: sized({long: 6, large: 30})},
+})
+
+describeRemedies({
+  broker: 'old etcd',
+  scenarios: OLD_ETCD_SCENARIOS,
+  deploy: (dirs, work) => deployEtcd(dirs, work, 24, OLD_ETCD_RELEASE),
+  cases: {},
 })

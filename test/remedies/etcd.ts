@@ -11,7 +11,7 @@ import {type PrintedStep, runScript} from './printed.ts'
 import {type NodeProcess, startProcess} from './processes.ts'
 import {ETCD_TOOLS, installed} from './tools.ts'
 
-const [KEYS, IN_BACKUP] = [60, 40]
+const [KEYS, IN_BACKUP, EARLY] = [60, 40, 30]
 const base64 = (text: string): string => Buffer.from(text).toString('base64')
 const segments = (dir: string): string[] => find(dir, /\.wal$/)
 const database = (dir: string): string => join(dir, 'member/snap/db')
@@ -78,11 +78,28 @@ export const YOUNG_ETCD_SCENARIOS = ([1, 3] as const).flatMap((size): Scenario[]
   },
 ])
 
-export async function deployEtcd(dirs: string[], work: string, snapshotCount: number): Promise<Deployment> {
+/** Before 3.7, etcd reads its snapshot files. */
+export const OLD_ETCD_RELEASE = '3.5.33'
+export const OLD_ETCD_SCENARIOS = ([1, 3] as const).flatMap((size): Scenario[] => [
+  {
+    name: 'a database before the last snapshot',
+    size,
+    steps: ['remove-newer-snapshots'],
+    damage: dir => cpSync(join(dir, '../../older/early.db'), database(dir)),
+  },
+  {name: 'last entry', size, steps: [size > 1 ? 'replace-member' : 'restore-database'], damage: inEntry(KEYS)},
+])
+
+export async function deployEtcd(
+  dirs: string[],
+  work: string,
+  snapshotCount: number,
+  latest = ETCD.latest,
+): Promise<Deployment> {
   const ports = await takeAny(2 * dirs.length)
   const [clients, peers] = [0, 1].map(kind => dirs.map((_, i) => `http://127.0.0.1:${ports[2 * i + kind]}`))
   const env = {
-    PATH: await installed([ETCD, ...ETCD_TOOLS]),
+    PATH: await installed([{...ETCD, latest}, ...ETCD_TOOLS]),
     [SEGMENT_BYTES_VARIABLE]: '8192',
     BACKUP: join(work, 'backup.db'),
     ENDPOINTS: clients.slice(1).join(),
@@ -136,10 +153,11 @@ export async function deployEtcd(dirs: string[], work: string, snapshotCount: nu
         await send(0, 'kv/put', {key: base64(`key ${i + 1}`), value: base64(value)})
         raftIndexes.push(Number((await send<{raftIndex: string}>(0, 'maintenance/status', {})).raftIndex))
         if (i + 1 === IN_BACKUP) await runScript(`etcdctl --endpoints ${clients[0]} snapshot save "$BACKUP"`, env)
-        if (i + 1 !== KEYS - 5 && i + 1 !== KEYS) continue
+        if (![EARLY, KEYS - 5, KEYS].includes(i + 1)) continue
         // This commits the database's open transaction.
         await send(0, 'maintenance/hash', {})
-        if (i + 1 < KEYS) cpSync(dirs[0], older, {recursive: true})
+        if (i + 1 === EARLY && latest !== ETCD.latest) cpSync(database(dirs[0]), join(older, 'early.db'))
+        if (i + 1 === KEYS - 5) cpSync(dirs[0], older, {recursive: true})
       }
       return values
     },

@@ -19,6 +19,7 @@ import {DAMAGE} from '../engines/kafka/disk/damage.ts'
 import {kindOf, orders, Volume} from '../engines/kafka/disk/volume.ts'
 import {type Deployment, type Scenario, whileRunning} from './carry-out.ts'
 import {edit, empty, find, flip, flipText, remove} from './files.ts'
+import {withKafkaTools} from './tools.ts'
 
 /** The leader epoch precedes the checksum. */
 const CRC_AT = 17
@@ -64,6 +65,9 @@ const FIRST_STEPS: Record<string, [id: string, lost?: number]> = {
   'wrong topic ID of the metadata log': ['write-topic-id'],
 }
 
+/** These leave a gap between two records. */
+const IN_THE_MIDDLE = /^(bit flip below|missing middle)/
+
 const segment = (dir: string, partition: string): string => find(join(dir, partition), /\.log$/)[0]
 const inRecord = (topic: string) => (dir: string) => flipText([segment(dir, `${topic}-0`)], `${topic} 7`)
 const metadata = (dir: string, name: RegExp): string => find(join(dir, '__cluster_metadata-0'), name).at(-1)!
@@ -71,7 +75,14 @@ const metadata = (dir: string, name: RegExp): string => find(join(dir, '__cluste
 export const KAFKA_SCENARIOS: Scenario[] = [
   ...DAMAGE.filter(([name]) => FIRST_STEPS[name]).map(([name, , , apply]): Scenario => {
     const [id, lost] = FIRST_STEPS[name]
-    return {name, size: 1, steps: [id], damage: dir => apply(new Volume(undefined, dir)), lost}
+    return {
+      name,
+      size: 1,
+      steps: [id],
+      damage: dir => apply(new Volume(undefined, dir)),
+      lost,
+      staysReported: IN_THE_MIDDLE.test(name),
+    }
   }),
   {
     name: 'an older snapshot',
@@ -264,7 +275,7 @@ export async function deployKafka(dirs: string[], work: string): Promise<Deploym
 
   return {
     dirs,
-    env: {CLUSTER_ID},
+    env: {CLUSTER_ID, BOOTSTRAP: `127.0.0.1:${ports[2]}`, PATH: await withKafkaTools(work)},
     async write() {
       if (dirs.length > 1) {
         await writeCluster()

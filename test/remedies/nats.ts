@@ -39,7 +39,14 @@ export const NATS_SCENARIOS: Scenario[] = [
   {name: 'changed meta.inf', size: 1, steps: ['create-stream'], damage: dir => flip(of(dir, 'orders', 'meta.inf'), 70)},
   {name: 'o.dat', size: 1, steps: ['reset-consumer'], damage: inBothStates},
   {name: 'no o.dat', size: 1, steps: ['reset-consumer'], damage: dir => remove(consumer(dir, 'o.dat', 'audit'))},
-  {name: 'three messages', size: 1, steps: ['cut-out-damage'], damage: inMessages('orders', 3, 7, 50), lost: 3},
+  {
+    name: 'three messages',
+    size: 1,
+    steps: ['cut-out-damage'],
+    damage: inMessages('orders', 3, 7, 50),
+    lost: 3,
+    staysReported: true,
+  },
   {
     name: 'a message and meta.inf',
     size: 1,
@@ -53,6 +60,7 @@ export const NATS_SCENARIOS: Scenario[] = [
     steps: ['start-without'],
     damage: dir => remove(blocks(dir, 'orders')[1]),
     lost: 'as stated',
+    staysReported: true,
   },
   {
     name: 'empty meta.inf',
@@ -86,6 +94,7 @@ export const NATS_SCENARIOS: Scenario[] = [
     steps: ['start-without'],
     damage: dir => remove(blocks(dir, 'local')[1]),
     lost: 'as stated',
+    staysReported: true,
   },
   {
     name: 'a message',

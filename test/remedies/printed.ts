@@ -30,9 +30,14 @@ export async function verified(...paths: string[]): Promise<{code: number; files
   return {code, files}
 }
 
-export async function printedSteps(path: string): Promise<PrintedStep[]> {
+export async function printedLines(path: string): Promise<string[]> {
   const lines: string[] = []
   await runVerify([path], {asJson: false, out: line => lines.push(line), json() {}})
+  return lines
+}
+
+export async function printedSteps(path: string): Promise<PrintedStep[]> {
+  const lines = await printedLines(path)
   const [{nextSteps = []}] = (await verified(path)).files
   const [, ...steps] = lines.join('\n').split('\n\nNot checked')[0].split('\n- ')
   return steps.map((step, i) => {

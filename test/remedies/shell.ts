@@ -1,11 +1,15 @@
 // Runs printed commands as an operator would.
-import {spawnSync} from 'node:child_process'
+import {execFileSync, spawnSync} from 'node:child_process'
 import {existsSync, mkdirSync, readFileSync, writeFileSync} from 'node:fs'
 import {join} from 'node:path'
 
 /** An account that owns nothing. Tests that need two users run only as root. */
 export const NOBODY = 65_534
 export const isRoot = process.getuid?.() === 0
+
+export function give(...paths: string[]): void {
+  execFileSync('chown', ['-R', `${NOBODY}:${NOBODY}`, ...paths])
+}
 
 export interface Session {
   env?: Record<string, string | undefined>
@@ -24,8 +28,8 @@ export class Stubs {
     this.#log = join(this.dir, 'calls')
     mkdirSync(this.dir)
     writeFileSync(this.#log, '')
-    // The real one would wait for every disk of the machine.
-    writeFileSync(join(this.dir, 'sync'), '#!/bin/sh\n', {mode: 0o755})
+    // The real ones would wait for every disk of the machine, and for a broker that is not there.
+    for (const name of ['sync', 'sleep']) writeFileSync(join(this.dir, name), '#!/bin/sh\n', {mode: 0o755})
   }
 
   add(name: string, script = ''): void {
@@ -45,7 +49,8 @@ export class Stubs {
       input: script,
       cwd: this.dir,
       encoding: 'utf8',
-      env: {PATH: `${this.dir}:${process.env.PATH}`, HOME: this.dir, ...env},
+      // Other tests run servers, whose configurations may be unreadable or gone.
+      env: {PATH: `${this.dir}:${process.env.PATH}`, HOME: this.dir, NODE_IS_STOPPED: 'yes', ...env},
       uid,
       gid: uid,
       // Without a terminal of its own, an interactive shell would try to take that of the tests.

@@ -1,14 +1,25 @@
 // The mechanism that all remedies share, with made-up ones.
-import {existsSync, mkdirSync, mkdtempSync, readFileSync, symlinkSync, writeFileSync} from 'node:fs'
+import {
+  appendFileSync,
+  existsSync,
+  mkdirSync,
+  mkdtempSync,
+  readdirSync,
+  readFileSync,
+  rmSync,
+  symlinkSync,
+  writeFileSync,
+} from 'node:fs'
 import {join} from 'node:path'
 import {afterAll, beforeEach, describe, expect, it} from 'vitest'
 import type {Loss} from '../../src/engines/api.ts'
 import {type Commands, cutOut, emptyDirectory, removeFile, sh, Variable} from '../../src/engines/remedies/commands.ts'
 import {stated} from '../../src/engines/remedies/loss.ts'
-import {START_LINE} from '../../src/engines/remedies/script.ts'
+import {START_LINE, unfinishedSteps} from '../../src/engines/remedies/script.ts'
 import {type Remedy, stepsOf} from '../../src/engines/remedies/steps.ts'
 import {Home} from '../helpers/chronik.ts'
 import {contentsOf} from './files.ts'
+import {expectRepeatable} from './repetition.ts'
 import {Stubs} from './shell.ts'
 
 interface Damage {
@@ -152,6 +163,51 @@ describe('a script', () => {
     const [, second] = scriptWith(inTwoParts()).split(START_LINE)
     const [other] = scriptWith({started: [sh`tool other`]}).split(START_LINE)
     expect([other, second].map(part => stubs.run(part, {env: {VALUE: 'x'}}).code)).toEqual([0, 1])
+  })
+
+  it('can be repeated after a failure of any command, also of those that all scripts share', {tags: 'long'}, () => {
+    const script = scriptWith({stopped: cutOut(file, [{at: 4, bytes: 2}], dir), started: [sh`touch ${`${dir}/new`}`]})
+    const reset = (): void => {
+      for (const name of readdirSync(work).filter(one => one !== 'stubs')) rmSync(join(work, name), {recursive: true})
+      mkdirSync(dir)
+      writeFileSync(file, '0123456789')
+    }
+    const outcome = () => [readdirSync(work), contentsOf(dir), contentsOf(`${dir}.copy`)]
+    expect(expectRepeatable({stubs, scripts: [script], reset, outcome})).toBeGreaterThan(20)
+  })
+
+  describe('that has stopped halfway', () => {
+    const inHalves = (): string => {
+      const [truncate, append] = cutOut(file, [{at: 4, bytes: 2}], dir)
+      return scriptWith({stopped: [truncate, sh`tool`, append]})
+    }
+
+    it.each(['exit 1', 'kill -INT $PPID', 'kill -HUP $PPID'])('by `%s` is finished by a repetition', failure => {
+      const script = inHalves()
+      stubs.add('tool', failure)
+      expect([stubs.run(script).code, unfinishedSteps(dir).length]).toEqual([1, 1])
+      stubs.add('tool')
+      expect([stubs.run(script).code, unfinishedSteps(dir), readFileSync(file, 'utf8')]).toEqual([0, [], '01236789'])
+    })
+
+    it('keeps what a broker has written since', () => {
+      const script = inHalves()
+      stubs.add('tool', 'exit 1')
+      stubs.run(script)
+      appendFileSync(file, 'new')
+      stubs.add('tool')
+      expect([stubs.run(script).code, readFileSync(file, 'utf8')]).toEqual([1, '0123new'])
+    })
+
+    it('by SIGKILL goes on only once the operator has confirmed that no broker has run', () => {
+      const script = inHalves()
+      stubs.add('tool', 'kill -KILL $PPID')
+      stubs.run(script)
+      stubs.add('tool')
+      expect(stubs.run(script).code).toBe(1)
+      appendFileSync(unfinishedSteps(dir)[0], 'continue\n')
+      expect([stubs.run(script).code, readFileSync(file, 'utf8')]).toEqual([0, '01236789'])
+    })
   })
 
   describe.each([['sh'], ['sh', '-i'], ['bash'], ['bash', '--norc', '-i']].map(shell => ({shell})))('in $shell', ({

@@ -1,9 +1,13 @@
 // The brokers' own tools, which are installed like the brokers.
-import {mkdirSync, writeFileSync} from 'node:fs'
+import {existsSync, mkdirSync, writeFileSync} from 'node:fs'
 import {join} from 'node:path'
+import {execa} from 'execa'
 import {packageRoot} from '../../src/base/package-root.ts'
+import {cacheDir} from '../../src/engines/api.ts'
 import {ETCD} from '../../src/engines/etcd/program.ts'
 import {type GoProgram, installProgram} from '../../src/engines/go-program.ts'
+import {findJava, KAFKA_VERSION} from '../../src/engines/kafka/find.ts'
+import {installKafka} from '../../src/engines/kafka/install.ts'
 import {NATS_SERVER} from '../../src/engines/nats/program.ts'
 import {sh} from '../../src/engines/remedies/commands.ts'
 
@@ -34,6 +38,25 @@ export async function installed(programs: readonly GoProgram[]): Promise<string>
   const homes: string[] = []
   for (const program of programs) homes.push((await installProgram(program, {options: {}, log() {}})).home)
   return [...homes, process.env.PATH].join(':')
+}
+
+/** Returns a PATH with two of Kafka's tools, whose jar the broker does not need. */
+export async function withKafkaTools(work: string): Promise<string> {
+  const [home, tools] = [await installKafka(() => {}), join(cacheDir(), `tool-kafka-${KAFKA_VERSION}`)]
+  const jar = join(tools, `kafka-tools-${KAFKA_VERSION}.jar`)
+  const artifact = `org.apache.kafka:kafka-tools:${KAFKA_VERSION}`
+  if (!existsSync(jar))
+    await execa({cwd: work})`mvn -q -B dependency:copy -Dartifact=${artifact} -DoutputDirectory=${tools}`
+  const bin = join(work, 'kafka-bin')
+  mkdirSync(bin)
+  for (const [name, main] of [
+    ['topics', 'TopicCommand'],
+    ['metadata-quorum', 'MetadataQuorumCommand'],
+  ]) {
+    const command = sh`exec ${findJava() ?? 'java'} -XX:TieredStopAtLevel=1 -cp ${`${jar}:${home}/libs/*`} org.apache.kafka.tools.${main} "$@"`
+    writeFileSync(join(bin, `kafka-${name}.sh`), `#!/bin/sh\n${command.text}\n`, {mode: 0o755})
+  }
+  return `${bin}:${process.env.PATH}`
 }
 
 /** Returns a PATH that also has the chronik of this checkout. */

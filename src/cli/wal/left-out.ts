@@ -1,7 +1,9 @@
 // The files of a node that its reader has not reported, which `wal verify` names too.
 import {existsSync} from 'node:fs'
-import {dirname, relative} from 'node:path'
+import {dirname, relative, resolve} from 'node:path'
 import type {NodeId} from '../../base/ids.ts'
+import {groupedBy} from '../../base/lists.ts'
+import {unfinishedSteps} from '../../engines/remedies/script.ts'
 import {makeReadable} from '../../engines/remedies/steps.ts'
 import type {FileTree} from '../../io/node/file-tree.ts'
 import type {Absent, CheckedFile, Verdict} from './inspector.ts'
@@ -32,9 +34,17 @@ export function unreadableFiles(
     .map(({path, why}) => ({...unopenedFile(owner, path, 'UNREADABLE', why), nextStart, nextSteps}))
 }
 
-/** The row of a node that has no files to check. */
+/** A step that has stopped halfway can leave valid files that lack a part of the data. */
+export function unfinishedRemedies(checked: readonly CheckedFile[]): CheckedFile[] {
+  const why = 'a step of wal verify has not ended here: paste its lines again, or remove this file to give it up'
+  return [...groupedBy(checked, ({root}) => root)].flatMap(([root, [{label}]]) =>
+    unfinishedSteps(resolve(root)).map(path => unopenedFile({label, root}, path, 'UNKNOWN', why)),
+  )
+}
+
+/** The row of a node that has no files to check. It may have lost all of them. */
 export function absentDirectory({name, path, why}: Absent): CheckedFile {
-  const verdict = why === 'cannot be read' ? 'UNREADABLE' : 'WARNING'
+  const verdict = why === 'cannot be read' ? 'UNREADABLE' : 'UNKNOWN'
   const file = unopenedFile({label: name, root: path}, path, verdict, `the directory ${why}`)
   return {...file, whyUndecided: `its directory ${why}`}
 }

@@ -1,5 +1,6 @@
 // The exit codes of the `wal` commands and `hardstate`, and the comparison with a live state, for every format.
 import {EXIT, type ExitCode} from '../../base/errors.ts'
+import type {DiskProblem} from '../../engines/api.ts'
 import type {Diagnosis} from './diagnosis.ts'
 import {
   type CheckedFile,
@@ -14,6 +15,13 @@ export type StateVerdict = 'same' | 'ahead' | 'DIFFERS' | 'damaged' | 'unknown'
 
 export function bySeverity(a: Verdict, b: Verdict): number {
   return VERDICTS.indexOf(a) - VERDICTS.indexOf(b)
+}
+
+/** A torn write or a warning does not exit 0 if it stands for acknowledged data. */
+export function withLoss(verdict: Verdict, loss: DiskProblem['loss']): Verdict {
+  if (loss === undefined) return verdict
+  const least = loss === 'known' ? 'CORRUPT' : 'UNKNOWN'
+  return bySeverity(verdict, least) > 0 ? verdict : least
 }
 
 /** A file that cannot be read or classified is neither a pass nor a failure. */

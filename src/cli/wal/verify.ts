@@ -1,7 +1,7 @@
 // `wal ls` and `wal verify`.
 import {basename} from 'node:path'
 import {EXIT, type ExitCode} from '../../base/errors.ts'
-import {groupedBy} from '../../base/lists.ts'
+import {distinct, groupedBy} from '../../base/lists.ts'
 import {countWithCommas} from '../../base/plural.ts'
 import {formatCount} from '../../base/units.ts'
 import {hanging, wrapWords} from '../../base/wrap.ts'
@@ -16,7 +16,7 @@ import {
   VERDICTS,
   type Verdict,
 } from './inspector.ts'
-import {absentDirectory} from './left-out.ts'
+import {absentDirectory, unfinishedRemedies} from './left-out.ts'
 import {span} from './text.ts'
 import {bySeverity, exitOfDiagnoses, hasUncheckedData} from './verdicts.ts'
 
@@ -51,6 +51,9 @@ export async function verify(
   if (inspection.asJson) printJson(files, inspection)
   else {
     const lines = [
+      ...distinct(nodes.flatMap(({steps}) => steps.flatMap(({inUse}) => inUse ?? []))).flatMap(text =>
+        wrapWords(sanitise(text), width),
+      ),
       ...nodes.flatMap(node => answerOf(node, width)),
       ...fileLines(files, all, width),
       ...stepLines(nodes),
@@ -75,7 +78,8 @@ function fileLines(files: readonly CheckedFile[], all: boolean, width?: number):
 
 async function filesOf(inspector: Inspector, inspection: Inspection): Promise<CheckedFile[]> {
   const absent = (inspection.absent ?? []).map(absentDirectory)
-  return [...(await inspector.checkFiles(inspection)), ...absent]
+  const files = await inspector.checkFiles(inspection)
+  return [...files, ...unfinishedRemedies(files), ...absent]
 }
 
 /** Files of one node that are not checked for the same reason share a line. */

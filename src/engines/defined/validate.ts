@@ -187,6 +187,7 @@ const FILE = z.object({...POSITION, summary: text, checked: flag, holdsData: z.o
 const PROBLEM = z.object({
   ...POSITION,
   problem: oneOf('corrupt', 'torn', 'undecoded', 'warning'),
+  loss: z.optional(oneOf('known', 'possible')),
   why: text,
   nextStart: z.optional(NEXT_START),
 })

@@ -32,12 +32,24 @@ export interface Check {
   failure: string
 }
 
+/**
+ * A script is repeated after a failure, also of a command that has taken effect. So `stopped` as a whole, and each of
+ * `started`, must give the same result when it runs again from any point. All checks but `atFirst` must still hold.
+ */
 export interface Commands {
+  /** Of tools and the operator's values. Both parts of a script test them. */
   checks?: Check[]
+  /** Of the cluster's health, before the commands of `stopped`, and before those of `started`. */
+  whileStopped?: Check[]
+  whileStarted?: Check[]
+  /** Conditions that the commands themselves end. A repetition after the copy skips them. */
+  atFirst?: Check[]
   /** These run after the copy, while the node is stopped. */
   stopped?: Command[]
   /** These run once the operator has started the node. */
   started?: Command[]
+  /** `stopped` needs room in the directory `into`: as much as the file `like` takes, and `moreKiB`. */
+  writes?: {like: Word; moreKiB: number; into: string}
   /** The paths that `stopped` may create. They get the owner of the broker's files. */
   creates?: string[]
   /** Undamaged files on which the stated loss depends. Like the damaged ones, they must not have changed. */
@@ -64,6 +76,21 @@ function quoted(word: Word): string {
   if (word instanceof Variable) return `"$${word.name}"`
   // Line breaks and tabs structure the commands, so those of a name become another invisible character.
   return shellWord(`${word}`.replace(/[\n\t]/g, '\0')).replace(/^~.*/, "'$&'")
+}
+
+/** It stops at the first command that fails. */
+export function all(commands: readonly Command[]): Command {
+  return new Command(
+    commands.map(({text}) => text).join(' &&\n'),
+    commands.flatMap(({variables}) => variables),
+  )
+}
+
+/** Runs `command` only if the output of `query` has a line that matches, or only if it has none. Either may fail. */
+export function ifListed(query: Command, pattern: Command, listed: boolean, command: Command): Command {
+  const count = sh`$(printf '%s\\n' "$list" | grep -c ${pattern})`
+  const [none, any] = listed ? [sh`:`, command] : [command, sh`:`]
+  return sh`list=$(${query}) &&\ncase ${count} in\n  0) ${none};;\n  [1-9]*) ${any};;\n  *) false;;\nesac`
 }
 
 /** "Set A and B.", for those of the values that the files do not show. */
@@ -112,6 +139,12 @@ export function cutOut(file: string, ranges: ReadonlyArray<{at?: number; bytes?:
 
 export function isInstalled(program: string): Check {
   return {test: sh`command -v ${program} > /dev/null`, failure: `${program} is not on PATH.`}
+}
+
+/** `option`: a text that the help of `command` has only in the releases that can run it. */
+export function hasCommand(program: string, command: string, option: string): Check[] {
+  const test = sh`${program} ${command.split(' ')} --help 2>&1 |\n  grep -qF -e ${option}`
+  return [isInstalled(program), {test, failure: `This release of ${program} is too old: it lacks ${option}.`}]
 }
 
 /** For a directory that is emptied only after the cluster has been changed. */

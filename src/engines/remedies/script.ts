@@ -1,20 +1,40 @@
-// Makes a script of the commands of a step, which is safe to paste into sh or bash.
+// Makes a script of the commands of a step, which is safe to paste into sh or bash, and to paste again after a failure.
 //
 // Each part is a subshell, so that `exit` ends it at the first failure, and leaves the operator's shell open. The first
 // part tests every condition, then makes the copy, and only then changes anything.
+//
+// The progress is in a file beside the copy, which exists only once the copy is complete. It has the number of each
+// action that is done, and ends with a checksum of the directory's listing, so that a repetition notices if a broker
+// has run in between. A repetition runs an unfinished action from its beginning.
 import {createHash} from 'node:crypto'
 import {realpathSync} from 'node:fs'
+import {basename, dirname, join} from 'node:path'
 import {distinct} from '../../base/lists.ts'
 import {once} from '../../base/once.ts'
 import type {FileTree} from '../../io/node/file-tree.ts'
 import {isWithin, linkedFiles} from '../../io/node/linked-files.ts'
-import {type Check, COPY, Command, type Commands, sh, WRONG_USER} from './commands.ts'
+import {filesIn} from '../../io/node/live-files.ts'
+import {all, type Check, COPY, Command, type Commands, inCopy, sh, WRONG_USER} from './commands.ts'
+import {type BrokerProcess, everythingIn, usersFunction} from './users.ts'
 
 /** The line between the two parts of a script, at which the operator starts the node. */
 export const START_LINE = '# Start the node, and then:'
-const FUNCTIONS = [`fail() { printf '%s\\n' "$*" >&2; exit 1; }`, `refuse() { fail "$1" Nothing was changed.; }`]
+const FUNCTIONS = [
+  `fail() { printf '%s\\n' "$*" >&2; exit 1; }`,
+  `refuse() { fail "$@" Nothing was changed.; }`,
+  `is_done() { grep -qx "$1" "$progress"; }`,
+  `set_done() { sync && echo "$1" >> "$progress"; }`,
+].map(text => new Command(text))
+const PROGRESS = new Command('"$progress"')
+/** The same file has this name from the end of the first part to the end of the second. */
+const SECOND_PROGRESS = new Command('"$progress.start"')
+const STANDARD_TOOLS = 'awk cp dd df du find grep sed sha256sum stat tr truncate'
+/** The inode of the initial PID namespace, from which every process is visible. */
+const INITIAL_NAMESPACE = 'pid:[4026531836]'
+/** By default, Kafka writes a checkpoint every 5 s, even while it is idle. */
+const WATCH_SECONDS = 6
 const DIGEST_LENGTH = 16
-const MARKER_ID_LENGTH = 6
+const STEP_ID_LENGTH = 6
 const READ_BYTES = 1 << 20
 /** A terminal would not show these as they are. */
 const INVISIBLE = /[\p{C}\p{Zl}\p{Zp}\u115f\u1160\u3164\uffa0]/u
@@ -25,12 +45,14 @@ export class VerifiedDirectory {
   /** The place of the first copy, unless the operator chooses another. */
   readonly defaultCopy: string
   readonly tree: FileTree
+  readonly broker: BrokerProcess | undefined
   readonly #damagedFiles: readonly string[]
 
-  constructor(path: string, tree: FileTree, damagedFiles: readonly string[]) {
+  constructor(path: string, tree: FileTree, damagedFiles: readonly string[], broker?: BrokerProcess) {
     this.path = path
     this.defaultCopy = `${path}.copy`
     this.tree = tree
+    this.broker = broker
     this.#damagedFiles = distinct(damagedFiles)
   }
 
@@ -46,78 +68,181 @@ export function isScript(lines: readonly string[] | undefined): boolean {
   return lines?.[0] === '('
 }
 
+/** The progress files of the steps on `dir` that have not ended, if their copies are in the default place. */
+export function unfinishedSteps(dir: string): string[] {
+  const prefix = `${basename(dir)}.copy`
+  return filesIn(dirname(dir))
+    .filter(name => name.startsWith(prefix) && /^\d*\.step-[\da-f]+(\.start)?$/.test(name.slice(prefix.length)))
+    .map(name => join(dirname(dir), name))
+}
+
 /** The lines of the script. Undefined if a name in it has a character that a terminal hides. */
 export function scriptOf(parts: readonly Commands[], dir: VerifiedDirectory): string[] | undefined {
-  const stopped = parts.flatMap(({stopped = [], creates = []}) => [...stopped, ...giveToOwner(creates)])
+  const stopped = parts
+    .map(({stopped = [], creates = []}) => [...stopped, ...giveToOwner(creates)])
+    .filter(commands => commands.length > 0)
+    .map(all)
   const started = parts.flatMap(part => part.started ?? [])
-  const checks = parts.flatMap(part => part.checks ?? [])
-  const preconditions = [...areSet([...checks.map(({test}) => test), ...stopped, ...started]), ...checks]
-  const changesAnything = stopped.length + started.length > 0
-  const unchanged = changesAnything
-    ? [...dir.damageIsUnchanged(), ...areUnchanged(dir.undamaged(parts.flatMap(part => part.dependsOn ?? [])))]
-    : []
+  const [checks, whileStopped, whileStarted, atFirst] = (
+    ['checks', 'whileStopped', 'whileStarted', 'atFirst'] as const
+  ).map(kind => withoutRepeats(parts.flatMap(part => part[kind] ?? [])))
+  const tests = [...checks, ...whileStopped, ...whileStarted, ...atFirst].map(({test}) => test)
+  const preconditions = [...areSet([...tests, ...stopped, ...started]), ...checks]
+  const actions = [...stopped, ...started]
+  const unchanged =
+    actions.length > 0
+      ? [...dir.damageIsUnchanged(), ...areUnchanged(dir.undamaged(parts.flatMap(part => part.dependsOn ?? [])))]
+      : []
   const owner = parts.some(({creates = []}) => creates.length > 0) ? [isOwnerOrRoot(dir)] : []
-  const place = sh`copy=\${COPY:-${unusedPath(dir.defaultCopy)}}`
-  const marker = markerOf([...stopped, ...started])
+  const place = sh`copy=\${COPY:-${unusedPath(dir.defaultCopy)}}\nprogress=$copy.step-${idOf(actions)}`
+  const room = parts.flatMap(part => part.writes ?? [])
 
   const lines = subshell([
-    ...linesOf(place),
-    ...[...preconditions, ...unchanged, ...owner, isOutside(dir)].flatMap(checkLines),
-    ...copyLines(dir.path),
-    ...chainLines([...stopped, ...(started.length > 0 ? [sh`touch ${marker}`] : [])]),
+    ...changeFunction(stopped, 0, 'Paste these lines again before you start the node.'),
+    ...FUNCTIONS,
+    place,
+    ...(started.length > 0 ? [sh`if ${exists(SECOND_PROGRESS)}; then exit 0; fi`] : []),
+    ...functionsFor(dir),
+    sh`for tool in ${new Command(STANDARD_TOOLS)}
+do command -v $tool > /dev/null || refuse $tool is not on PATH.; done`,
+    sh`require_stopped`,
+    ...[...preconditions, ...owner, ...whileStopped].map(required),
+    sh`if ${exists(PROGRESS)}; then`,
+    indented(requireNoOtherChange()),
+    sh`else`,
+    ...[...unchanged, ...atFirst, isOutside(dir)].map(required).map(indented),
+    ...makeCopy(dir, room).map(indented),
+    sh`fi`,
+    sh`trap 'test ! -f ${PROGRESS} || listing >> ${PROGRESS}' EXIT`,
+    ...(stopped.length > 0 ? [sh`change`] : []),
+    started.length > 0 ? sh`mv -f ${PROGRESS} ${SECOND_PROGRESS}` : sh`rm -f ${PROGRESS}`,
   ])
   if (started.length > 0) {
-    const isPending = {
-      test: sh`test -d ${COPY} && test -f ${marker}`,
-      failure: 'This part runs once, after the first has succeeded.',
-    }
+    const isPending = {test: exists(PROGRESS), failure: 'This part runs once, after the first has succeeded.'}
     const second = [
-      ...linesOf(place),
-      ...[isPending, ...preconditions].flatMap(checkLines),
-      ...chainLines([...started, sh`rm -f ${marker}`]),
+      ...changeFunction(started, stopped.length, 'Paste this part again.'),
+      ...FUNCTIONS,
+      sh`${place}.start`,
+      ...[isPending, ...preconditions, ...whileStarted].map(required),
+      sh`change`,
+      sh`rm -f ${PROGRESS}`,
     ]
     lines.push(START_LINE, ...subshell(second))
   }
   return INVISIBLE.test(lines.join('')) ? undefined : lines
 }
 
-/** This file exists from the end of a script's first part to the end of its second, which may run in another shell. */
-function markerOf(commands: readonly Command[]): Command {
-  const id = createHash('sha256')
-    .update(commands.map(({text}) => text).join())
+function idOf(actions: readonly Command[]): string {
+  return createHash('sha256')
+    .update(actions.map(({text}) => text).join())
     .digest('hex')
-  return sh`${COPY}.pending-${id.slice(0, MARKER_ID_LENGTH)}`
+    .slice(0, STEP_ID_LENGTH)
 }
 
-function subshell(body: readonly string[]): string[] {
-  return ['(', ...[...FUNCTIONS, ...body].map(line => `  ${line}`), ')']
+function exists(progress: Command): Command {
+  return sh`test -d ${COPY} && test -f ${progress}`
 }
 
-function linesOf({text}: Command): string[] {
-  return text.replaceAll('\t', '\\\n    ').split('\n')
+function subshell(body: readonly Command[]): string[] {
+  const lines = body.flatMap(({text}) => text.replaceAll('\t', '\\\n    ').split('\n'))
+  return ['(', ...lines.map(line => `  ${line}`), ')']
 }
 
-function checkLines({test, failure}: Check): string[] {
-  return linesOf(sh`${test} ||\n  refuse ${failure}`)
+function indented({text}: Command): Command {
+  return new Command(`  ${text.replace(/[\n\t]/g, '$&  ')}`)
 }
 
-function copyLines(dir: string): string[] {
-  const create = {
-    test: sh`mkdir -m 700 ${COPY}`,
-    failure: 'Set COPY to a path that does not exist yet, and that you may create.',
-  }
-  const fill = {
-    test: sh`cp -RLp ${`${dir}/.`} ${COPY} && sync`,
-    failure: 'The copy is incomplete: remove it, and try again.',
-  }
-  return [create, fill].flatMap(checkLines)
+function withoutRepeats(checks: readonly Check[]): Check[] {
+  return [...new Map(checks.map(check => [check.test.text, check])).values()]
 }
 
-function chainLines(commands: readonly Command[]): string[] {
-  if (commands.length === 0) return []
-  const chain = new Command(commands.map(({text}) => text).join(' &&\n'))
-  const failure = 'A command failed, and no later one ran. The original files are in'
-  return linesOf(sh`${chain} ||\n  fail ${failure} ${COPY}`)
+function required({test, failure}: Check): Command {
+  return sh`${test} ||\n  refuse ${failure}`
+}
+
+function functionsFor({path, broker}: VerifiedDirectory): Command[] {
+  return [
+    sh`trap 'exit 1' HUP INT TERM`,
+    sh`listing() {
+  ${everythingIn(path)} -exec stat -Lc '%n %s %y' {} + |
+    sort | sha256sum
+}`,
+    // It leaves a tenth more, so that the copy does not fill a disk that other programs need.
+    sh`fits() {
+  { du -skL "$1" 2> /dev/null; df -Pk "$2" | tail -n 1; } |
+    awk -v more="$3" 'NR == 1 { need = $1 * 1.1 + more } { free = $4 }
+      END { exit NR != 2 || free < need }'
+}`,
+    usersFunction(path, broker),
+    sh`require_stopped() {
+  found=$(users_of) || refuse 'The processes cannot be listed.'
+  case $found in *[0-9a-z]*) ;; *) return;; esac
+  found=$(echo "$found" | sort -u)
+  test "$(echo "$found" | grep -cv '^?')" = 0 ||
+    refuse 'Stop the node. These processes use the directory:' \t  $(echo "$found" | grep -v '^?')
+  test "\${NODE_IS_STOPPED-}" = yes ||
+    refuse 'These processes may use the directory:' \t  $(echo "$found" | tr -d '?'). \t  'Run this as root, or set NODE_IS_STOPPED=yes if you are sure.'
+}`,
+  ]
+}
+
+/** A broker that has run on the half-changed files has written data that the remaining actions would destroy. */
+function requireNoOtherChange(): Command {
+  return sh`case $(tail -n 1 ${PROGRESS}) in continue | "$(listing)") ;; *) false;; esac ||
+  refuse 'The directory has changed since this step stopped: verify it, and' \t${COPY}. 'If the node has not run since, add the line "continue" to' \t${PROGRESS}.`
+}
+
+/** An incomplete copy is removed. Where processes may be hidden, a broker also shows by what it writes meanwhile. */
+function makeCopy({path, tree}: VerifiedDirectory, writes: ReadonlyArray<Required<Commands>['writes']>): Command[] {
+  const copy = sh`cp -RLp ${`${path}/.`} ${COPY}`
+  // Only root can read lost+found, so cp fails on it for any other user.
+  const complete = tree.hasLostAndFound ? sh`{ ${copy} ||\n  diff -r -x lost+found ${path} ${COPY}; }` : copy
+  const seesAll = sh`test "$(id -u) $(readlink /proc/self/ns/pid)" = ${`0 ${INITIAL_NAMESPACE}`}`
+  return [
+    sh`before=$(listing)`,
+    required({
+      test: sh`mkdir -m 700 ${COPY}`,
+      failure: 'Set COPY to a path that does not exist yet, and that you may create.',
+    }),
+    sh`trap 'rm -rf ${COPY} ${PROGRESS}' EXIT`,
+    required({
+      test: sh`fits ${`${path}/`} ${COPY} 0`,
+      failure: 'The copy does not fit: set COPY to a path on another disk.',
+    }),
+    required({test: sh`${complete} && sync`, failure: 'The copy has failed, and is removed.'}),
+    ...writes.map(({like, moreKiB, into}) =>
+      required({
+        test: sh`fits ${like} \t${into} ${moreKiB}`,
+        failure: `There is no room for the new files in ${into}.`,
+      }),
+    ),
+    sh`${seesAll} ||\n  sleep ${WATCH_SECONDS}`,
+    sh`require_stopped`,
+    required({
+      test: sh`test "$before" = "$(listing)"`,
+      failure: 'A process is writing to the directory: stop the node.',
+    }),
+    required({
+      test: sh`rm -f ${SECOND_PROGRESS} && echo "$before" > ${PROGRESS}`,
+      failure: 'The progress cannot be saved beside the copy.',
+    }),
+  ]
+}
+
+/** It comes first, so that the operator can read what the step does. `before`: the number of earlier actions. */
+function changeFunction(actions: readonly Command[], before: number, advice: string): Command[] {
+  if (actions.length === 0) return []
+  const blocks = actions.map(
+    (action, i) =>
+      sh`is_done ${before + i + 1} || {\n${indented(sh`${action} &&\nset_done ${before + i + 1}`)}\n} || stop`,
+  )
+  return [
+    sh`change() {`,
+    ...blocks.map(indented),
+    sh`}`,
+    sh`# The other lines check, copy and keep the progress.`,
+    sh`stop() { fail 'A command failed.' \t${advice} \t'The original files are in' ${COPY}; }`,
+  ]
 }
 
 function areSet(commands: readonly Command[]): Check[] {
@@ -168,7 +293,8 @@ function isOutside({path, tree}: VerifiedDirectory): Check {
 /** It also sets `$owner`. The directory may be a mount point that belongs to root, so its largest file counts. */
 function isOwnerOrRoot({path, tree}: VerifiedDirectory): Check {
   const largest = tree.files.reduce((a, b) => (b.bytes > a.bytes ? b : a), {path, bytes: -1})
-  const owner = sh`owner=$(ls -ndL ${largest.path} |\n  awk '{print $3 ":" $4}')`
+  // An earlier attempt may have removed that file.
+  const owner = sh`owner=$(stat -Lc %u:%g ${largest.path} 2> /dev/null ||\n  stat -Lc %u:%g ${inCopy(largest.path, path)})`
   return {test: sh`${owner} &&\n  case $(id -u) in 0 | "\${owner%:*}") ;; *) false;; esac`, failure: WRONG_USER}
 }
 

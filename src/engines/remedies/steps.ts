@@ -7,6 +7,7 @@ import type {Loss, NextStep} from '../api.ts'
 import type {Commands} from './commands.ts'
 import {stated} from './loss.ts'
 import {scriptOf, VerifiedDirectory} from './script.ts'
+import {type BrokerProcess, inUseSentence} from './users.ts'
 
 /** What the files show about other nodes that hold the same data. */
 export type Peers = 'none' | 'some' | 'unknown'
@@ -14,6 +15,8 @@ export type Peers = 'none' | 'some' | 'unknown'
 export interface DamagedNode {
   /** What is copied before anything is changed. Commands change only files in it. */
   dir: string
+  /** Absent for a broker that locks a file while it runs. */
+  broker?: BrokerProcess
 }
 
 export interface DamagedFile {
@@ -69,7 +72,7 @@ export function stepsOf<Damage extends DamagedFile, Node extends DamagedNode>(
   if (damages.length === 0) return []
   const tree = fileTreeOf(node.dir)
   if (tree.unreadable.length > 0) return [makeReadable(tree.unreadable)]
-  const dir = new VerifiedDirectory(node.dir, tree, filesOf(damages))
+  const dir = new VerifiedDirectory(node.dir, tree, filesOf(damages), node.broker)
   const candidates = damages.map(damage => remedies.filter(remedy => remedy.applies(damage, node)))
   const steps = new Map<string, NextStep>()
   for (const [rank, remedy] of remedies.entries()) {
@@ -90,7 +93,8 @@ export function stepsOf<Damage extends DamagedFile, Node extends DamagedNode>(
     if (!steps.has(key)) steps.set(key, stepOf(parts, node, dir))
   }
   const worst = ({remedies: ids = []}: NextStep): number => remedies.findLastIndex(({id}) => ids.includes(id))
-  return [...steps.values()].sort((a, b) => worst(a) - worst(b))
+  const inUse = inUseSentence(node.dir, node.broker)
+  return [...steps.values()].sort((a, b) => worst(a) - worst(b)).map(step => (inUse ? {...step, inUse} : step))
 }
 
 function stepOf<Damage extends DamagedFile, Node>(
@@ -126,7 +130,7 @@ function stepOf<Damage extends DamagedFile, Node>(
 /** The damage may be the work of an attempt that stopped halfway. */
 function aboutEarlierCopy({defaultCopy}: VerifiedDirectory): string[] {
   if (!existsSync(defaultCopy)) return []
-  return [`If an earlier step has failed after its copy, first verify ${defaultCopy}, which may have more data.`]
+  return [`If an earlier step has failed, finish that one instead, or verify ${defaultCopy}, which may have more data.`]
 }
 
 function aboutLinks({tree}: VerifiedDirectory): string[] {

@@ -10,13 +10,16 @@ export interface FileTree {
   /** The symbolic links that were followed, with their real paths. */
   links: Array<{path: string; target: string}>
   unreadable: Array<{path: string; why: string}>
+  /** It contains the root of a volume. */
+  hasLostAndFound: boolean
 }
 
 /** It leaves out sockets, and a `lost+found` that only root may read. Neither holds a broker's data. */
 export function fileTreeOf(dir: string): FileTree {
-  const tree: FileTree = {files: [], links: [], unreadable: []}
+  const tree: FileTree = {files: [], links: [], unreadable: [], hasLostAndFound: false}
 
   function add(path: string): void {
+    tree.hasLostAndFound ||= path.endsWith('/lost+found')
     let stat = fs.lstatSync(path)
     if (stat.isSymbolicLink()) {
       const target = targetOf(path)

@@ -173,7 +173,7 @@ describe('wal verify', () => {
   })
 
   it('does not pass what it cannot decode or find', async () => {
-    writeFileSync(join(copy, STREAM, 'msgs/1.key'), '')
+    writeFileSync(join(copy, STREAM, 'msgs/1.key'), 'key'.repeat(24))
     expect(await wal('verify')).toEqual({code: 3, text: expect.stringContaining('encrypted')})
     await expect(wal('verify', [copy, FIXTURES])).rejects.toThrow('B has no log')
     await expect(wal('verify', [copy], 'other/0')).rejects.toThrow('no log of other/0')

@@ -2,7 +2,7 @@
 import {cpSync, writeFileSync} from 'node:fs'
 import {join} from 'node:path'
 import {setTimeout as delay} from 'node:timers/promises'
-import {jetstreamManager} from '@nats-io/jetstream'
+import {type JetStreamManager, jetstreamManager} from '@nats-io/jetstream'
 import {connect} from '@nats-io/transport-node'
 import {execa} from 'execa'
 import {vi} from 'vitest'
@@ -67,6 +67,17 @@ export class RealNats {
       return {output: server.output()}
     } finally {
       await server.stop('SIGKILL')
+    }
+  }
+
+  /** Runs a standalone server for as long as `use` takes. */
+  async serve<T>(dir: string, signal: NodeJS.Signals, use: (manager: JetStreamManager) => Promise<T>): Promise<T> {
+    const server = this.#start(dir, 0, await freePorts(3))
+    try {
+      const connection = await vi.waitFor(() => connect({servers: `${HOST}:${server.ports[0]}`}), PATIENTLY)
+      return await use(await jetstreamManager(connection)).finally(() => connection.close())
+    } finally {
+      await server.stop(signal)
     }
   }
 

@@ -9,7 +9,7 @@ import type {CheckedFile, Verdict} from '../inspector.ts'
 import {NOT_READ, unknownFiles, unreadableFiles} from '../left-out.ts'
 import {noLog} from '../targets.ts'
 import {span} from '../text.ts'
-import {bySeverity} from '../verdicts.ts'
+import {bySeverity, withLoss} from '../verdicts.ts'
 import {type Disk, holding} from './sources.ts'
 
 const VERDICT_OF = {warning: 'WARNING', torn: 'TORN', undecoded: 'UNKNOWN', corrupt: 'CORRUPT'} as const
@@ -88,7 +88,11 @@ async function readDisk(disk: Disk, only: GroupName | undefined): Promise<ReadDi
   const wanted = logs.filter(log => only === undefined || log.group === only)
   const checked = await readSettled<DecodedLog, FileTotals[]>(wanted, {
     read: (log, previous) => (previous ? readAgain(log.group) : [log]).flatMap(one => checkLog(disk, one)),
-    isSuspect: files => files.some(f => f.verdict === 'TORN' || (f.verdict === 'CORRUPT' && disk.node !== undefined)),
+    isSuspect: files =>
+      files.some(
+        ({verdict, problems}) =>
+          verdict === 'TORN' || problems.some(({loss}) => loss) || (verdict === 'CORRUPT' && disk.node !== undefined),
+      ),
     version: () => undefined,
   })
   const files = checked.flat()
@@ -160,10 +164,11 @@ function checkLog(disk: Disk, log: DecodedLog): FileTotals[] {
   return [...files.values()]
 }
 
-function addProblem(checked: FileTotals, {at, bytes, problem, why, nextStart}: FileTotals['problems'][number]): void {
-  const verdict = VERDICT_OF[problem]
+function addProblem(checked: FileTotals, found: FileTotals['problems'][number]): void {
+  const {at, bytes, problem, loss, why, nextStart} = found
+  const verdict = withLoss(VERDICT_OF[problem], loss)
   if (bySeverity(verdict, checked.verdict) > 0) checked.verdict = verdict
-  checked.problems.push({at, bytes, problem, why, nextStart})
+  checked.problems.push({at, bytes, problem, loss, why, nextStart})
 }
 
 function fileOf({disk, nextSteps, whyUndecided, isAuxiliary, ...totals}: FileTotals): CheckedFile {

@@ -5,7 +5,8 @@ import type {FileCheck, Reaction} from '../../../engines/kafka/disk/verify/findi
 import {verifyKafka} from '../../../engines/kafka/disk/verify/index.ts'
 import {REMOTE_INDEX_CACHE} from '../../../engines/kafka/disk/volume.ts'
 import {linkedFiles} from '../../../io/node/linked-files.ts'
-import type {CheckedFile, Inspection} from '../inspector.ts'
+import type {CheckedFile, Inspection, Verdict} from '../inspector.ts'
+import {withLoss} from '../verdicts.ts'
 import {type KafkaSource, kafkaSources} from './sources.ts'
 
 export async function checkFiles(inspection: Inspection): Promise<CheckedFile[]> {
@@ -34,8 +35,9 @@ function nextStartOf(checks: readonly FileCheck[], isWhole: boolean): CheckedFil
   if (!isWhole) return undefined
   if (having('unknown') || findings.some(({verdict}) => verdict === 'UNREADABLE'))
     return {rank: 0, willStart: null, text: 'The files do not tell whether Kafka will start.'}
-  const isDamaged = findings.some(({verdict}) => verdict === 'CORRUPT')
-  return {rank: 0, willStart: true, text: `Kafka will start${isDamaged ? ', but with damaged data' : ''}.`}
+  const isDamaged = findings.some(({verdict, loss}) => withLoss(verdict, loss) === 'CORRUPT')
+  const doubt = findings.some(({loss}) => loss) ? ', but records may be missing' : ''
+  return {rank: 0, willStart: true, text: `Kafka will start${isDamaged ? ', but with damaged data' : doubt}.`}
 }
 
 function whyUndecided(sources: readonly KafkaSource[]): string | undefined {
@@ -47,10 +49,11 @@ function whyUndecided(sources: readonly KafkaSource[]): string | undefined {
 }
 
 function fileOf({label, folder, node, broker}: KafkaSource, check: FileCheck): CheckedFile {
-  const {entry, batches, records, verdict, findings} = check
+  const {entry, batches, records, findings} = check
+  const verdict = findings.reduce<Verdict>((worst, {loss}) => withLoss(worst, loss), check.verdict)
   const hasBatches = !check.skipped && (entry.kind === 'segment' || entry.kind === 'snapshot')
-  const faulty = findings.map(({at = 0, bytes = entry.bytes, why, verdict, kafka}) => {
-    return {at, bytes, why, torn: verdict === 'TORN' || verdict === 'open', verdict, kafka}
+  const faulty = findings.map(({at = 0, bytes = entry.bytes, why, verdict, loss, kafka}) => {
+    return {at, bytes, why, torn: verdict === 'TORN' || verdict === 'open', verdict: withLoss(verdict, loss), kafka}
   })
   // The cache only copies indexes from remote storage.
   const holdsData = verdict === 'NOT CHECKED' ? entry.name !== REMOTE_INDEX_CACHE : undefined

@@ -19,7 +19,14 @@ import {
   snapshotProblems,
 } from './snap-problems.ts'
 import {checkValues} from './stored-values.ts'
-import {damageProblem, emptyWal, firstDamage, missingFromWal, skippedSegments} from './wal-problems.ts'
+import {
+  damageProblem,
+  emptyWal,
+  firstDamage,
+  missingFromWal,
+  skippedSegments,
+  truncatedEarlier,
+} from './wal-problems.ts'
 
 type Item = DiskEntry | DiskMarker | DiskProblem
 
@@ -34,7 +41,7 @@ export function readDataDirectory(path: string): DiskState {
     () => member().database && readDatabase(join(layout.snapDir ?? '', 'db'), 'all', member().wal.memberId),
   )
   const inSnapDir = once(() => snapDirProblems(member(), database()))
-  const values = once(() => valueItems(member(), database()))
+  const values = once(() => [...valueItems(member(), database()), ...truncatedEarlier(member())])
   const problems = once(() => [...inWal(), ...inSnapDir(), ...values().filter(item => 'problem' in item)])
   return {
     get hardState() {
@@ -50,15 +57,15 @@ export function readDataDirectory(path: string): DiskState {
     get nextSteps() {
       const isIntact = !database()?.damage && values().some(item => 'checked' in item)
       const intactIndex = isIntact ? member().database?.consistentIndex : undefined
-      const problemsWith = (segments: string[]): DiskProblem[] => {
-        const other = readMember({...layout, segments})
+      const problemsWithout = (files: readonly string[]): DiskProblem[] => {
+        const other = readMember(layout, files)
         return [
           ...walProblems(other),
           ...snapDirProblems(other, database()),
           ...values().filter(one => 'problem' in one),
         ]
       }
-      return nextStepsOf({member: member(), problems: problems(), intactIndex, problemsWith})
+      return nextStepsOf({member: member(), problems: problems(), intactIndex, problemsWithout})
     },
     isUnused: file => isUnused(layout, file),
     snapshots: {[Symbol.iterator]: () => [...snapDirItems(member()), ...inSnapDir()].values()},

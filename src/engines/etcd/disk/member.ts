@@ -26,13 +26,16 @@ export interface Member extends Layout {
   nameOf(id: string): string
 }
 
-export function readMember(layout: Layout): Member {
-  const {snapDir, segments} = layout
+/** `without`: the WAL segments and snapshot files to leave out, as if they were removed. */
+export function readMember(layout: Layout, without: readonly string[] = []): Member {
+  const {snapDir} = layout
+  const kept = (files: readonly string[]): string[] => files.filter(file => !without.includes(file))
+  const segments = kept(layout.segments)
   const database = snapDir === undefined ? undefined : readDatabase(join(snapDir, 'db'), 'small')
   const first = segments.findIndex(path => path === layout.tail || !layout.isWholeWal || !seemsEmpty(path))
   const loaded = segments.slice(Math.max(0, first))
   const wal = new Replay(loaded)
-  const snapshotFiles = snapDir === undefined ? [] : readSnapshotFiles(numberedFiles(snapDir, 'snap'))
+  const snapshotFiles = snapDir === undefined ? [] : readSnapshotFiles(kept(numberedFiles(snapDir, 'snap')))
   const loadsSnapshotFiles = database?.clusterVersion !== undefined && isOlder(database.clusterVersion, '3.7')
   const committed = wal.snapshots.filter(({index}) => index > 0 && index <= (wal.state?.content.commit ?? 0))
   const hasFile = ({index, term}: WalSnapshot): boolean =>
@@ -40,6 +43,7 @@ export function readMember(layout: Layout): Member {
   const startIndex = committed.findLast(snapshot => !loadsSnapshotFiles || hasFile(snapshot))?.index ?? 0
   return {
     ...layout,
+    segments,
     skipped: segments.slice(0, segments.length - loaded.length),
     wal,
     database,

@@ -4,8 +4,11 @@ import {linkedFiles} from '../../../io/node/linked-files.ts'
 import type {DiskProblem, Loss, NextStep} from '../../api.ts'
 import {
   type Check,
+  type Command,
   type Commands,
   emptyDirectory,
+  hasCommand,
+  ifListed,
   inCopy,
   isInstalled,
   isWritable,
@@ -27,6 +30,11 @@ const RECOVERY = `${GUIDE}/recovery/`
 const REVISION_BUMP = 1_000_000_000
 const BACKUP = new Variable('BACKUP')
 const ENDPOINTS = new Variable('ENDPOINTS')
+const ETCDCTL = sh`etcdctl --endpoints ${ENDPOINTS}`
+/** Each line has the ID, status, name, peer URLs and client URLs. */
+const MEMBER_LIST = sh`${ETCDCTL} member list -w simple`
+/** The first WAL segment, which is preallocated. */
+const NEW_WAL_KIB = 65_536
 const OLD_REVISIONS: Loss = {kind: 'state', what: 'the older revisions, which are compacted'}
 const NO_FSYNCED_WRITE: Loss = {kind: 'none', what: 'acknowledged write', unless: LOST_FSYNC}
 const SINCE_BACKUP: Loss = {kind: 'since-backup', what: 'every write'}
@@ -36,8 +44,8 @@ export interface Findings {
   problems: readonly DiskProblem[]
   /** What the database has applied, if it is undamaged. */
   intactIndex?: number
-  /** The problems that remain if the WAL has only these segments. */
-  problemsWith(segments: string[]): readonly DiskProblem[]
+  /** The problems that remain without these WAL segments or snapshot files. */
+  problemsWithout(files: readonly string[]): readonly DiskProblem[]
 }
 
 interface Node extends Findings, WalSurvey {
@@ -80,7 +88,10 @@ export const REMEDIES: ReadonlyArray<Remedy<DiskProblem, Node>> = [
           : 'A crash can leave these files. Start etcd, and go on only if it panics or does not join.',
     commands: () => ({}),
     losses: problems =>
-      problems.some(({file, nextStart}) => isWal(file) && nextStart?.action !== 'repairs') ? [NO_FSYNCED_WRITE] : [],
+      problems.flatMap(({file, loss, nextStart}): Loss[] => {
+        if (loss) return [{kind: 'unbounded', what: `the writes that only ${basename(file)} still has`}]
+        return isWal(file) && nextStart?.action !== 'repairs' ? [NO_FSYNCED_WRITE] : []
+      }),
   },
   {
     id: 'remove-old-segments',
@@ -89,6 +100,19 @@ export const REMEDIES: ReadonlyArray<Remedy<DiskProblem, Node>> = [
     text: 'Remove the oldest WAL segments, and start etcd. A snapshot covers them, and the damage is only there.',
     commands: (_, node) => ({stopped: oldSegments(node).map(removeFile)}),
     losses: [],
+  },
+  {
+    id: 'remove-newer-snapshots',
+    replaces: 'node',
+    applies: ({file}, node) => file === node.member.database?.file && newerSnapshots(node).length > 0,
+    text:
+      'Remove the snapshot files that are newer than the database, and start etcd. It applies the WAL again, which ' +
+      'has every entry that the database lacks.',
+    commands(_, node) {
+      const newer = newerSnapshots(node)
+      return {stopped: newer.map(removeFile), dependsOn: [...newer, ...node.member.segments]}
+    },
+    losses: (_, {problems}) => (problems.some(({file}) => isWal(file)) ? [NO_FSYNCED_WRITE] : []),
   },
   {
     id: 'rebuild-database',
@@ -111,16 +135,18 @@ export const REMEDIES: ReadonlyArray<Remedy<DiskProblem, Node>> = [
     // The other one of two members has no quorum.
     applies: (problem, {peers, members}) => !isHarmless(problem) && peers !== 'none' && members?.size !== 2,
     text: (_, node) =>
-      `${doubtAbout(node.peers, 'there are other members')}If the other members have a quorum, replace this one. ` +
+      `${doubtAbout(node.peers, 'there are other members')}If all other members are healthy, replace this one. ` +
       `Set ENDPOINTS to their client URLs.${toSet(node.id, node.name, node.urls)}` +
       `${ifOwnWalDir(node, 'empty that directory too')} Then start etcd with the variables that \`member add\` ` +
       'prints, above all --initial-cluster-state=existing.',
     commands: (_, node) => ({
-      checks: [isInstalled('etcdctl'), ...dataDirs(node).map(isWritable), ...isListedMember(node)],
+      checks: [isInstalled('etcdctl'), ...dataDirs(node).map(isWritable)],
+      whileStopped: [...isOwnCluster(node), othersAreHealthy(node)],
+      atFirst: [isListedMember(node)],
       stopped: [
-        sh`etcdctl --endpoints ${ENDPOINTS} member remove ${node.id}`,
+        ifListed(MEMBER_LIST, sh`^${node.id},`, true, sh`${ETCDCTL} member remove ${node.id}`),
+        ifListed(MEMBER_LIST, sh`-F ', '${node.urls},`, false, addMember(node)),
         ...dataDirs(node).map(emptyDirectory),
-        sh`etcdctl --endpoints ${ENDPOINTS} member add ${node.name} \t--peer-urls ${node.urls}`,
       ],
     }),
     // The other members commit the removal, so a majority of them have all earlier entries.
@@ -249,13 +275,21 @@ function isUnproven({problem, file}: DiskProblem): boolean {
 }
 
 /** The segments without which etcd starts, and lacks nothing. etcd itself purges them like this. */
-function oldSegments({member: {segments}, problems, problemsWith}: Node): string[] {
+function oldSegments({member: {segments}, problems, problemsWithout}: Node): string[] {
   const damaged = segments.indexOf(problems.find(isWalDamage)?.file ?? '')
   // A break in the CRC chain is reported in the segment after the damaged one.
   const counts = damaged < 0 ? [] : [damaged, damaged + 1].filter(count => count > 0 && count < segments.length)
   const isEnough = (count: number): boolean =>
-    problemsWith(segments.slice(count)).every(one => isHarmless(one) && !isWal(one.file))
+    problemsWithout(segments.slice(0, count)).every(one => isHarmless(one) && !isWal(one.file))
   return segments.slice(0, counts.find(isEnough) ?? 0)
+}
+
+/** Before 3.7, etcd starts from the newest snapshot file, and refuses a database that is older than that. */
+function newerSnapshots({member, intactIndex, hasEnd, problemsWithout}: Node): string[] {
+  if (!member.loadsSnapshotFiles || !intactIndex || intactIndex >= member.startIndex) return []
+  const newer = member.snapshotFiles.filter(({index}) => index > intactIndex).map(({file}) => file)
+  const hasAllEntries = member.wal.lastIndex >= member.startIndex && (hasEnd || member.wal.damage !== undefined)
+  return hasAllEntries && problemsWithout(newer).every(isHarmless) ? newer : []
 }
 
 function writesAfter(index: number, {lastIndex, hasEnd, peers}: Node): Loss {
@@ -273,11 +307,36 @@ function dataDirs({memberDir}: Node): string[] {
 }
 
 /** A wrong value from the operator could remove a healthy member. */
-function isListedMember({id, name, urls}: Node): Check[] {
-  if (![id, name, urls].some(value => value instanceof Variable)) return []
-  const members = sh`etcdctl --endpoints ${ENDPOINTS} member list | awk -F ', ' '{print $1, $3, $4}'`
-  const test = sh`${members} |\n  grep -qxF ${id}' '${name}' '${urls}`
-  return [{test, failure: 'The cluster has no member with this ID, name and peer URLs.'}]
+function isListedMember({id, name, urls}: Node): Check {
+  const test = sh`${MEMBER_LIST} |\n  awk -F ', ' '{print $1, $3, $4}' |\n  grep -qxF ${id}' '${name}' '${urls}`
+  return {test, failure: 'The cluster has no member with this ID, name and peer URLs.'}
+}
+
+/** A repetition does not find the member in the list any more, and must not add it to another cluster. */
+function isOwnCluster({member: {wal}}: Node): Check[] {
+  if (!wal.clusterId) return []
+  const test = sh`${ETCDCTL} member list -w json |\n  grep -qF ${`"cluster_id":${BigInt(`0x${wal.clusterId}`)},`}`
+  return [{test, failure: "ENDPOINTS do not answer, or are not those of this member's cluster."}]
+}
+
+/**
+ * Before 3.5.30 and 3.6.11, etcd adds a member only while all others are connected (`mayAddMember`). Each of them must
+ * answer at ENDPOINTS or at its advertised URL, and those at ENDPOINTS must be able to commit.
+ */
+function othersAreHealthy({id, urls}: Node): Check {
+  const others = sh`awk -F ', ' -v id=${id} -v urls=${urls} \t'$1 != id && $4 != urls {print $1 "=" $5}'`
+  const status = sh`etcdctl --endpoints ${ENDPOINTS},"\${other#*=}" \tendpoint status -w simple 2> /dev/null`
+  const test = sh`${ETCDCTL} endpoint health > /dev/null &&
+  list=$(${MEMBER_LIST}) &&
+  others=$(echo "$list" | ${others}) &&
+  test -n "$others" && (for other in $others; do
+    ${status} | grep -q ", \${other%%=*}, " || exit
+  done)`
+  return {test, failure: 'Another member is not healthy: start it, or remove it from the cluster.'}
+}
+
+function addMember({name, urls}: Node): Command {
+  return sh`${ETCDCTL} member add ${name} \t--peer-urls ${urls}`
 }
 
 /** The files do not show whether member/wal stands for a directory elsewhere. */
@@ -301,7 +360,7 @@ function afterRestore(node: Node): string {
  * The tool needs an empty directory, and the old files go only once it has succeeded. Clients that watch need revisions
  * that ascend.
  */
-function restore(from: Word[], node: Node, ...checks: Check[]): Commands {
+function restore(from: [file: Word, ...flags: Word[]], node: Node, ...checks: Check[]): Commands {
   const {memberDir, name, urls, cluster, member} = node
   const restored = join(memberDir, 'restored')
   const token = member.wal.clusterId ? `restored-${member.wal.clusterId}` : 'restored'
@@ -310,12 +369,14 @@ function restore(from: Word[], node: Node, ...checks: Check[]): Commands {
   const revisions = sh`--bump-revision ${REVISION_BUMP} --mark-compacted`
   const dirs = ['wal', 'snap'].map(one => join(memberDir, one))
   return {
-    checks: [isInstalled('etcdutl'), ...checks],
+    checks: [...hasCommand('etcdutl', 'snapshot restore', '--bump-revision'), ...checks],
+    writes: {like: from[0], moreKiB: NEW_WAL_KIB, into: memberDir},
     stopped: [
       removeTree(restored),
       sh`etcdutl snapshot restore ${from} \t--data-dir ${restored} \t${identity} \t${membership} \t${revisions}`,
       ...dirs.flatMap(dir => [
-        linkedFiles.stat(dir) ? emptyDirectory(dir) : sh`mkdir -m 700 ${dir}`,
+        ...(linkedFiles.stat(dir) ? [] : [sh`mkdir -p -m 700 ${dir}`]),
+        emptyDirectory(dir),
         sh`mv -f ${join(restored, 'member', basename(dir))}/* \t${dir}`,
       ]),
       removeTree(restored),

@@ -64,7 +64,9 @@ function problemOf(database: Database, isBackup: boolean): Omit<DiskProblem, 'fi
   if (damage) return {at: damage.at, bytes: damage.bytes ?? bytes, problem: 'corrupt', why: damage.why}
   if (!isBackup && bytes % SECTOR > 0)
     return {problem: 'corrupt', why: 'it ends neither with a page nor with a SHA-256'}
-  return database.hasInvalidMetaPage ? {problem: 'warning', why: 'one meta page is invalid'} : undefined
+  return database.hasInvalidMetaPage
+    ? {problem: 'warning', loss: 'possible', why: 'one meta page is invalid'}
+    : undefined
 }
 
 function hasValidHash(file: FileReader): boolean {

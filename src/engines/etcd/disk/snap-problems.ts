@@ -65,7 +65,8 @@ export function databaseProblem({startIndex}: Member, database: Database): DiskP
 export function changedValue({file, bytes}: Database, {changed}: ValueCheck): DiskProblem | undefined {
   if (!changed) return undefined
   const why = `the key or value of revision ${changed.revision} is in no entry of the WAL`
-  return {file, bytes, problem: changed.isCertain ? 'corrupt' : 'warning', why, nextStart: UNNOTICED}
+  if (changed.isCertain) return {file, bytes, problem: 'corrupt', why, nextStart: UNNOTICED}
+  return {file, bytes, problem: 'warning', loss: 'possible', why, nextStart: UNNOTICED}
 }
 
 export function databaseMarker({file, bytes, consistentIndex, clusterVersion = 'unknown'}: Database): DiskMarker {

@@ -1,9 +1,10 @@
 // What stops etcd in `wal.Open` and `ReadAll`, and what `wal.Repair` removes.
 import {basename} from 'node:path'
 import type {DiskProblem} from '../../api.ts'
-import {numbersOf} from './layout.ts'
+import {isFile, numbersOf} from './layout.ts'
 import type {Member} from './member.ts'
 import {etcdWill, fatal} from './next-start.ts'
+import {Replay} from './replay.ts'
 import type {Scanned, SegmentDamage} from './segments.ts'
 
 /** The damage at which etcd stops reading. */
@@ -45,6 +46,17 @@ export function missingFromWal({segments, wal, startIndex, lastIndex}: Member): 
   if (wal.state && wal.state.content.commit > lastIndex)
     return fatal(wal.state, `commit index ${wal.state.content.commit} is beyond the last entry, ${lastIndex}`)
   return undefined
+}
+
+/** `wal.Repair` keeps a segment as `*.broken` before it truncates it. A leader would send the entries again. */
+export function truncatedEarlier({segments, database}: Member): DiskProblem[] {
+  if (database?.names.size !== 1) return []
+  const why = 'etcd has truncated this segment before entries that were fsynced; move the file away to accept the loss'
+  const nextStart = etcdWill('repairs', 'not read this file')
+  return segments
+    .map(segment => `${segment}.broken`)
+    .filter(file => isFile(file) && new Replay([file]).wasDamageSynced)
+    .map(file => ({file, problem: 'warning', loss: 'possible', why, nextStart}))
 }
 
 /** This is normal for a member that has just been added. */

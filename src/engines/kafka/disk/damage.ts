@@ -20,6 +20,7 @@ export type DamageKind =
   | 'bootstrap'
   | 'topic id'
   | 'unassigned'
+  | 'stray'
   | 'index'
   | 'producer snapshot'
   | 'epochs'
@@ -130,6 +131,7 @@ function kindOf(
   const action = finding.kafka?.action
   if (folder.kind === 'log directory' && parsePartitionName(name))
     return isFatal(finding) ? 'duplicate partition' : 'missing records'
+  if (parsePartitionName(folder.name)?.state === 'stray' && name === '.') return 'stray'
   if (isFatal(finding) && role !== 'current' && name !== '.' && !name.endsWith('.log.swap')) return 'foreign entry'
   if (kind === 'meta.properties') return 'properties'
   if (kind === 'offset checkpoint') return 'offset checkpoint'

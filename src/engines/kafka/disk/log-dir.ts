@@ -98,6 +98,12 @@ export function isCompacted(logDir: LogDir, folderName: string): boolean {
   return folderName !== METADATA_LOG && logDir.image?.wasCompacted(topic) === true
 }
 
+/** No other node has registered, so nothing in the cluster changes while this one is down. */
+export function isOnlyNode({image, brokerId}: LogDir): boolean {
+  const owners = [...(image?.owners.values() ?? [])].flatMap(ids => [...ids])
+  return owners.length > 0 && owners.every(id => id === brokerId)
+}
+
 /** Are these two disks of one broker, rather than two brokers or two copies of one disk? */
 export function areSiblings(a: LogDir, b: LogDir): boolean {
   const sameBroker = a.brokerId !== undefined && a.brokerId === b.brokerId && a.clusterId === b.clusterId

@@ -15,6 +15,7 @@ import {
 } from '../../remedies/commands.ts'
 import {SECOND_FAILURE} from '../../remedies/loss.ts'
 import {doubtAbout, filesOf, type Remedy, stepsOf, VERIFY_WHOLE} from '../../remedies/steps.ts'
+import {hasQuorumWithout, othersLead, SET_BOOTSTRAP} from './cluster-checks.ts'
 import {damageOf, isFatal, type KafkaDamage, type Node, OF_RECORDS} from './damage.ts'
 import {CLEAN_SHUTDOWN_FILE} from './log-dir.ts'
 import {lossesOfMissing, lossesOfTornWrites} from './losses.ts'
@@ -59,6 +60,16 @@ export const REMEDIES: ReadonlyArray<Remedy<KafkaDamage, Node>> = [
     losses: [{kind: 'unbounded', what: 'the records that only that directory has'}],
   },
   {
+    id: 'recover-stray',
+    applies: ({kind}) => kind === 'stray',
+    text: damages =>
+      `Read the records of ${partitions(damages)} with chronik wal dump. If another replica has them, or you do not ` +
+      'need them, move that directory out of the log directory. Otherwise, if the partition is still empty and has ' +
+      'no other replica, copy its partition.metadata into the stray directory, put that in its place, and remove ' +
+      `any ${CLEAN_SHUTDOWN_FILE}. If it has new records, produce the old ones again.`,
+    losses: [{kind: 'none', what: 'record', unless: 'you discard a directory that has the only copy'}],
+  },
+  {
     id: 'remove-bootstrap',
     applies: ({kind}, {logDir}) => kind === 'bootstrap' && logDir.hasCheckpoints,
     text: 'Remove bootstrap.checkpoint, which a cluster needs only for its first start.',
@@ -76,8 +87,9 @@ export const REMEDIES: ReadonlyArray<Remedy<KafkaDamage, Node>> = [
       const clusterId = hasClusterId(node) ? `${node.logDir.clusterId}` : CLUSTER_ID
       const format = String.raw`version=1\nnode.id=%s\ndirectory.id=%s\ncluster.id=%s\n`
       const isId = {
-        test: sh`printf %s ${CLUSTER_ID} | grep -Eqx '[A-Za-z0-9_-]{22}'`,
-        failure: 'CLUSTER_ID is not the ID of a cluster, which has 22 characters.',
+        // Kafka accepts any text, but a file of properties does not keep these characters as they are.
+        test: sh`case ${CLUSTER_ID} in *[![:graph:]]* | *\\\\*) false;; esac`,
+        failure: 'CLUSTER_ID has a space, a backslash or a control character.',
       }
       return {
         checks: hasClusterId(node) ? [] : [isId],
@@ -164,8 +176,11 @@ export const REMEDIES: ReadonlyArray<Remedy<KafkaDamage, Node>> = [
     text: ([{peers}]) =>
       peers === 'none'
         ? 'Remove quorum-state. An only voter does not need its last vote.'
-        : `${doubtAbout(peers, 'there are other controllers')}Once any other controllers have a leader, remove quorum-state.`,
-    commands: removeFiles,
+        : `${doubtAbout(peers, 'there are other controllers')}Once any other controllers have a leader, remove quorum-state.${peers === 'some' ? SET_BOOTSTRAP : ''}`,
+    commands: (damages, {logDir}) => ({
+      ...removeFiles(damages),
+      whileStopped: damages[0].peers === 'some' ? hasQuorumWithout(logDir.brokerId) : [],
+    }),
     losses: [NO_RECORD],
   },
   {
@@ -183,8 +198,8 @@ export const REMEDIES: ReadonlyArray<Remedy<KafkaDamage, Node>> = [
     text: ([{peers}]) =>
       `${doubtAbout(peers, 'there are other controllers')}If the other controllers have a leader, and those ` +
       'without lag are a majority of all controllers, remove the metadata log. The node fetches it again, and ' +
-      'needs no formatting.',
-    commands: damages => ({stopped: removeLogs(damages)}),
+      `needs no formatting.${SET_BOOTSTRAP}`,
+    commands: (damages, {logDir}) => ({whileStopped: hasQuorumWithout(logDir.brokerId), stopped: removeLogs(damages)}),
     losses: [{kind: 'none', what: 'committed metadata', unless: SECOND_FAILURE}],
     source: `${DOCS}#replace_disk`,
   },
@@ -200,12 +215,15 @@ export const REMEDIES: ReadonlyArray<Remedy<KafkaDamage, Node>> = [
         `${doubtAbout(doubt, 'there are other replicas')}If another broker leads ${partitions(damages)}, and this ` +
         `one has left the ISR, ${action} from the leader. Remove any ${CLEAN_SHUTDOWN_FILE}, or the empty replica ` +
         "may be elected. Until they have caught up, none of this broker's replicas is then an eligible leader, so " +
-        'first check that its other partitions have a leader.'
+        `its other partitions need a leader too.${SET_BOOTSTRAP}`
       )
     },
     // The controller takes only a broker that starts after an unclean shutdown out of the eligible leaders (KIP-966).
     // A broker that was still running during the check writes that file when it is stopped.
-    commands: (damages, {dir}) => ({stopped: [removeFile(join(dir, CLEAN_SHUTDOWN_FILE)), ...removeLogs(damages)]}),
+    commands: (damages, {dir, logDir}) => ({
+      whileStopped: othersLead(distinct(damages.map(({partition}) => partition)), logDir.brokerId),
+      stopped: [removeFile(join(dir, CLEAN_SHUTDOWN_FILE)), ...removeLogs(damages)],
+    }),
     losses: [
       {
         kind: 'none',
@@ -335,8 +353,9 @@ function usesKRaft({logDir, salvaged}: Node): boolean {
   return logDir.isKRaft || (logDir.isFormatted && !salvaged?.zooKeeperBrokers.size)
 }
 
+/** Damage may have cut the ID, so only a known form counts. The image apache/kafka:3.7.0 writes `Some(UUID)`. */
 function hasClusterId({logDir}: Node): boolean {
-  return isKafkaUuid(logDir.clusterId ?? '')
+  return isKafkaUuid((logDir.clusterId ?? '').replace(/^Some\((.*)\)$/, '$1'))
 }
 
 /** Undefined unless the registrations leave one choice. */

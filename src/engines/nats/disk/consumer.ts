@@ -53,11 +53,10 @@ export function stateFile(consumer: string, mayDelete: boolean): FileItem {
   const deletion = mayDelete ? ', and may delete the messages that only it needs' : ''
   if (!bytes?.length) {
     const why = `it is ${bytes ? 'empty' : 'missing'}, which is normal only for a new consumer`
-    const effect =
-      bytes || hasFixedStart(consumer)
-        ? 'deliver acknowledged messages again'
-        : `skip this consumer's backlog${deletion}`
-    return {...place, problem: 'warning', why, nextStart: natsWill('none', effect)}
+    if (bytes || hasFixedStart(consumer))
+      return {...place, problem: 'warning', why, nextStart: natsWill('none', 'deliver acknowledged messages again')}
+    const nextStart = natsWill('none', `skip this consumer's backlog${deletion}`)
+    return {...place, problem: 'warning', loss: 'possible', why, nextStart}
   }
   if (isEncrypted(consumer) || decodeState(bytes))
     return {...place, summary: "a consumer's position, without a checksum", checked: false}

@@ -49,6 +49,7 @@ function* missingEntries(
   const last = Math.max(snapshot, summary.last)
   const gap = summary.gaps.find(({to}) => to > snapshot)
   const nextStart = natsWill('none', 'need a leader that has the rest')
+  const doubt = {problem: 'warning', loss: 'possible', nextStart} as const
   if (gap) {
     const why = `no snapshot covers the entries up to ${gap.to}, which the log does not have`
     yield {file: gap.file, at: gap.at, problem: 'corrupt', why, nextStart: CATCHES_UP}
@@ -59,9 +60,9 @@ function* missingEntries(
     yield {file, problem: 'corrupt', why: `the log ends at entry ${last}, but ${commit} was committed`, nextStart}
   // A leader may have truncated the log since.
   else if (indexed > last)
-    yield {file, problem: 'warning', why: `the log ends at entry ${last}, but index.db has seen ${indexed}`, nextStart}
-  else if (oddity) yield {...oddity, problem: 'warning', nextStart}
-  else if (snapshot > 0 && summary.last === 0) yield {file, problem: 'warning', why: 'the block is empty', nextStart}
+    yield {file, why: `the log ends at entry ${last}, but index.db has seen ${indexed}`, ...doubt}
+  else if (oddity) yield {...oddity, ...doubt}
+  else if (snapshot > 0 && summary.last === 0) yield {file, why: 'the block is empty', ...doubt}
 }
 
 /** Compaction leaves tombstones. Those of a truncation are above every entry. */
@@ -75,7 +76,8 @@ function* termFile(group: string, logTerm: number): Generator<FileItem> {
   const {file = join(group, 'tav.idx'), bytes, term = 0} = termAndVote(group, () => true) ?? {}
   if (term < logTerm) {
     const why = `it ${bytes ? `has term ${term}` : 'is missing or empty'}, but the log has term ${logTerm}`
-    yield {file, bytes, problem: 'warning', why, nextStart: natsWill('none', 'forget its vote, and may vote twice')}
+    const nextStart = natsWill('none', 'forget its vote, and may vote twice')
+    yield {file, bytes, problem: 'warning', loss: 'possible', why, nextStart}
   } else if (bytes !== undefined)
     yield {file, bytes, summary: 'term and vote, without a checksum', checked: false, holdsData: false}
 }

@@ -12,6 +12,7 @@ import {type Assignment, assignmentsInCommand, assignmentsInSnapshot} from './co
 import {nextStartOf} from './diagnosis.ts'
 import {groupFiles} from './group-files.ts'
 import {type NatsDamage, nextStepsOf, type Stream} from './next-steps.ts'
+import {serverOn} from './process.ts'
 import {entriesAndMarkers, entriesOf, snapshotsOf, termAndVote} from './raft-group.ts'
 import {type FileItem, trustedConfig} from './side-files.ts'
 import {StoreScan} from './store-scan.ts'
@@ -101,7 +102,8 @@ export function readStore(path: string): DiskState {
       const all = allStreams()
       const damages = [...problems()].flatMap(([{dir}, own]) => own.map(problem => damageOf(problem, dir, all)))
       const unreplicated = all.filter(({peers}) => peers !== 'some').map(({name}) => name)
-      return nextStepsOf(damages, {dir: scope, isClustered, unreplicated})
+      const replicated = all.filter(({peers}) => peers !== 'none').map(({name}) => name)
+      return nextStepsOf(damages, {dir: scope, broker: serverOn(root), isClustered, unreplicated, replicated})
     },
   }
 }

@@ -7,11 +7,16 @@ import {furthestConsumer} from './stream-files.ts'
 
 /** Counts the sequences that no valid record has. Some of them may have been removed on purpose. */
 export function missingFrom(log: string, scan: StoreScan, problems: readonly DiskProblem[]): Loss[] {
+  if (problems.some(({file}) => file.endsWith('.key')))
+    return [{kind: 'unbounded', what: `the messages of ${log} that a damaged key encrypts`}]
   const {gaps, tombstones, last, lastMessage} = scan.summary
   const {first = 1, last: indexed = 0} = readIndex(scan.dir).index ?? {}
   let atMost = 0
   for (const gap of gaps) {
-    const from = Math.max(gap.from, first)
+    const from =
+      first === gap.to + 1 && problems.some(({file, loss}) => loss && file === gap.file)
+        ? gap.from
+        : Math.max(gap.from, first)
     const deleted = [...tombstones].filter(sequence => sequence >= from && sequence <= gap.to)
     atMost += Math.max(0, gap.to - from + 1) - deleted.length
   }

@@ -3,9 +3,12 @@ import {basename, dirname, join} from 'node:path'
 import {distinct, groupedBy, some} from '../../../base/lists.ts'
 import type {DiskProblem, Loss, NextStep} from '../../api.ts'
 import {
+  all,
   type Check,
   type Command,
   cutOut,
+  hasCommand,
+  ifListed,
   isInstalled,
   octal,
   removeFile,
@@ -16,8 +19,9 @@ import {
   type Word,
 } from '../../remedies/commands.ts'
 import {SECOND_FAILURE, stated} from '../../remedies/loss.ts'
-import {doubtAbout, type Peers, type Remedy, stepsOf} from '../../remedies/steps.ts'
+import {type DamagedNode, doubtAbout, type Peers, type Remedy, stepsOf} from '../../remedies/steps.ts'
 import {ACCOUNT} from '../names.ts'
+import {HAS_METADATA_LEADER, hasLeader, hasNoOfflineReplica, NATS, NATS_URL, STREAM_NAMES} from './cluster-checks.ts'
 import {checksumKeyOf, hasFixedStart, INITIAL_STATE} from './consumer.ts'
 import {isHarmless} from './diagnosis.ts'
 import {missingFrom} from './losses.ts'
@@ -29,7 +33,7 @@ import {FROM_LEADER} from './stream-files.ts'
 const GUIDE = 'https://docs.nats.io/running-a-nats-service/nats_admin/jetstream_admin/disaster_recovery'
 const SUBJECTS_MAX = 8
 const IF_HEALTHY = 'If the other replicas have a leader, and are intact and current,'
-const NATS_URL = new Variable('NATS_URL')
+const SET_OTHER_URL = ' Set NATS_URL to another server.'
 const NO_MESSAGE: Loss = {kind: 'none', what: 'message'}
 const KEPT_BY_REPLICAS: Loss = {kind: 'none', what: 'message that another replica has', unless: SECOND_FAILURE}
 
@@ -51,12 +55,13 @@ export interface NatsDamage extends DiskProblem {
   log?: string
 }
 
-interface Node {
-  dir: string
+interface Node extends DamagedNode {
   isClustered: boolean
   starts: boolean
   /** The streams that have no other replica, or for which the files show none. */
   unreplicated: readonly string[]
+  /** The names of the others. */
+  replicated: readonly string[]
 }
 
 export const USE_ANOTHER_BACKUP: NextStep = {
@@ -102,7 +107,7 @@ export const REMEDIES: ReadonlyArray<Remedy<NatsDamage, Node>> = [
     applies: damage => damage.of === 'stream' && needsConfig(damage) && !isEncrypted(damage.dir),
     text: damages =>
       `Create ${names(damages)} again, which keeps the stored messages.${inAccount(damages)}` +
-      `${toSet(...streamsOf(damages).map(subjectsOf))} Restart the server once more, so that it loads the ` +
+      `${toSet(NATS_URL, ...streamsOf(damages).map(subjectsOf))} Restart the server once more, so that it loads the ` +
       'consumers. Then set the subjects and limits with nats stream edit; until then, removed messages may return.',
     commands(damages) {
       const streams = streamsOf(damages)
@@ -111,9 +116,11 @@ export const REMEDIES: ReadonlyArray<Remedy<NatsDamage, Node>> = [
       if (!areInOneAccount(streams) || withoutSubjects.length > 1) return undefined
       return {
         checks: [isInstalled('nats')],
+        whileStarted: HAS_METADATA_LEADER,
         stopped: streams.flatMap(({scan}) => removeConfig(scan.dir)),
+        // It succeeds if the stream exists with this configuration.
         started: streams.map(
-          one => sh`nats stream add ${one.name} --subjects ${subjectsOf(one)} --storage file --defaults`,
+          one => sh`${NATS} stream add ${one.name} \t--subjects ${subjectsOf(one)} --storage file --defaults`,
         ),
       }
     },
@@ -123,8 +130,10 @@ export const REMEDIES: ReadonlyArray<Remedy<NatsDamage, Node>> = [
     id: 'reset-metadata',
     applies: damage => damage.of === 'metadata' && !isHarmless(damage),
     replaces: 'log',
-    text: 'If the other servers have a leader and are current, remove the Raft log of the metadata, and start the server.',
-    commands: ([{dir}]) => ({stopped: [removeTree(dir)]}),
+    text:
+      'If the other servers have a leader and are current, remove the Raft log of the metadata, and start the ' +
+      `server.${SET_OTHER_URL}`,
+    commands: ([{dir}]) => ({whileStopped: HAS_METADATA_LEADER, stopped: [removeTree(dir)]}),
     losses: [{kind: 'none', what: 'stream or consumer', unless: SECOND_FAILURE}],
   },
   {
@@ -133,19 +142,27 @@ export const REMEDIES: ReadonlyArray<Remedy<NatsDamage, Node>> = [
     applies: damage =>
       !isHarmless(damage) &&
       (damage.of === 'group' || (damage.stream?.group !== undefined && /^(messages|stream group)$/.test(damage.of))),
-    text: `${IF_HEALTHY} remove this replica's files, and start the server. It copies them from the leader.`,
-    commands: damages => ({
-      stopped: distinct(
-        damages.flatMap(({stream, dir}) => (stream?.group ? [stream.group, join(stream.scan.dir, 'msgs')] : dir)),
-      ).map(removeTree),
-    }),
+    text: damages =>
+      `${IF_HEALTHY} remove this replica's files, and start the server. It copies them from the leader.` +
+      `${SET_OTHER_URL}${inAccount(damages)}`,
+    commands(damages, {replicated}) {
+      if (streamsOf(damages).length > 0 && !areInOneAccount(streamsOf(damages))) return undefined
+      // The files do not show which stream the group of a consumer belongs to.
+      const leaders = damages.map(({stream, dir}) =>
+        stream?.group ? hasLeader(basename(stream.group), [stream.name]) : hasLeader(basename(dir), replicated),
+      )
+      const dirs = damages.flatMap(({stream, dir}) =>
+        stream?.group ? [stream.group, join(stream.scan.dir, 'msgs')] : dir,
+      )
+      return {whileStopped: [...HAS_METADATA_LEADER, ...leaders], stopped: distinct(dirs).map(removeTree)}
+    },
     losses: [KEPT_BY_REPLICAS],
   },
   {
     id: 'create-consumer',
     applies: damage => damage.of === 'consumer' && needsConfig(damage),
     text: damages =>
-      `Remove meta.inf and meta.sum of ${consumers(damages)}. Start the server, and create the consumer again with ` +
+      `Remove meta.inf, meta.sum and any meta.key of ${consumers(damages)}. Start the server, and create the consumer again with ` +
       'its former name and settings.',
     losses: damages => [
       damages.some(({stream}) => stream && mayNeedInterest(stream.scan.dir))
@@ -238,30 +255,37 @@ export const REMEDIES: ReadonlyArray<Remedy<NatsDamage, Node>> = [
       !isHarmless(damage) && damage.stream !== undefined && damage.of !== 'consumer' && !hasIntactConfig(damage),
     text(damages, {isClustered}) {
       const hasReplicas = damages.some(({stream}) => stream?.peers !== 'none')
-      const variables = [...backupsOf(damages), ...(isClustered ? [NATS_URL] : [])]
+      const variables = [...backupsOf(damages), NATS_URL]
       return (
         `If ${hasReplicas ? 'no replica is intact, and ' : ''}you have a backup of ${names(damages)}, restore it` +
         `${isClustered ? ' once all servers are online' : ''}.` +
         (hasReplicas
           ? ' That deletes the stream on every server, so first copy the directories of the others too.'
           : '') +
-        `${inAccount(damages)}${toSet(...variables)} A backup is a directory. Older releases of nats call the command ` +
-        'stream restore.'
+        `${inAccount(damages)}${toSet(...variables)} A backup is a directory. The commands need nats 0.5 or later.`
       )
     },
     commands(damages, {isClustered}) {
       const streams = streamsOf(damages)
       const backups = backupsOf(damages)
       if (!areInOneAccount(streams)) return undefined
-      // The default context of nats may name another cluster, which must not lose its stream of this name.
-      const nats = isClustered ? sh`nats --server ${NATS_URL}` : sh`nats`
       return {
-        checks: [isInstalled('nats'), ...streams.flatMap(({name}, i) => isBackupOf(name, backups[i]))],
+        checks: [
+          ...hasCommand('nats', 'backup restore stream', 'nats backup restore stream'),
+          isInstalled('chronik'),
+          ...streams.flatMap(({name}, i) => isBackupOf(name, backups[i])),
+        ],
+        whileStarted: [
+          ...HAS_METADATA_LEADER,
+          ...(isClustered ? streams.map(({name}) => hasNoOfflineReplica(name)) : []),
+        ],
         stopped: isClustered ? [] : streams.map(({scan}) => removeTree(scan.dir)),
-        started: streams.flatMap(({name}, i) => [
-          ...(isClustered ? [sh`${nats} stream rm --force ${name}`] : []),
-          sh`${nats} backup restore stream ${backups[i]}`,
-        ]),
+        started: streams.map(({name}, i) =>
+          all([
+            ifListed(STREAM_NAMES, sh`-xF -e ${name}`, true, sh`${NATS} stream rm --force ${name}`),
+            sh`${NATS} backup restore stream ${backups[i]}`,
+          ]),
+        ),
       }
     },
     losses: [
@@ -300,7 +324,7 @@ export function nextStepsOf(damages: readonly NatsDamage[], node: Omit<Node, 'st
 }
 
 function isConfig({file}: NatsDamage): boolean {
-  return /\/meta\.(inf|sum)$/.test(file)
+  return /\/meta\.(inf|sum|key)$/.test(file)
 }
 
 function needsConfig(damage: NatsDamage): boolean {
@@ -350,8 +374,8 @@ function areInOneAccount(streams: readonly Stream[]): boolean {
   return distinct(streams.map(({account}) => account)).length === 1
 }
 
-function hasInvalidBytes({of, problem, bytes}: NatsDamage): boolean {
-  return of === 'messages' && problem === 'corrupt' && Boolean(bytes)
+function hasInvalidBytes({of, file, problem, bytes}: NatsDamage): boolean {
+  return of === 'messages' && file.endsWith('.blk') && problem === 'corrupt' && Boolean(bytes)
 }
 
 function streamsOf(damages: readonly NatsDamage[]): Stream[] {

@@ -1,21 +1,17 @@
 // The files that streams, consumers and Raft groups have beside their blocks.
 import {basename, join} from 'node:path'
+import {linkedFiles} from '../../../io/node/linked-files.ts'
 import {contentOf, filesIn} from '../../../io/node/live-files.ts'
 import type {DiskFile, DiskProblem, NextStart} from '../../api.ts'
 import {CHECKSUM_BYTES, checksumKey} from './checksum.ts'
 import {highwayHash} from './highway-hash.ts'
+import {decodeIndex, type StoreIndex} from './index-file.ts'
 
 export type FileItem = DiskFile | DiskProblem
 
-/** From `msgs/index.db`, which NATS writes every two minutes and when it stops. */
-export interface StoreIndex {
-  first: number
-  last: number
-  /** The checksum of the last record at that time. */
-  lastChecksum: bigint
-}
-
 const INDEX_BYTES_MIN = 32
+/** `minBlkKeySize` and `minMetaKeySize`. */
+const KEY_BYTES_MIN = 64
 
 export function natsWill(action: NextStart['action'], text: string): NextStart {
   return {action, text: `NATS will ${text}.`}
@@ -78,19 +74,32 @@ export function readIndex(store: string): {item?: FileItem; index?: StoreIndex} 
     return {item: {...position, problem: 'warning', why: 'checksum mismatch', nextStart}}
   }
   const item = {...position, summary: 'index of the blocks', checked: true}
-  // After the magic and the version: messages, bytes, first sequence, its time, last sequence.
-  const [, , first, , last] = varints(body.subarray(2), 5)
-  if (isEncrypted(store) || last === undefined) return {item}
-  return {item, index: {first, last, lastChecksum: body.readBigUInt64LE(body.length - CHECKSUM_BYTES)}}
+  return isEncrypted(store) ? {item} : {item, index: decodeIndex(body)}
 }
 
 /** The files of a directory that no check covers. */
-export function otherFiles(dir: string, known: RegExp): DiskFile[] {
+export function otherFiles(dir: string, known: RegExp): FileItem[] {
   return filesIn(dir).flatMap(name => {
-    const bytes = known.test(name) || name.endsWith('.tmp') ? undefined : contentOf(join(dir, name))?.length
-    const summary = name.endsWith('.key') ? 'an encryption key' : 'chronik does not decode it'
-    return bytes === undefined ? [] : {file: join(dir, name), bytes, summary, checked: false}
+    const file = join(dir, name)
+    const content = known.test(name) || name.endsWith('.tmp') ? undefined : contentOf(file)
+    if (!content) return []
+    if (name.endsWith('.key')) return keyFile(file, content)
+    return {file, bytes: content.length, summary: 'chronik does not decode it', checked: false}
   })
+}
+
+/** A key is itself encrypted, so it is never short, and never has a run of zeros. */
+function keyFile(file: string, key: Buffer): FileItem {
+  const place = {file, bytes: key.length}
+  const isShort = key.length < KEY_BYTES_MIN
+  if (!isShort && !key.includes(Buffer.alloc(CHECKSUM_BYTES)))
+    return {...place, summary: 'an encryption key', checked: false}
+  const why = `the encryption key ${isShort ? 'is empty or incomplete' : 'has been overwritten with zeros'}`
+  if (basename(file) === 'meta.key')
+    return {...place, problem: 'corrupt', why, nextStart: natsWill('none', 'not load what this key encrypts')}
+  // NATS writes the key of a block before its first message.
+  const problem = linkedFiles.stat(file.replace(/key$/, 'blk'))?.size ? 'corrupt' : 'torn'
+  return {...place, problem, why, nextStart: natsWill('truncates', 'delete the block of this key')}
 }
 
 /** Up to `count` unsigned varints. Large ones are rounded. */

@@ -11,6 +11,8 @@ export interface Gap {
   to: number
   file: string
   at: number
+  /** The block of the record before it. */
+  previousFile?: string
 }
 
 export class StoreSummary {
@@ -27,6 +29,7 @@ export class StoreSummary {
   bytes = 0
   largest = 0
   #previous = 0
+  #previousFile: string | undefined
 
   add(item: Message | DiskProblem): void {
     if ('problem' in item) {
@@ -41,7 +44,14 @@ export class StoreSummary {
     else this.tombstones.delete(sequence)
     if (isTombstone || sequence === 0) return
     if (sequence > this.#previous + 1 && !skipped)
-      this.gaps.push({from: this.#previous + 1, to: sequence - 1, file: position.file, at: position.at})
+      this.gaps.push({
+        from: this.#previous + 1,
+        to: sequence - 1,
+        file: position.file,
+        at: position.at,
+        previousFile: this.#previousFile,
+      })
+    this.#previousFile = position.file
     this.#previous = Math.max(this.#previous, sequence)
     if (deleted) return
     this.lastMessage = item

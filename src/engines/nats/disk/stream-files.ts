@@ -4,20 +4,13 @@ import {directoriesIn} from '../../../io/node/live-files.ts'
 import type {DiskProblem} from '../../api.ts'
 import type {Peers} from '../../remedies/steps.ts'
 import {consumerConfigProblem, positionOf, stateFile} from './consumer.ts'
-import {
-  configFiles,
-  configProblem,
-  type FileItem,
-  natsWill,
-  otherFiles,
-  readIndex,
-  type StoreIndex,
-} from './side-files.ts'
-import {blocksOf, type Gap, hasOnlyEmptyBlock, StoreScan, type StoreSummary} from './store-scan.ts'
-import {configOf, mayNeedInterest, type StreamConfig} from './stream.ts'
+import {gapProblem, shrunkenBlock, WITHOUT_THEM} from './gaps.ts'
+import type {StoreIndex} from './index-file.ts'
+import {configFiles, configProblem, type FileItem, natsWill, otherFiles, readIndex} from './side-files.ts'
+import {blocksOf, hasOnlyEmptyBlock, StoreScan} from './store-scan.ts'
+import {configOf, mayNeedInterest} from './stream.ts'
 
 export const FROM_LEADER = natsWill('repairs', 'copy the messages from a leader that has them')
-const WITHOUT_THEM = natsWill('none', 'start without them')
 
 export interface Replication {
   isClustered: boolean
@@ -44,7 +37,7 @@ export function* streamFiles(scan: StoreScan, replication: Replication): Generat
   const hasAllBlocks = isWanted(join(dir, 'msgs/0.blk'))
   if (hasAllBlocks && peers === 'some' && group === undefined && !directoriesIn(dir).includes('msgs')) {
     const why = 'this replica has no messages, and no Raft log'
-    yield {file: join(dir, 'msgs'), problem: 'warning', why, nextStart: FROM_LEADER}
+    yield {file: join(dir, 'msgs'), problem: 'warning', loss: 'possible', why, nextStart: FROM_LEADER}
   } else if (hasAllBlocks) yield* missingMessages(scan, index, peers)
   // In a cluster too, NATS applies the acknowledgements of the consumers that it has loaded before it gets the others.
   const mayDelete = mayNeedInterest(dir)
@@ -56,7 +49,8 @@ export function* streamFiles(scan: StoreScan, replication: Replication): Generat
     yield* configFiles(consumer)
     // NATS does not compare a consumer's checksum.
     const isLoaded = found?.problem === 'corrupt' && Object.keys(configOf(consumer)).length > 0
-    if (found) yield {...found, nextStart: isLoaded ? undefined : withoutConsumer}
+    const loss = found?.problem === 'warning' && withoutConsumer.action === 'none' ? 'possible' : undefined
+    if (found) yield {...found, loss, nextStart: isLoaded ? undefined : withoutConsumer}
     yield stateFile(consumer, mayDelete)
     yield* otherFiles(consumer, /^(meta\.(inf|sum)|o\.dat)$/)
   }
@@ -91,7 +85,7 @@ function missingEnd(scan: StoreScan, index: StoreIndex | undefined, peers: Peers
   if (peers === 'some') return {file, problem: 'warning', why, nextStart: FROM_LEADER}
   return {
     file,
-    problem: peers === 'none' && consumer.hasDelivered ? 'corrupt' : 'warning',
+    ...(peers === 'none' && consumer.hasDelivered ? {problem: 'corrupt'} : {problem: 'warning', loss: 'possible'}),
     why,
     nextStart: WITHOUT_THEM,
   }
@@ -111,39 +105,10 @@ function* missingMessages(scan: StoreScan, index: StoreIndex | undefined, peers:
     yield {file, problem: 'corrupt', why, nextStart: WITHOUT_THEM}
   } else {
     const nextStart = natsWill('none', 'start without the messages that it may have held')
-    if (oddity && !neverHadMessage(dir, index)) yield {...oddity, problem: 'warning', nextStart}
+    if (oddity && !neverHadMessage(dir, index)) yield {...oddity, problem: 'warning', loss: 'possible', nextStart}
     const end = missingEnd(scan, index, peers)
     if (end) yield end
   }
-  const config = configOf(dir)
-  for (const gap of summary.gaps) {
-    const from = Math.max(gap.from, index?.first ?? 1)
-    if (from > gap.to || isDeleted({...gap, from}, summary)) continue
-    // An index of the present state has the true first sequence.
-    const isProven =
-      gap.from === 1 && index !== undefined && index.lastChecksum === summary.lastChecksum && !mayExpire(config)
-    if (!isProven && mayBeRemoved(gap, config, summary)) continue
-    const why = `sequences ${from} to ${gap.to} are missing, unless a client has deleted or purged them`
-    yield {file: gap.file, at: gap.at, problem: 'warning', why, nextStart: WITHOUT_THEM}
-    return
-  }
-}
-
-function isDeleted({from, to}: Gap, {tombstones}: StoreSummary): boolean {
-  for (let sequence = from; sequence <= to; sequence++) if (!tombstones.has(sequence)) return false
-  return true
-}
-
-/** These remove messages without a tombstone, and without a new message. */
-function mayExpire({retention = 'limits', max_age = 0, allow_msg_ttl}: StreamConfig): boolean {
-  return retention !== 'limits' || max_age > 0 || allow_msg_ttl === true
-}
-
-function mayBeRemoved(gap: Gap, config: StreamConfig, {messages, bytes, largest, tombstones}: StoreSummary): boolean {
-  const {max_msgs = 0, max_bytes = 0, max_msgs_per_subject = 0, allow_rollup_hdrs, mirror, first_seq = 0} = config
-  if (!config.name || mayExpire(config) || max_msgs_per_subject > 0 || allow_rollup_hdrs || mirror) return true
-  if (gap.from > 1) return false
-  const isFull =
-    (max_msgs > 0 && messages + tombstones.size >= max_msgs) || (max_bytes > 0 && bytes + largest >= max_bytes)
-  return isFull || gap.to < first_seq
+  const gap = shrunkenBlock(scan, index) ?? gapProblem(scan, index)
+  if (gap) yield gap
 }

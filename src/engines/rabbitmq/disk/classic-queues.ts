@@ -36,7 +36,13 @@ export function* virtualHostFiles(dir: string): Generator<Item> {
   // The store always has a file to append to.
   const store = join(dir, 'msg_store_persistent')
   if (existsSync(store) && !filesIn(store).some(name => name.endsWith('.rdq')))
-    yield {file: store, problem: 'warning', why: 'the message store has no *.rdq file', nextStart: LOSES_CLASSIC}
+    yield {
+      file: store,
+      problem: 'warning',
+      loss: 'possible',
+      why: 'the message store has no *.rdq file',
+      nextStart: LOSES_CLASSIC,
+    }
   const queues = directoriesIn(join(dir, 'queues')).map(name => join(dir, 'queues', name))
   for (const folder of [dir, store, join(dir, 'msg_store_transient'), ...queues])
     for (const name of filesIn(folder).filter(own => !LABELS.test(own))) {
@@ -47,13 +53,14 @@ export function* virtualHostFiles(dir: string): Generator<Item> {
       else yield {file, bytes, summary, checked: false, holdsData: bytes !== 0 && !WITHOUT_MESSAGES.test(name)}
       // A crash between the writes or the deletions of the two files leaves this too.
       if (name.endsWith('.qs') && !existsSync(file.replace(/qs$/, 'qi')))
-        yield {file, problem: 'warning', why: 'its index is missing', nextStart: LOSES_CLASSIC}
+        yield {file, problem: 'warning', loss: 'possible', why: 'its index is missing', nextStart: LOSES_CLASSIC}
       const why = isCleanShutdown ? shutdownStateDamage(file) : undefined
       if (why) yield {file, problem: 'corrupt', why, nextStart: STOPS_VHOST}
       const damage = name.endsWith('.qi') ? damageIn(file) : undefined
       if (!damage) continue
       const {isAtEnd, ...place} = damage
-      if (isAtEnd && !isCleanShutdown) yield {...place, problem: 'torn', nextStart: DROPS_TAIL}
+      // A classic queue confirms a message without an fsync.
+      if (isAtEnd && !isCleanShutdown) yield {...place, problem: 'torn', loss: 'possible', nextStart: DROPS_TAIL}
       else yield {...place, problem: 'corrupt', nextStart: LOSES_CLASSIC}
     }
 }

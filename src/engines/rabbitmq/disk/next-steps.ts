@@ -5,9 +5,11 @@ import {isWithin} from '../../../io/node/linked-files.ts'
 import {contentOf} from '../../../io/node/live-files.ts'
 import type {DiskProblem, Loss, NextStep} from '../../api.ts'
 import {
+  all,
   type Check,
   type Command,
   emptyDirectory,
+  ifListed,
   isInstalled,
   isWritable,
   removeFile,
@@ -16,8 +18,17 @@ import {
 } from '../../remedies/commands.ts'
 import {LOST_FSYNC, SECOND_FAILURE} from '../../remedies/loss.ts'
 import {START_LINE} from '../../remedies/script.ts'
-import {doubtAbout, filesOf, type Peers, type Remedy, stepsOf} from '../../remedies/steps.ts'
+import {type DamagedNode, doubtAbout, filesOf, type Peers, type Remedy, stepsOf} from '../../remedies/steps.ts'
 import {METADATA_GROUP, QUEUE_PREFIX} from '../names.ts'
+import {
+  hasMajorityWithout,
+  isMember,
+  MEMBERS,
+  memberPattern,
+  OTHER_NODE,
+  othersRun,
+  type Queue,
+} from './cluster-checks.ts'
 import {FLAGS_SUFFIX} from './feature-flags.ts'
 import {filesNamed, HARD_STATES, isCoordination, WAL_NAME} from './layout.ts'
 import type {Member} from './member.ts'
@@ -28,7 +39,7 @@ import {entriesFrom, HEADER_BYTES, hasOnlyHeaderDamage} from './wal.ts'
 
 const DOCS = 'https://www.rabbitmq.com/docs'
 const FLAGS = new Variable('FLAGS')
-const OTHER_NODE = new Variable('OTHER_NODE')
+const SET_OTHER_NODE = 'Set OTHER_NODE to the name of one of them.'
 
 export interface RabbitmqDamage extends DiskProblem {
   /** The member of a Raft group that it affects alone. */
@@ -36,13 +47,7 @@ export interface RabbitmqDamage extends DiskProblem {
   log?: string
 }
 
-interface Queue {
-  vhost: string
-  name: string
-}
-
-interface Node {
-  dir: string
+interface Node extends DamagedNode {
   nodeDir: string
   name: string
   systems: readonly RaSystem[]
@@ -85,10 +90,9 @@ export const REMEDIES: ReadonlyArray<Remedy<RabbitmqDamage, Node>> = [
         ? `Set FLAGS to the file with the feature flags of ${source}, and copy it.`
         : `Keep a copy of ${file} too, and replace it with the feature flags of ${source}.`
     },
-    // `command` bypasses an alias that would ask first.
     commands: ([{file}], node) => ({
-      checks: areFlagsFor(node),
-      stopped: [sh`command cp ${FLAGS} ${file}`],
+      checks: [{test: sh`test ! ${FLAGS} -ef ${file}`, failure: 'FLAGS is the damaged file.'}, ...areFlagsFor(node)],
+      stopped: [sh`cat ${FLAGS} > ${file}`],
       creates: [file],
     }),
     losses: [],
@@ -115,7 +119,8 @@ export const REMEDIES: ReadonlyArray<Remedy<RabbitmqDamage, Node>> = [
       if (known.length < members.length) return undefined
       return {
         checks: [isInstalled('rabbitmq-queues')],
-        started: known.flatMap(queue => [changeMember('delete', queue, name), changeMember('add', queue, name)]),
+        whileStarted: known.map(queue => hasMajorityWithout(name, queue)),
+        started: known.map(queue => all([changeMember('delete', queue, name), changeMember('add', queue, name)])),
       }
     },
     losses: [{kind: 'none', what: 'confirmed message', unless: SECOND_FAILURE}],
@@ -139,15 +144,16 @@ export const REMEDIES: ReadonlyArray<Remedy<RabbitmqDamage, Node>> = [
       peers === 'none'
         ? 'If there is no backup that is newer, truncate the WAL at the damage.'
         : `${doubtAbout(peers, 'there are other nodes')}Truncate the WAL at the damage. Before the start, make sure ` +
-          'that any other nodes have a leader, which sends the entries again.',
-    commands(damages) {
+          'that any other nodes have a leader, which sends the entries again.' +
+          (peers === 'some' ? ` ${SET_OTHER_NODE}` : ''),
+    commands(damages, {name, peers}) {
       // It has been carried out only on the WAL of quorum queues.
       if (damages.some(({file}) => isCoordination(dirname(file)))) return undefined
       const truncations = [...firstBytes(damages)].flatMap(([file, at]) => [
         sh`truncate -s ${at} ${file}`,
         ...(at < HEADER_BYTES ? [writeHeader(file)] : []),
       ])
-      return {stopped: truncations}
+      return {whileStopped: peers === 'some' ? othersRun(name, 'majority') : [], stopped: truncations}
     },
     losses: (damages, {peers}) =>
       [...firstBytes(damages)]
@@ -162,11 +168,13 @@ export const REMEDIES: ReadonlyArray<Remedy<RabbitmqDamage, Node>> = [
     applies: (damage, {peers}) => peers !== 'none' && isOfNode(damage),
     text: (_, {peers}) =>
       `${doubtAbout(peers, 'there are other nodes')}If the other nodes are healthy and a majority, replace this one. ` +
-      'Set OTHER_NODE to the name of one of them. If raft.wal_data_dir is set, empty that directory too. The commands ' +
+      `${SET_OTHER_NODE} If raft.wal_data_dir is set, empty that directory too. The commands ` +
       'add the replicas of the quorum queues that these files name. Afterwards, add those of streams, and any others.',
     commands: (_, node) => ({
       checks: [isInstalled('rabbitmqctl'), isInstalled('rabbitmq-queues'), isWritable(node.nodeDir)],
-      stopped: [sh`rabbitmqctl -n ${OTHER_NODE} forget_cluster_node ${node.name}`, emptyDirectory(node.nodeDir)],
+      whileStopped: othersRun(node.name, 'all'),
+      atFirst: [isMember(node.name)],
+      stopped: [ifListed(MEMBERS, memberPattern(node.name), true, forget(node.name)), emptyDirectory(node.nodeDir)],
       started: [
         sh`rabbitmqctl -n ${node.name} join_cluster ${OTHER_NODE}`,
         ...queueMembers(node)
@@ -241,7 +249,12 @@ export function nextStepsOf(
   const isKnown = metadata && !damages.some(one => one.file.includes('/coordination/') && hidesEntries(one))
   const hasPeers = (metadata?.nodes().length ?? 0) > 1 || members.some(member => member.nodes().length > 1)
   const peers = hasPeers ? 'some' : isKnown ? 'none' : 'unknown'
-  const steps = stepsOf(REMEDIES, damages, {...node, name: basename(node.systems[0].dir), peers})
+  const steps = stepsOf(REMEDIES, damages, {
+    ...node,
+    broker: {name: 'beam'},
+    name: basename(node.systems[0].dir),
+    peers,
+  })
   return steps.map(step => (step.commands?.includes(START_LINE) ? step : withStart(step)))
 }
 
@@ -294,6 +307,11 @@ function queues(damages: readonly RabbitmqDamage[]): string {
   return some(distinct(damages.flatMap(({member}) => member ?? [])).map(nameOf))
 }
 
+function forget(node: string): Command {
+  return sh`rabbitmqctl -n ${OTHER_NODE} forget_cluster_node ${node}`
+}
+
+/** Both succeed if there is nothing to do, as does `join_cluster`. */
 function changeMember(verb: 'add' | 'delete', {vhost, name}: Queue, node: string): Command {
   return sh`rabbitmq-queues -n ${node} ${verb}_member -p ${vhost} ${name} ${node}`
 }

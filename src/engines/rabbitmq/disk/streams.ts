@@ -19,7 +19,11 @@ const CHUNK_HEADER_BYTES = 48
 const CHUNK_MAGIC = 0x50
 const INDEX_ROW_BYTES = 29
 
-type Damage = Pick<DiskProblem, 'file' | 'at' | 'why'> & {isAtEnd?: boolean}
+type Damage = Pick<DiskProblem, 'file' | 'at' | 'why'> & {
+  isAtEnd?: boolean
+  /** Only the last chunk is affected, and has no row yet, so it was not confirmed. */
+  isUnconfirmed?: boolean
+}
 
 export function* streamFiles(dir: string): Generator<DiskFile | DiskProblem> {
   const bases = [...new Set(filesIn(dir).flatMap(name => /^(\d{20})\.(segment|index)$/.exec(name)?.[1] ?? []))]
@@ -37,8 +41,9 @@ export function* streamFiles(dir: string): Generator<DiskFile | DiskProblem> {
     next = typeof found === 'number' ? found : undefined
     if (typeof found === 'number') continue
     // Streams are not synced, so a power loss can cut either file of the last segment.
-    const {isAtEnd, ...damage} = found as Damage
-    if (isAtEnd && base === bases.at(-1)) yield {...damage, problem: 'torn', nextStart: DROPS_TAIL}
+    const {isAtEnd, isUnconfirmed, ...damage} = found as Damage
+    const loss = isUnconfirmed ? undefined : 'possible'
+    if (isAtEnd && base === bases.at(-1)) yield {...damage, problem: 'torn', loss, nextStart: DROPS_TAIL}
     else yield {...damage, problem: 'corrupt', nextStart: LOSES_STREAM}
   }
 }
@@ -54,14 +59,16 @@ function compare(...pair: Array<{file: string; bytes: Buffer | undefined}>): num
   let next = Number(/\d+(?=\.segment$)/.exec(file))
   let row = FILE_HEADER_BYTES
   for (let at = FILE_HEADER_BYTES; at < bytes.length || row < index.bytes.length; row += INDEX_ROW_BYTES) {
-    if (at + CHUNK_HEADER_BYTES > bytes.length) return {file, at, why: `offset ${next} is cut off`, isAtEnd: true}
+    const hasRow = row + INDEX_ROW_BYTES <= index.bytes.length
+    const cutOff = {file, at, why: `offset ${next} is cut off`, isAtEnd: true, isUnconfirmed: !hasRow}
+    if (at + CHUNK_HEADER_BYTES > bytes.length) return cutOff
     const dataAt = at + CHUNK_HEADER_BYTES + bytes[at + 44]
     const dataEnd = dataAt + bytes.readUInt32BE(at + 36)
     const end = dataEnd + bytes.readUInt32BE(at + 40)
     const isLast = row + INDEX_ROW_BYTES >= index.bytes.length
     if (bytes[at] !== CHUNK_MAGIC || Number(bytes.readBigUInt64BE(at + 24)) !== next)
       return {file, at, why: `no chunk at offset ${next}`, isAtEnd: bytes.subarray(at).every(byte => byte === 0)}
-    if (end > bytes.length) return {file, at, why: `offset ${next} is cut off`, isAtEnd: true}
+    if (end > bytes.length) return cutOff
     if (bytes.readUInt32BE(at + 32) !== crc32(bytes.subarray(dataAt, dataEnd)))
       return {file, at, why: `wrong checksum at offset ${next}`, isAtEnd: isLast && bytes[end - 1] === 0}
     const expected = Buffer.concat([bytes.subarray(at + 24, at + 32), bytes.subarray(at + 8, at + 24), Buffer.alloc(5)])
@@ -73,7 +80,8 @@ function compare(...pair: Array<{file: string; bytes: Buffer | undefined}>): num
         file: index.file,
         at: row,
         why: `no valid row for offset ${next}`,
-        isAtEnd: found.length < expected.length,
+        isAtEnd: !hasRow,
+        isUnconfirmed: end === bytes.length,
       }
     next += bytes.readUInt32BE(at + 4)
     at = end

@@ -6,6 +6,7 @@ import {METADATA_LOG} from '../../../../src/engines/kafka/disk/names.ts'
 import {expectAgreement, runTrials, tally, tallyText} from '../../../helpers/damage-agreement.ts'
 import {installedKafka} from '../../../helpers/installed-kafka.ts'
 import {sized} from '../../../helpers/sized.ts'
+import {verified} from '../../../remedies/printed.ts'
 import {type Broker, RealKafka} from './broker.ts'
 import {DAMAGE, HARMLESS} from './damage.ts'
 import {trialOn, UNSEEN_LOSSES} from './served.ts'
@@ -88,7 +89,7 @@ describe.skipIf(!install)(`wal verify agrees with Apache Kafka${skipped}`, OPTIO
     })
     const found = await tally(dirs, trials)
     console.log(`Kafka, ${state}: ${tallyText(found)}`)
-    expectAgreement(found, UNSEEN_LOSSES)
+    expectAgreement(found, UNSEEN_LOSSES, /partition\.metadata/)
   })
 
   it('SIGKILL leaves no damage', async () => {
@@ -132,6 +133,8 @@ describe.skipIf(!install)(`wal verify agrees with Apache Kafka${skipped}`, OPTIO
     await broker.stop()
     const isDiscarded = /orders-0\.\w+-stray/.test(broker.output())
     expect(isDiscarded).toBe(action === 'discards-partition')
+    if (isDiscarded || /middle segment/.test(name))
+      expect((await verified(volume.dir)).code, 'after the start').not.toBe(0)
     const offset = finding?.kafka?.offset
     if (offset !== undefined) expect(loadedEnd(broker, file.split('/')[0])).toBe(offset)
     else if (!isDiscarded) expect(loadedEnd(broker, 'orders-0')).toBe(30)

@@ -102,11 +102,11 @@ it('predicts that a metadata store without entries finds no leader', async () =>
   expect(await verified(dir)).toMatchObject({willStart: [false]})
 })
 
-it("warns of a classic queue's messages without their index", async () => {
+it("cannot tell whether a classic queue's messages without their index are lost", async () => {
   const dir = copy()
   const queue = `${NODE}/msg_stores/vhosts/628WB79CIFDYO9LJI6DKMI09L/queues/3ASC7EUQJJQWMFTPJYTRSRXZB`
   rmSync(join(dir, queue, '0.qi'))
-  expect((await verified(dir)).named('WARNING')).toEqual([`${queue}/0.qs`])
+  expect((await verified(dir)).named('UNKNOWN')).toEqual([`${queue}/0.qs`])
 })
 
 it('only warns of the directory of a deleted queue', async () => {

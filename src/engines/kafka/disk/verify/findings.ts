@@ -1,5 +1,6 @@
 import {join} from 'node:path'
 import {messageOf} from '../../../../base/errors.ts'
+import type {DiskProblem} from '../../../api.ts'
 import type {LogDir} from '../log-dir.ts'
 import {parseFileName} from '../names.ts'
 import type {Entry, Folder} from '../volume.ts'
@@ -41,6 +42,8 @@ export const unnoticed = (effect: string): Reaction => ({action: 'none', text: `
 
 export interface KafkaFinding {
   verdict: Verdict
+  /** As in `DiskProblem`. The verdict still says what has caused it, which decides the remedy. */
+  loss?: DiskProblem['loss']
   why: string
   /** The affected bytes. Absent if the finding is about the whole file. */
   at?: number
@@ -73,6 +76,11 @@ export class FileCheck {
     const finding: KafkaFinding = {verdict, why, at: place?.at, bytes: place?.bytes, kafka}
     if (this.findings.length < FINDINGS_MAX) this.findings.push(finding)
     return finding
+  }
+
+  /** A finding that stands for acknowledged records, if `loss` is given. */
+  addLoss(loss: KafkaFinding['loss'], verdict: Verdict, why: string, kafka?: Reaction): void {
+    this.add(verdict, why, kafka).loss = loss
   }
 
   /** Runs a reader on the file. An I/O error or invalid content becomes a finding. */

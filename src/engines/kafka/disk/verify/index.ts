@@ -28,7 +28,7 @@ export async function verifyKafka(files: ReadOnlyFiles, folders: readonly Folder
       // The folder changed since the previous read, so an incomplete write is still in progress.
       if (previous)
         for (const finding of result.files.flatMap(file => file.findings))
-          if (finding.verdict === 'TORN') Object.assign(finding, {verdict: 'open', kafka: undefined})
+          if (finding.verdict === 'TORN') Object.assign(finding, {verdict: 'open', kafka: undefined, loss: undefined})
       return result
     },
     isSuspect: result => result.files.some(file => file.findings.some(finding => finding.verdict !== 'open')),

@@ -4,7 +4,7 @@ import {type IndexEntry, IndexFile, type IndexKind} from '../index-files.ts'
 import {type Batch, type LogFile, lastOffsetOf} from '../log-file.ts'
 import {offsetInName} from '../names.ts'
 import type {OpenTransaction} from '../transactions.ts'
-import type {Entry} from '../volume.ts'
+import {type Entry, isMetadataLog} from '../volume.ts'
 import {type FolderCheck, repairs, unnoticed} from './findings.ts'
 
 /** A position in one index, and the first mismatch with the segment. */
@@ -116,7 +116,8 @@ export class SegmentIndexes {
       // An unreadable index has its finding already, and one that Kafka recreates need not be in a copy.
       if (exists ? !index : isRecovered || this.forcesRecovery) continue
       const lastOffset = index?.entry(index.length - 1)?.offset ?? -1
-      if (!this.#isDamaged && (cursor.entry || lastOffset > this.#lastOffset))
+      const isBeyond = !this.#isDamaged && lastOffset > this.#lastOffset
+      if (isBeyond || (!this.#isDamaged && cursor.entry))
         cursor.why ??= `the index points beyond the last offset of its segment, ${this.#lastOffset}`
       // Retention takes the last entry of the time index as the segment's age. Zeros in an offset index only cost time.
       if (cursor === this.#times && index?.isPadded && !isActive && !isRecovered && this.#maxTimestamp > 0)
@@ -124,8 +125,10 @@ export class SegmentIndexes {
       if (!cursor.why) continue
       const check = this.#result.file(cursor.name)
       const why = exists ? cursor.why : `the file is missing: ${cursor.why}`
-      if (isRecovered) check.add('TORN', why, repairs('will rebuild the index'))
-      else if (isRecovered === undefined) check.add(isActive ? 'TORN' : 'CORRUPT', why)
+      // Kafka acknowledges a topic's records before their fsync.
+      const loss = isBeyond && !isMetadataLog(this.#result.folder) ? 'possible' : undefined
+      if (isRecovered) check.addLoss(loss, 'TORN', why, repairs('will rebuild the index'))
+      else if (isRecovered === undefined) check.addLoss(loss, isActive ? 'TORN' : 'CORRUPT', why)
       else check.add('CORRUPT', why, unnoticed(effect))
     }
   }

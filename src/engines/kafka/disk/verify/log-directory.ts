@@ -127,6 +127,9 @@ function checkMissingPartitions(result: FolderCheck, logDir: LogDir, siblings: r
     if (directoryId && assignment?.directories[replica] === directoryId)
       result.file(name).add('CORRUPT', why, recreates)
     // The checkpoint may be stale, or the partition may have moved to another disk.
-    else if (recoveryPoints.has(name) && (!image || replica >= 0)) result.file(name).add('WARNING', why)
+    else if (recoveryPoints.has(name) && (!image || replica >= 0)) {
+      const hasMoved = image?.owners.has(directoryId ?? '') && image.owners.has(assignment?.directories[replica] ?? '')
+      result.file(name).addLoss(hasMoved ? undefined : 'possible', 'WARNING', why)
+    }
   }
 }

@@ -1,6 +1,6 @@
 import type {ReadOnlyFiles} from '../../../../io/ports.ts'
 import {missingQuorumField, readPartitionMetadata, readQuorumState} from '../files.ts'
-import type {LogDir} from '../log-dir.ts'
+import {isOnlyNode, type LogDir} from '../log-dir.ts'
 import {offsetInName} from '../names.ts'
 import {currentFiles, latestSnapshot} from '../volume.ts'
 import {checkSnapshot} from './batches.ts'
@@ -58,7 +58,8 @@ export async function checkMetadataLog(
   if (latest && covered > scan.endOffset && !scan.endsInDamage && scan.segments.length > 0)
     result
       .file(latest.name)
-      .add(
+      .addLoss(
+        isOnlyNode(logDir) ? 'possible' : undefined,
         'WARNING',
         `the log ends at offset ${scan.endOffset}, before this snapshot`,
         repairs('will restart the log at the snapshot'),

@@ -5,9 +5,17 @@ import {readProducerSnapshot} from '../side-files.ts'
 import {currentFiles, type Entry} from '../volume.ts'
 import {checkAlone} from './batches.ts'
 import {checkEpochOrder, compareEpochs, WRONG_TRUNCATION} from './epochs.ts'
-import {FAILS_LOG_DIR, type FolderCheck, REFUSES_TO_START, type Reaction, repairs} from './findings.ts'
+import {
+  FAILS_LOG_DIR,
+  type FolderCheck,
+  type KafkaFinding,
+  REFUSES_TO_START,
+  type Reaction,
+  repairs,
+} from './findings.ts'
 import {checkMetadataLog} from './metadata-log.ts'
 import {SegmentScan} from './segments.ts'
+import {checkStray} from './stray.ts'
 import {checkTopicLog} from './topic-log.ts'
 
 const EPOCHS = 'leader-epoch-checkpoint'
@@ -30,7 +38,12 @@ export async function checkPartition(files: ReadOnlyFiles, result: FolderCheck, 
     compareEpochs(epochFile, epochs, scan.epochs, scan.recoveredFrom)
     if (last.startOffset > scan.endOffset && !scan.endsInDamage && scan.segments.length > 0) {
       const why = `epoch ${last.epoch} starts at offset ${last.startOffset}, after the log end offset ${scan.endOffset}`
-      epochFile.add(logDir.cleanShutdown ? 'CORRUPT' : 'TORN', why, repairs('will remove the entry'))
+      epochFile.addLoss(
+        lossOfEnd(result, scan),
+        logDir.cleanShutdown ? 'CORRUPT' : 'TORN',
+        why,
+        repairs('will remove the entry'),
+      )
     }
   } else if (epochs && !isRetired && scan.epochs.some(run => run.first < scan.recoveredFrom))
     result.file(EPOCHS).add('WARNING', 'the file is missing or empty, but the log has records', WRONG_TRUNCATION)
@@ -39,7 +52,13 @@ export async function checkPartition(files: ReadOnlyFiles, result: FolderCheck, 
   if (isRetired) result.file('.').skipped = 'LEFT OVER'
   else if (scan.isMetadata) await checkMetadataLog(files, result, scan, logDir)
   else checkTopicLog(files, result, scan, logDir)
+  if (state === 'stray') checkStray(files, result, scan, logDir)
   for (const entry of result.remaining) await checkOtherEntry(files, result, entry, scan, logDir)
+}
+
+/** Another file has seen offsets beyond the end of the log. Kafka acknowledges a topic's records before their fsync. */
+function lossOfEnd({folder}: FolderCheck, scan: SegmentScan): KafkaFinding['loss'] {
+  return scan.isMetadata || parsePartitionName(folder.name)?.state ? undefined : 'possible'
 }
 
 function checkProducerSnapshots(files: ReadOnlyFiles, result: FolderCheck, scan: SegmentScan, logDir: LogDir): void {
@@ -61,7 +80,8 @@ function checkProducerSnapshots(files: ReadOnlyFiles, result: FolderCheck, scan:
         `producer ${ahead.producerId} is at offset ${ahead.lastOffset}, beyond the offset in the file name`,
       )
     else if (offset > scan.endOffset && !scan.endsInDamage && scan.segments.length > 0)
-      check.add(
+      check.addLoss(
+        lossOfEnd(result, scan),
         verdict,
         `the snapshot was taken at offset ${offset}, after the log end offset ${scan.endOffset}`,
         rebuilds,
@@ -97,7 +117,14 @@ async function checkOtherEntry(
     // Kafka renames a segment and its indexes one by one.
     if (kind !== 'offset index' || result.folder.entries.some(entry => entry.name.startsWith(segment))) return
     const isLost = logDir.cleanShutdown || (scan.isMetadata && offsetInName(name) >= scan.endOffset)
-    check.add(isLost ? 'CORRUPT' : 'WARNING', `its segment, ${segment}, is missing`, repairs('will delete the index'))
+    const isDeleted =
+      scan.startOffset > offsetInName(name) && scan.startOffset <= (logDir.logStartOffsets.get(result.folder.name) ?? 0)
+    check.addLoss(
+      isDeleted ? undefined : lossOfEnd(result, scan),
+      isLost ? 'CORRUPT' : 'WARNING',
+      `its segment, ${segment}, is missing`,
+      repairs('will delete the index'),
+    )
   } else await checkAlone(files, check)
 }
 

@@ -21,6 +21,7 @@ const DISCARDS: Reaction = {
 export function checkTopicLog(files: ReadOnlyFiles, result: FolderCheck, scan: SegmentScan, logDir: LogDir): void {
   checkGaps(result, scan, logDir)
   checkEndOffset(result, scan, logDir)
+  checkTruncation(result, scan, logDir)
   checkTopicId(files, result, scan, logDir)
 }
 
@@ -33,7 +34,13 @@ function checkGaps({folder}: FolderCheck, scan: SegmentScan, logDir: LogDir): vo
   for (const {from, to, check} of gaps.filter(gap => gap.to >= logStart))
     if (logDir.image && !scan.innerGap)
       check.add('CORRUPT', `${missingOffsets(from, to)} before this segment, and the topic is not compacted`, skips)
-    else check.add('WARNING', `${missingOffsets(from, to)}, which is normal only if the topic is compacted`, skips)
+    else
+      check.addLoss(
+        'possible',
+        'WARNING',
+        `${missingOffsets(from, to)}, which is normal only if the topic is compacted`,
+        skips,
+      )
 }
 
 function checkEndOffset(result: FolderCheck, scan: SegmentScan, logDir: LogDir): void {
@@ -54,7 +61,17 @@ function checkEndOffset(result: FolderCheck, scan: SegmentScan, logDir: LogDir):
   const why = `${missingOffsets(endOffset, expected - 1)} at the end of the log: the checkpointed ${source} is ${expected}`
   result
     .file(scan.segments.at(-1)?.name ?? '.')
-    .add(verdict, why, scan.truncation ?? {action: 'truncates', offset, text})
+    .addLoss('known', verdict, why, scan.truncation ?? {action: 'truncates', offset, text})
+}
+
+/** A torn write is harmless only if it was the last one, and was not committed. */
+function checkTruncation({folder}: FolderCheck, {holes}: SegmentScan, {highWatermarks}: LogDir): void {
+  const highWatermark = highWatermarks.get(folder.name) ?? 0
+  for (const [finding, {from, to}] of holes)
+    if (finding.verdict === 'TORN' && from < highWatermark) {
+      finding.loss = 'known'
+      finding.why += `; offsets ${from} to ${highWatermark - 1} were committed`
+    } else if (finding.verdict === 'TORN' && to !== undefined) finding.loss = 'possible'
 }
 
 function checkTopicId(files: ReadOnlyFiles, result: FolderCheck, scan: SegmentScan, logDir: LogDir): void {
@@ -77,7 +94,12 @@ function checkTopicId(files: ReadOnlyFiles, result: FolderCheck, scan: SegmentSc
     const ifConfirmed = {...DISCARDS, text: `${DISCARDS.text}, unless the controller has newer metadata`}
     if (image.deletedIds.has(id)) check.add('WARNING', `topic ${id} has been deleted`, DISCARDS)
     else if (!expected || image.deletedIds.has(expected))
-      check.add('WARNING', `the metadata log has no topic ${name.topic}`, ifConfirmed)
+      check.addLoss(
+        scan.validOffsets > 0 ? 'possible' : undefined,
+        'WARNING',
+        `the metadata log has no topic ${name.topic}`,
+        ifConfirmed,
+      )
     else if (expected !== id)
       check.add('CORRUPT', `the topic ID is ${id}, but the metadata log has ${expected} for ${name.topic}`, ifConfirmed)
     else if (brokerId !== undefined && !replicas.includes(brokerId))
