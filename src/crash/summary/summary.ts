@@ -146,7 +146,6 @@ export function notesOf(search: SearchState): string[] {
   const {unconfirmed} = search.localDamage
   const coverage = coverageOf(search)
   const {all} = findings
-  const {stacks} = coverage
   const blamed = new Set(
     all.flatMap(({culprit}) => (culprit ? [culprit.file, siteOf(culprit.step.operation).file] : [])),
   )
@@ -158,7 +157,6 @@ export function notesOf(search: SearchState): string[] {
     ...traces.caveats,
     harmless.length > 0 &&
       `These patterns did no harm in the states tried: ${some(harmless.map(describeCause), NOTES_MAX)}.`,
-    ...[...traces.untraceable].map(([script, why]) => `A trace of ${script} could not be used: ${why}.`),
     unconfirmed.length > 0 &&
       `${count(unconfirmed.length, 'state')} failed on a lone node, and passed on the cluster. The first: ${unconfirmed[0]}.`,
     ...gapsOf(coverage),
@@ -169,9 +167,6 @@ export function notesOf(search: SearchState): string[] {
     ...(findings.hasBug ? [] : sensitivityNotes(coverage)),
     coverage.extent === 'each kind of state' &&
       `Sites tried with each fault: ${describeFaults(coverage)}. A longer --for reaches further contexts.`,
-    stacks !== undefined &&
-      stacks.tried < stacks.pairs &&
-      `Pairs of site and stack with a kill and a power loss: ${stacks.tried} of ${stacks.pairs}. A longer --for tries the others first.`,
     undiagnosed.length > 0 &&
       `${count(undiagnosed.length, 'more state')} failed like a finding, with no time left for a diagnosis. The first: ${describeState(undiagnosed[0].state)}.`,
     skippedWorkloads.size > 0 &&
