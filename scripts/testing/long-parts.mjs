@@ -85,6 +85,11 @@ export const PARTS = {
     minutes: 14,
     repeats: ['test/e2e/planted-store.test.ts'],
   },
+  'no-shortcuts': {
+    about: 'the crash search gives each planted mistake the same verdict with --no-shortcuts',
+    minutes: 18,
+    files: ['test/e2e/no-shortcuts-library.test.ts', 'test/e2e/no-shortcuts-servers.test.ts'],
+  },
   'self-test-plants': {
     about: 'the suites find the bugs that are planted in the embedded broker',
     minutes: 11,
