@@ -19,7 +19,7 @@ it('verify recovery passes: every check, on every node', async () => {
   const out = join(home.dir, 'recovery')
   const run = await home.run(['verify', 'recovery', '--engine', 'kafka', '--out', out])
   const others = verdictsOf(report(out)).filter(v => v.result !== 'pass')
-  expect(others.map(v => v.lacks ?? v)).toEqual(['crash-points'])
+  expect(others.map(v => v.lacks ?? v)).toEqual(['crash-points', 'power-loss'])
   expect(run.code).toBe(0)
   expect(report(out).cluster).toMatchObject({scratch: true, nodes: 3, engine: 'kafka'})
 })

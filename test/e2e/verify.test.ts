@@ -22,11 +22,11 @@ const failing = (r: Report) => verdicts(r).filter(v => v.result === 'fail')
 describe('verify recovery', () => {
   it('the sound build passes every check, and prints a line for each step', async () => {
     const done = await home.run(['verify', 'recovery', '--seed', SEED])
-    expect(`${done.stdout}\n${done.stderr}`).toMatch(/101 passed, 0 failed, 0 unknown/)
+    expect(`${done.stdout}\n${done.stderr}`).toMatch(/122 passed, 0 failed, 0 unknown/)
     expect(done.code).toBe(0)
     expect(withoutProgress(done.stderr)).toBe('')
     const printed = done.stdout.trimEnd().split('\n')
-    const lines = printed.filter(line => !line.includes('leave out waits for a CPU'))
+    const lines = printed.filter(line => !/leave out waits for a CPU|power losses? removed/.test(line))
     expect(lines[0]).toBe(`recovery on a temporary cluster: 3 nodes, embedded, seed ${SEED} (default is not touched)`)
     expect(lines[1]).toMatch(/^PASS {2}1 {2}follower killed, rejoins {6}\d+ checks +\d+\.\d s +rejoin \d+\.\d s$/)
     expect(lines[2]).toMatch(
@@ -39,22 +39,23 @@ describe('verify recovery', () => {
       ['crash during a snapshot', /^n\d at snapshot\.rename\.before$/],
       ['all killed, all restarted', /^leader after \d+\.\d s$/],
       ['all killed during recovery', /^last kill \d+ ms into the start$/],
+      ['power loss on all nodes', /^/],
       ['every acknowledged write', /^[\d,]+ acknowledged: 0 lost, 0 duplicated, 0 reordered$/],
     ]
     for (const [i, [title, note]] of steps.entries()) {
       const line = lines[3 + i]
-      expect(line).toMatch(new RegExp(`^PASS {2}${3 + i} {2}${title.padEnd(28)} {2}\\d+ checks +\\d+\\.\\d s`))
+      expect(line).toMatch(new RegExp(`^PASS {2}${`${3 + i}`.padEnd(3)}${title.padEnd(28)} {2}\\d+ checks +\\d+\\.\\d s`))
       expect(line.replace(/^.* checks +\S+ s */, '')).toMatch(note)
     }
-    expect(lines[10]).toMatch(
-      /^PASS {2}10 replicas compared +1 check .* (\d+) of \1 replicas of \d+ partitions compared/,
+    expect(lines[11]).toMatch(
+      /^PASS {2}11 replicas compared +1 check .* (\d+) of \1 replicas of \d+ partitions compared/,
     )
-    expect(lines[11]).toBe('      BEFORE (disk)             AFTER (node)')
+    expect(lines[12]).toBe('      BEFORE (disk)             AFTER (node), metadata log')
     for (const n of [1, 2, 3])
-      expect(lines[11 + n]).toMatch(new RegExp(`^n${n} {4}(term \\d+ vote \\d+ commit \\d+) +\\1 +same$`))
-    expect(lines[15]).toBe('report ~/.local/state/chronik/runs/latest/report.html (chronik report open)')
-    expect(lines[16]).toMatch(
-      /^101 passed, 0 failed, 0 unknown {4}\d+\.\d s {4}based on client history, Raft state and disk contents$/,
+      expect(lines[12 + n]).toMatch(new RegExp(`^n${n} {4}(term \\d+ vote \\d+ commit \\d+) +\\1 +same$`))
+    expect(lines[16]).toBe('report ~/.local/state/chronik/runs/latest/report.html (chronik report open)')
+    expect(lines[17]).toMatch(
+      /^122 passed, 0 failed, 0 unknown {4}\d+\.\d s {4}based on client history, Raft state and disk contents$/,
     )
     const r = report()
     expect(r).toMatchObject({result: 'pass', exitCode: 0, seed: SEED, interrupted: false, suite: 'recovery', phase: 4})
