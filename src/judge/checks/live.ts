@@ -29,15 +29,19 @@ export const oneLeaderATerm = defineCheck({
   source: 'Raft state',
   needs: ['raft-state'],
   evidence: ['changes'],
-  judge: ({changes}, about) => {
+  judge: (e, about) => {
     const expected = 'no two nodes lead the same group in the same term'
+    const permissions = new Permissions(e, about)
+    // Any node may have voted for both.
+    const mayElectAgain = (first: PushedChange, second: PushedChange): boolean =>
+      about.nodes.some(node => permissions.mayForgetVote(node, first.atMs, second.atMs))
     const leaders = new Map<string, PushedChange>()
     const twice: Array<[PushedChange, PushedChange]> = []
-    for (const change of changes) {
+    for (const change of e.changes) {
       if (change.role !== 'leader') continue
       const key = `${change.group} ${change.term}`
       const known = leaders.get(key)
-      if (!known) leaders.set(key, change)
+      if (!known || mayElectAgain(known, change)) leaders.set(key, change)
       else if (known.node !== change.node) twice.push([known, change])
     }
     if (leaders.size === 0)
@@ -121,10 +125,18 @@ export const termNeverFalls = defineCheck({
     const kept = new Map<string, TermSeen>()
     const falls: Array<{node: NodeId; text: string}> = []
     const mayStartAnew = startsAnew(e, about)
-    for (const s of withoutLateReports(termsSeen(e))) {
+    const permissions = new Permissions(e, about)
+    const seen = withoutLateReports(termsSeen(e))
+    const firstSeenMs = ({node, group, term, atMs}: TermSeen): number =>
+      seen.find(s => s.node === node && s.group === group && s.term === term)?.atMs ?? atMs
+    const mayHaveLost = (known: TermSeen, s: TermSeen): boolean =>
+      s.term < known.term &&
+      s.incarnation !== known.incarnation &&
+      permissions.mayForgetVote(s.node, firstSeenMs(known), s.atMs)
+    for (const s of seen) {
       const key = `${s.node} ${s.group}`
       const known = newest.get(key)
-      if (known && mayStartAnew(known, s)) {
+      if (known && (mayStartAnew(known, s) || mayHaveLost(known, s))) {
         newest.delete(key)
         kept.delete(key)
       }

@@ -55,7 +55,7 @@ function followVotes(e: Evidence, about: About): {changed: ChangedVote[]; votes:
     if (voted.incarnation === later.incarnation) return true
     const binding = terms.latestOf(voted.node)
     const isBinding = binding?.term === voted.term && binding.vote === voted.vote
-    return isBinding && !permissions.mayForgetVote(voted.node, binding.atMs)
+    return isBinding && !permissions.mayForgetVote(voted.node, binding.atMs, later.atMs)
   }
 
   for (const change of withoutLateReports(e.changes)) {

@@ -154,15 +154,16 @@ export class Permissions {
   }
 
   /**
-   * A node has forgotten a term or a vote on which it had acted by this time. An engine without fsynced metadata may
-   * store them with it, and so lose them if a later power loss of that node has removed data as old as that.
+   * A node has forgotten a term or a vote on which it had acted by `actedAtMs`. An engine without fsynced metadata may
+   * store them with it, and so lose them if a power loss of that node in between has removed data as old as that.
    */
-  mayForgetVote(node: NodeId, actedAtMs: number): boolean {
+  mayForgetVote(node: NodeId, actedAtMs: number, forgottenByMs = Infinity): boolean {
     const {unsynced} = this.#promise
     if (!unsynced || unsynced.exceptVotes || !this.#about.engine?.rules.createsBeforeFsync) return false
     return this.#evidence.faults.some(
-      ({atMs, removed = []}) =>
-        atMs >= actedAtMs &&
+      ({atMs, doneAtMs = atMs, removed = []}) =>
+        doneAtMs >= actedAtMs &&
+        atMs <= forgottenByMs &&
         removed.some(r => r.node === node && removedAnything(r) && atMs - (r.ageMs ?? Infinity) <= actedAtMs),
     )
   }
