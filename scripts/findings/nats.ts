@@ -158,6 +158,15 @@ export const NATS: readonly Finding[] = [
     control: {text: '2.10.23 has both fixes'},
   },
   {
+    id: 'nats-cleared-vote',
+    program: 'NATS 2.10.17',
+    kind: 'known',
+    text: 'A leader that steps down, as at a clean stop, clears its vote without a new term. It can then vote again in that term.',
+    upstream: 'nats-server 7698 (Maurice van Veen)',
+    search: 'verify crash-points -e nats@2.10.17',
+    control: {text: '2.11.12 and 2.12.4 have the fix'},
+  },
+  {
     id: 'nats-lost-stream',
     program: 'NATS 2.10.22',
     kind: 'known',
