@@ -111,7 +111,8 @@ export function describeRemedies({broker, scenarios, deploy, cases}: Suite): voi
      */
     async function pasteUntilDone(script: string): Promise<void> {
       const failed = mkdtempSync(join(work, 'failed-'))
-      const prelude = `flaky() {
+      const prelude = `sleep() { :; }
+      flaky() {
         command "$@" || return
         echo "$*" | grep -Eq ' (member (add|remove)|restore|stream (add|rm)|[a-z]+_member|forget_[a-z_]+|join_cluster) ' &&
           ! echo "$*" | grep -q -e --help || return 0

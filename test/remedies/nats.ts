@@ -112,7 +112,7 @@ export async function deployNats(dirs: string[], work: string): Promise<Deployme
     HOME: work,
     XDG_CONFIG_HOME: work,
     XDG_STATE_HOME: work,
-    NATS_URL: `nats://${HOST}:${ports[0]}`,
+    NATS_URL: dirs.map((_, i) => `nats://${HOST}:${ports[3 * i]}`).join(),
     NATS_TIMEOUT: '30s',
     BACKUP: join(work, 'backup'),
   }

@@ -86,11 +86,14 @@ export function all(commands: readonly Command[]): Command {
   )
 }
 
-/** Runs `command` only if the output of `query` has a line that matches, or only if it has none. Either may fail. */
+/**
+ * Runs `command` only if the output of `query` has a line that matches, or only if it has none. Either may fail.
+ * `pattern`: options of grep, with `-e`. One more line always matches, so that a failure does not count as no match.
+ */
 export function ifListed(query: Command, pattern: Command, listed: boolean, command: Command): Command {
-  const count = sh`$(printf '%s\\n' "$list" | grep -c ${pattern})`
+  const count = sh`$(printf '%s\\n' "$list" 'the end' | \tgrep -c ${pattern} -e 'the end')`
   const [none, any] = listed ? [sh`:`, command] : [command, sh`:`]
-  return sh`list=$(${query}) &&\ncase ${count} in\n  0) ${none};;\n  [1-9]*) ${any};;\n  *) false;;\nesac`
+  return sh`list=$(${query}) &&\ncase ${count} in\n  '' | 0) false;;\n  1) ${none};;\n  *) ${any};;\nesac`
 }
 
 /** "Set A and B.", for those of the values that the files do not show. */
@@ -122,6 +125,16 @@ export function emptyDirectory(dir: string): Command {
 /** The format with which `printf` writes these bytes. */
 export function octal(bytes: Uint8Array): string {
   return [...bytes].map(byte => `\\${byte.toString(8)}`).join('')
+}
+
+/** The bytes go through a file, because a pipeline would hide a failure of its first command. */
+export function overwrite(file: string, at: number, bytes: Uint8Array): Command {
+  const source = sh`${COPY}.bytes`
+  return all([
+    sh`printf ${octal(bytes)} > ${source}`,
+    sh`dd if=${source} bs=1 seek=${at} conv=notrunc \tof=${file}`,
+    sh`rm -f ${source}`,
+  ])
 }
 
 /** Rewrites a file below `dir` from its counterpart in the copy, without these ranges of bytes. */

@@ -93,7 +93,7 @@ export function stepsOf<Damage extends DamagedFile, Node extends DamagedNode>(
     if (!steps.has(key)) steps.set(key, stepOf(parts, node, dir))
   }
   const worst = ({remedies: ids = []}: NextStep): number => remedies.findLastIndex(({id}) => ids.includes(id))
-  const inUse = inUseSentence(node.dir, node.broker)
+  const inUse = inUseSentence(node.dir, 'Stop the node and its automatic restarts, and verify again.', node.broker)
   return [...steps.values()].sort((a, b) => worst(a) - worst(b)).map(step => (inUse ? {...step, inUse} : step))
 }
 

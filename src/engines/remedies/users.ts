@@ -64,17 +64,25 @@ function byName(dir: string, {name, configured}: BrokerProcess): Command {
   done 2> /dev/null`
 }
 
-/** Undefined if no process is found. */
-export function inUseSentence(dir: string, broker: BrokerProcess | undefined): string | undefined {
-  const input = `${usersFunction(dir, broker).text.replaceAll('\t', ' ')}\nusers_of\n`
-  const {stdout} = spawnSync('sh', {input, encoding: 'utf8', timeout: TIMEOUT_MS})
-  const found = distinct(`${stdout ?? ''}`.split('\n')).filter(line => /^\??\d+$|^unknown$/.test(line))
-  const certain = found.filter(line => !line.startsWith('?'))
+/** The input for `sh` whose output `usersIn` reads. */
+export function usersScript(dir: string, broker?: BrokerProcess): string {
+  return `${usersFunction(dir, broker).text.replaceAll('\t', ' ')}\nusers_of\n`
+}
+
+/** Process IDs, or `unknown` for the holder of a lock in another PID namespace. */
+export function usersIn(output: string): {certain: string[]; possible: string[]} {
+  const lines = distinct(output.split('\n'))
+  return {
+    certain: lines.filter(line => /^(\d+|unknown)$/.test(line)),
+    possible: lines.flatMap(line => /^\?(\d+)$/.exec(line)?.[1] ?? []),
+  }
+}
+
+/** Names the processes that use `dir`, and ends with `advice`. Undefined if none is found. */
+export function inUseSentence(dir: string, advice: string, broker?: BrokerProcess): string | undefined {
+  const {stdout} = spawnSync('sh', {input: usersScript(dir, broker), encoding: 'utf8', timeout: TIMEOUT_MS})
+  const {certain, possible} = usersIn(stdout ?? '')
+  const found = certain.length > 0 ? certain : possible
   if (found.length === 0) return undefined
-  const ids = (certain.length > 0 ? certain : found).flatMap(line => /\d+/.exec(line)?.[0] ?? [])
-  const which = ids.length > 0 ? ` (PID ${some(ids)})` : ''
-  return (
-    `A running process${which} ${certain.length > 0 ? 'uses' : 'may use'} ${dir}. Stop the node and its automatic ` +
-    'restarts, and verify again.'
-  )
+  return `A running process (PID ${some(found)}) ${certain.length > 0 ? 'uses' : 'may use'} ${dir}. ${advice}`
 }

@@ -17,6 +17,7 @@ import {ASIDE} from '../faults/damage-file.ts'
 import {sync, writeRebuild} from '../files/node-folder.ts'
 import type {NodeHandle} from '../processes/node-handle.ts'
 import {knownBy, type ListingContext, repairListing} from './group-list.ts'
+import {requireRoom, requireUnused} from './preconditions.ts'
 
 const POLL_MS = 50
 const TOPIC_FILE = 'topic.json'
@@ -47,6 +48,7 @@ export async function repairNode(
   if (n.running) await w.stop(n)
   let facts: Fact[]
   try {
+    await requireUnused(n, w.leaderWithinMs)
     facts = await repairListing(n, w)
   } catch (error) {
     // Nothing was changed, so the node is started again.
@@ -72,6 +74,10 @@ export async function repairNode(
   try {
     const found = await Promise.all(groups.map(group => rebuildFor(group, node, w)))
     rebuilds = found.filter(rebuild => rebuild !== 'deleted')
+    requireRoom(
+      n,
+      rebuilds.map(({group}) => group),
+    )
   } catch (error) {
     // Nothing was changed, so the node is started again.
     if (told.length > 0) await w.start(n)
@@ -81,9 +87,11 @@ export async function repairNode(
   for (const rebuild of rebuilds) {
     const found = damaged.find(g => g.group === rebuild.group)?.damage[0]
     const topicFile = topicFileOf(dataDir, rebuild.group)
-    const aside = moveAside(w, node, dataDir, rebuild)
-    // Without this file, and with only logs that are being rebuilt, the node writes it again.
+    const aside = newAside(w, node, rebuild.group)
+    // Without this file, and with only logs that are being rebuilt, the node writes it again. It goes first, because a
+    // repetition would not check it for a log that has its rebuild file.
     if (invalid.delete(topicFile)) putTopicFileAside(join(dataDir, topicFile), aside)
+    moveAside(dataDir, rebuild, aside)
     const damage = found && {file: found.file, at: found.at, why: found.why}
     facts.push({fact: 'moved aside', node, group: rebuild.group, damage, to: aside})
     w.journal.add(
@@ -182,17 +190,23 @@ function putTopicFileAside(path: string, aside: string): void {
   sync(dirname(path))
 }
 
+/** Creates a folder for a log's files. A repair that has failed may have left the originals under the same name. */
+function newAside({dir, journal}: RepairContext, node: NodeId, group: GroupName): string {
+  const {topic, partition} = splitGroupName(group)
+  const first = join(dir, ASIDE, `n${node}-${journal.number + 1}-${topic}-${partition}`)
+  let aside = first
+  for (let attempt = 2; existsSync(aside); attempt++) aside = `${first}.${attempt}`
+  mkdirSync(aside, {recursive: true, mode: 0o700})
+  return aside
+}
+
 /** Moves the whole directory to `aside`, and creates a new one with only the rebuild file. Durable on return. */
-function moveAside({dir, journal}: RepairContext, node: NodeId, dataDir: string, rebuild: Rebuild): string {
-  const {topic, partition} = splitGroupName(rebuild.group)
+function moveAside(dataDir: string, rebuild: Rebuild, aside: string): void {
   const place = groupPlaces(nodeFiles, dataDir).find(p => p.group === rebuild.group)
   const from = place?.dir ?? join(dataDir, 'wal', rebuild.group)
-  const aside = join(dir, ASIDE, `n${node}-${journal.number + 1}-${topic}-${partition}`)
-  mkdirSync(aside, {recursive: true, mode: 0o700})
   if (existsSync(from)) renameSync(from, join(aside, 'log'))
   if (place && existsSync(place.snapshotDir)) renameSync(place.snapshotDir, join(aside, 'snapshots'))
   writeRebuild(dataDir, from, rebuild)
-  return aside
 }
 
 /** `rebuilt`: those of these groups that still exist. `left`: those of them that did not catch up in time. */

@@ -1,5 +1,7 @@
-import {existsSync, mkdirSync, readdirSync, readFileSync} from 'node:fs'
-import {afterEach, beforeEach, describe, expect, it} from 'vitest'
+import {spawn} from 'node:child_process'
+import {once} from 'node:events'
+import {existsSync, mkdirSync, readdirSync, readFileSync, rmSync, statSync} from 'node:fs'
+import {afterEach, beforeEach, describe, expect, it, onTestFinished, vi} from 'vitest'
 import {utf8} from '../../../src/base/bytes.ts'
 import {describeFact} from '../../../src/contracts/describe-facts.ts'
 import type {GroupState} from '../../../src/contracts/node-state.ts'
@@ -7,6 +9,24 @@ import {Journal} from '../../../src/supervisor/journal.ts'
 import type {NodeHandle} from '../../../src/supervisor/processes/node-handle.ts'
 import {type RepairContext, repairNode} from '../../../src/supervisor/repair/repair.ts'
 import {Folder, listing, SegmentBuilder} from '../../inspect/fixtures.ts'
+
+/** The change of a file that finds `callsLeft` at 1 fails. */
+const disk = vi.hoisted(() => ({callsLeft: 0, failsAfterEffect: false, isFull: false}))
+vi.mock('node:fs', async original => {
+  const fs = await original<typeof import('node:fs')>()
+  const changes = (['copyFileSync', 'fsyncSync', 'mkdirSync', 'renameSync', 'writeFileSync'] as const).map(name => [
+    name,
+    (...args: unknown[]) => {
+      const call = (): unknown => Reflect.apply(fs[name], fs, args)
+      if (--disk.callsLeft !== 0) return call()
+      if (disk.failsAfterEffect) call()
+      else if (name === 'writeFileSync') fs.writeFileSync(`${args[0]}`, '')
+      throw new Error('EIO')
+    },
+  ])
+  const statfsSync = (path: string) => ({...fs.statfsSync(path), ...(disk.isFull && {bavail: 0})})
+  return {...fs, ...Object.fromEntries(changes), statfsSync}
+})
 
 const GROUP = '__raft_metadata/0'
 const DIR = 'node2/wal/__meta/__raft_metadata/0'
@@ -22,7 +42,10 @@ beforeEach(() => {
   folder.write('node2/groups.log', listing(GROUP))
   mkdirSync(folder.path('node1'))
 })
-afterEach(() => folder.remove())
+afterEach(() => {
+  Object.assign(disk, {callsLeft: 0, isFull: false})
+  folder.remove()
+})
 
 type Said = Partial<GroupState> | undefined
 
@@ -285,5 +308,75 @@ describe('repair of a damaged groups.log', () => {
     const w = others([GROUP, 'orders/0'])
     const done = await repair(w.nodes[1], BY, w)
     expect(done.lines.join()).not.toContain('rewritten')
+  })
+})
+
+describe('a repair that cannot be done now', () => {
+  it.skipIf(process.platform !== 'linux')(
+    'changes nothing while another process has a file open (skipped unless Linux)',
+    async () => {
+      const user = spawn('sh', ['-c', 'exec 3>> "$0"; echo; read _', folder.path(`${DIR}/wal_0_0.log`)])
+      onTestFinished(() => void user.kill())
+      await once(user.stdout, 'data')
+      const w = world({1: follower, 3: leader})
+      await expect(repair(w.nodes[1], BY, w)).rejects.toMatchObject({
+        exitCode: 5,
+        message: expect.stringContaining(`${user.pid}`),
+      })
+      expect([files(), w.calls]).toEqual([['wal_0_0.log'], ['stop', 'start false']])
+    },
+  )
+
+  it('changes nothing without room for the rebuilt log', async () => {
+    disk.isFull = true
+    const w = world({1: follower, 3: leader})
+    await expect(repair(w.nodes[1], BY, w)).rejects.toMatchObject({exitCode: 4})
+    expect([files(), w.calls]).toEqual([['wal_0_0.log'], ['stop', 'start false']])
+  })
+})
+
+describe('a repair after a failure of any change', () => {
+  const GROUPS = [GROUP, 'orders/0']
+  const contents = (name: string): Array<[string, string]> =>
+    readdirSync(folder.path(name), {recursive: true, encoding: 'utf8'})
+      .filter(file => statSync(folder.path(`${name}/${file}`)).isFile())
+      .sort()
+      .map(file => [file, readFileSync(folder.path(`${name}/${file}`), 'latin1')])
+
+  /** Returns the contents of the files that a repair must keep. */
+  function damageEverything(): string[] {
+    for (const name of ['node2', 'aside']) rmSync(folder.path(name), {recursive: true, force: true})
+    const [log, line] = [new SegmentBuilder().head().entry(1).entry(1).entry(1).bytes(), listing('orders/0')]
+    log[700] ^= 1
+    line[12] ^= 1
+    folder.write(`${DIR}/wal_0_0.log`, log)
+    folder.write(`${DIR}/../snapshots/snapshot_1_1.snap`, utf8('snapshot'))
+    folder.write('node2/wal/orders/0/wal_0_0.log', new SegmentBuilder('orders').head().entry(1).bytes())
+    folder.write('node2/wal/orders/topic.json', utf8('{"format'))
+    folder.write('node2/groups.log', line, listing(GROUP))
+    const damaged = contents('node2').map(([, content]) => content)
+    folder.write('node2/node.json', utf8('{}'))
+    return damaged
+  }
+
+  it.each(['before', 'after'])('%s its effect ends like an undisturbed one', {
+    timeout: 120_000,
+    tags: 'long',
+  }, async when => {
+    const attempt = async (w = others(GROUPS)) => (await repair(w.nodes[1], BY, w)).effect
+    damageEverything()
+    disk.callsLeft = 0
+    await attempt()
+    const [calls, expected] = [-disk.callsLeft, contents('node2')]
+    expect(calls).toBeGreaterThan(10)
+    for (let nth = 1; nth <= calls; nth++) {
+      const damaged = damageEverything()
+      const w = others(GROUPS)
+      Object.assign(disk, {callsLeft: nth, failsAfterEffect: when === 'after'})
+      await attempt(w).catch(() => attempt(w))
+      disk.callsLeft = 0
+      expect(contents('node2'), `call ${nth}`).toEqual(expected)
+      expect(contents('aside').map(([, content]) => content)).toEqual(expect.arrayContaining(damaged))
+    }
   })
 })

@@ -5,6 +5,7 @@ import {countWithCommas} from '../../../base/plural.ts'
 import {formatCount} from '../../../base/units.ts'
 import type {NextStep} from '../../../engines/api.ts'
 import {LOST_FSYNC, stated} from '../../../engines/remedies/loss.ts'
+import {inUseSentence} from '../../../engines/remedies/users.ts'
 import {readSettled} from '../../../inspect/reread.ts'
 import type {SidecarCheck} from '../../../inspect/sidecar.ts'
 import {emptyCheck, type Phantoms, type SegmentCheck, type SnapshotCheck, verifyGroup} from '../../../inspect/verify.ts'
@@ -103,7 +104,7 @@ function fileOf(source: WalSource, check: CheckedSegment | SidecarCheck | Snapsh
 }
 
 /** A repair also starts the node, and so deals with torn writes too. */
-function stepsFor({node}: WalSource, files: readonly CheckedFile[], inspection: Inspection): NextStep[] {
+function stepsFor({node, root}: WalSource, files: readonly CheckedFile[], inspection: Inspection): NextStep[] {
   const has = (verdict: Verdict): boolean => files.some(file => file.verdict === verdict)
   if (has('CORRUPT')) {
     // chronik repair changes a node of a cluster, not the path that was named.
@@ -112,7 +113,8 @@ function stepsFor({node}: WalSource, files: readonly CheckedFile[], inspection: 
       'The node refuses a corrupt log. If the other replicas have a leader, rebuild the log from them' +
       `${command ? '' : ', with chronik repair and the number of the node'}. That keeps the corrupt files.`
     const commands = command === undefined ? undefined : [inspection.hint?.(command) ?? command]
-    return [{text, commands, ...stated([{kind: 'none', what: 'committed entry'}])}]
+    const inUse = inUseSentence(root, 'chronik repair stops the node, and refuses while any other process remains.')
+    return [{text, commands, inUse, ...stated([{kind: 'none', what: 'committed entry'}])}]
   }
   if (!has('TORN')) return []
   const text = 'Start the node. It truncates a torn write by itself.'

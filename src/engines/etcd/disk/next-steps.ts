@@ -144,8 +144,8 @@ export const REMEDIES: ReadonlyArray<Remedy<DiskProblem, Node>> = [
       whileStopped: [...isOwnCluster(node), othersAreHealthy(node)],
       atFirst: [isListedMember(node)],
       stopped: [
-        ifListed(MEMBER_LIST, sh`^${node.id},`, true, sh`${ETCDCTL} member remove ${node.id}`),
-        ifListed(MEMBER_LIST, sh`-F ', '${node.urls},`, false, addMember(node)),
+        ifListed(MEMBER_LIST, sh`-e ^${node.id},`, true, sh`${ETCDCTL} member remove ${node.id}`),
+        ifListed(MEMBER_LIST, sh`-F -e ', '${node.urls},`, false, addMember(node)),
         ...dataDirs(node).map(emptyDirectory),
       ],
     }),

@@ -36,15 +36,18 @@ export function othersLead(damaged: readonly string[], nodeId: number | undefine
 }
 
 /** Apache's distribution names its tools with `.sh`, and Confluent's without. */
-function pathOf(name: string): Command {
-  return sh`command -v ${`${name}.sh`} || \tcommand -v ${name}`
+function programOf(name: string): Command {
+  return sh`"$(command -v ${`${name}.sh`} > /dev/null && \techo ${`${name}.sh`} || echo ${name})"`
 }
 
 function isInstalled(name: string): Check {
-  return {test: sh`{ ${pathOf(name)}; } > /dev/null`, failure: `${name}.sh is not on PATH.`}
+  return {
+    test: sh`command -v ${`${name}.sh`} > /dev/null || \tcommand -v ${name} > /dev/null`,
+    failure: `${name}.sh is not on PATH.`,
+  }
 }
 
 function tool(name: string): Command {
   const config = sh`\${COMMAND_CONFIG:+--command-config "$COMMAND_CONFIG"}`
-  return sh`"$(${pathOf(name)})" --bootstrap-server ${BOOTSTRAP} \t${config}`
+  return sh`${programOf(name)} --bootstrap-server ${BOOTSTRAP} \t${config}`
 }

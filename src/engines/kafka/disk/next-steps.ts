@@ -7,7 +7,7 @@ import {
   type Command,
   type Commands,
   cutOut,
-  octal,
+  overwrite,
   removeFile,
   removeTree,
   sh,
@@ -45,7 +45,7 @@ export const REMEDIES: ReadonlyArray<Remedy<KafkaDamage, Node>> = [
       stopped: distinct(damages.flatMap(({wrongOffset}) => wrongOffset ?? [])).map(({file, at, offset}) => {
         const bytes = Buffer.alloc(8)
         bytes.writeBigUInt64BE(BigInt(offset))
-        return sh`printf ${octal(bytes)} | dd bs=1 seek=${at} conv=notrunc \tof=${file}`
+        return overwrite(file, at, bytes)
       }),
       dependsOn: distinct(damages.flatMap(({wrongOffset}) => wrongOffset?.file ?? [])),
     }),

@@ -13,7 +13,7 @@ export interface Queue {
 
 /** Matches the node in the output of `MEMBERS`. */
 export function memberPattern(node: string): Command {
-  return sh`-E ${`(^|[[, '])${node.replaceAll('.', '\\.')}([], ']|$)`}`
+  return sh`-E -e ${`(^|[[, '])${node.replaceAll('.', '\\.')}([], ']|$)`}`
 }
 
 export function isMember(node: string): Check {

@@ -12,6 +12,7 @@ import {
   ifListed,
   isInstalled,
   isWritable,
+  overwrite,
   removeFile,
   sh,
   Variable,
@@ -336,7 +337,7 @@ function firstBytes(damages: readonly RabbitmqDamage[]): Map<string, number> {
 }
 
 function writeHeader(file: string): Command {
-  return sh`printf ${String.raw`RAWA\001`} | dd conv=notrunc of=${file}`
+  return overwrite(file, 0, Buffer.from('RAWA\x01'))
 }
 
 /** An entry of a quorum queue is a message or an acknowledgement. */
