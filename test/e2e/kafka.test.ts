@@ -110,7 +110,9 @@ describe('real Apache Kafka', {timeout: 1_200_000}, () => {
     expect(run.code, run.stdout).toBe(0)
     const all = verdictsOf(report(out))
     expect(all.filter(v => v.result === 'fail')).toEqual([])
-    expect(new Set(all.flatMap(v => (v.lacks === 'per-node-state' ? v.check : [])))).toEqual(new Set(['L2', 'L2v', 'L3']))
+    expect(new Set(all.flatMap(v => (v.lacks === 'per-node-state' ? v.check : [])))).toEqual(
+      new Set(['L2', 'L2v', 'L3']),
+    )
     await home.ok('cluster', 'purge', '-c', 'seen', '--yes')
     await home.ok('cluster', 'purge', '-c', 'far', '--yes')
   })

@@ -44,7 +44,9 @@ describe('verify recovery', () => {
     ]
     for (const [i, [title, note]] of steps.entries()) {
       const line = lines[3 + i]
-      expect(line).toMatch(new RegExp(`^PASS {2}${`${3 + i}`.padEnd(3)}${title.padEnd(28)} {2}\\d+ checks +\\d+\\.\\d s`))
+      expect(line).toMatch(
+        new RegExp(`^PASS {2}${`${3 + i}`.padEnd(3)}${title.padEnd(28)} {2}\\d+ checks +\\d+\\.\\d s`),
+      )
       expect(line.replace(/^.* checks +\S+ s */, '')).toMatch(note)
     }
     expect(lines[11]).toMatch(

@@ -3,7 +3,7 @@ import {testRelease} from './test-release.ts'
 
 testRelease('etcd 3.4', {
   install: async () => `--engine etcd --binary ${await oldEtcd()}`,
-  searchFor: '45s',
+  searchFor: '120s',
   bugs: [
     {
       name: 'etcd 13676: a start does not load the leases with negative ids',

@@ -8,7 +8,7 @@ testRelease(`Kafka ${RELEASE}`, {
     await installKafka(() => {}, RELEASE)
     return `--engine kafka@${RELEASE}`
   },
-  searchFor: '120s',
+  searchFor: '180s',
   bugs: [
     {name: 'kafka-isolated-leader', explains: ({title}) => title === 'the isolated leader steps down'},
     {

@@ -9,13 +9,20 @@ testRelease(`NATS ${release}`, {
     await installProgram(NATS_SERVER, {options: {release}, log() {}})
     return `--engine nats@${release}`
   },
-  searchFor: '60s',
+  searchFor: '120s',
   bugs: [
     {
       // After that, Raft guarantees nothing. A poll can miss the reset to term 0, but the server logs it.
       name: 'nats-falling-term',
       explains: (_, {failures, logs}) =>
         failures.some(({check}) => check === 'L2') || logs.includes('Resetting WAL state'),
+    },
+    {name: 'nats-cleared-vote', explains: ({check}) => check === 'L2v'},
+    {name: 'nats-lost-retry', explains: ({check}) => check === 'W-retries'},
+    {
+      // Each search meets other ones, such as a cleared vote or a deleted consumer that returns. Some sites must pass.
+      name: 'bugs of recovery',
+      explains: ({crash}) => crash !== undefined,
     },
     {name: 'nats-lost-stream', explains: ({seen = ''}) => /\bnewest-\w+\/0 .*(no longer exists|ends at 0)/.test(seen)},
     {

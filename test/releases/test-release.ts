@@ -22,7 +22,7 @@ export interface KnownBug {
 export interface Release {
   /** Installs it, and returns the flags that select it. */
   install(): Promise<string>
-  /** The time in which a crash search checks its first states. */
+  /** Enough time for a crash search to check its first states, also on a busy machine. */
   searchFor: string
   bugs: readonly KnownBug[]
   /** Does a known bug explain that a running node's term and vote differ from those on its disk? */
@@ -56,12 +56,15 @@ export function testRelease(name: string, {install, searchFor, bugs, explainsHar
       const run = {failures, logs: logsIn(out)}
       const unexplained = failures.filter(one => !one.crash?.known && !bugs.some(bug => bug.explains(one, run)))
       expect(unexplained.map(titleOf), output).toEqual([])
-      // Further symptoms of a known bug stay undecided if the time ends before they have been shrunk.
-      const isExpected = ({kind, reason}: OpenItem): boolean =>
+      // With --fail-fast, the differences that follow the first finding are not investigated.
+      const isCutShort = ({kind, reason}: OpenItem): boolean =>
         reason === 'out of time' || (kind === 'difference' && failures.length > 0)
-      const open = (report.open ?? []).filter(item => !isExpected(item))
-      expect(open, output).toEqual([])
-      expect(code, output).toBe(failures.length > 0 ? EXIT.failed : report.partial ? EXIT.unknown : EXIT.ok)
+      const {open = []} = report
+      expect(
+        open.filter(item => !isCutShort(item)),
+        output,
+      ).toEqual([])
+      expect(code, output).toBe(failures.length > 0 ? EXIT.failed : open.length > 0 ? EXIT.unknown : EXIT.ok)
       return report
     }
 
@@ -81,7 +84,8 @@ export function testRelease(name: string, {install, searchFor, bugs, explainsHar
     })
 
     it('compares the states of generated calls', async () => {
-      const report = await verify(`restart --for ${searchFor} --jobs 1`)
+      // An old release has many such bugs. The seed decides the first, and the machine's speed how many are found.
+      const report = await verify(`restart --for ${searchFor} --jobs 1 --fail-fast`)
       const counts = checksOf(report).findLast(check => check.restartCounts)?.restartCounts
       expect(counts?.comparisons).toBeGreaterThan(0)
       expect(counts?.unknown).toBe(0)
