@@ -138,7 +138,7 @@ export interface FilePosition {
 interface DiskItem extends FilePosition {
   /** The text that `wal dump` shows. */
   summary?: string
-  /** What `wal diff` compares between replicas. Default: `summary`. */
+  /** What `wal diff` compares between replicas. Without it, or a record's `value`, they never count as identical. */
   content?: Uint8Array | string
 }
 
@@ -287,7 +287,7 @@ export interface Durability {
   acknowledged: 'fsynced' | 'in-page-cache'
   /** The replicas that have it. `isr`: all in-sync replicas, and at least min.insync.replicas. Default: `majority`. */
   replicas?: 'majority' | 'isr'
-  /** The same as `acknowledged`, for the creation of a topic. Default: `fsynced`. */
+  /** The same as `acknowledged`, for the creation of a topic, and for terms and votes. Default: `fsynced`. */
   metadata?: 'fsynced' | 'in-page-cache'
   /** The setting that changes `in-page-cache` to `fsynced`. */
   fsyncSetting?: FsyncSetting

@@ -382,13 +382,9 @@ export class LabRun extends StepRecorder implements LabContext {
     }
   }
 
-  /**
-   * So does a broken invariant of Raft. A lab that has destroyed stored state, by damage or by a power loss that the
-   * engine does not promise to survive, has to say itself which invariants still hold.
-   */
+  /** So does a broken invariant of Raft. A lab that has damaged a disk has to say itself which ones still hold. */
   #judgeUncheckedStates(): void {
-    const lostUnsynced = this.#about().promise?.unsynced && this.#book.evidence.faults.some(({removed}) => removed)
-    if (!this.#hasFailed && !this.#wasDamaged() && !lostUnsynced) this.#addFailed(RAFT_INVARIANTS)
+    if (!this.#hasFailed && !this.#wasDamaged()) this.#addFailed(RAFT_INVARIANTS)
   }
 
   get #hasFailed(): boolean {

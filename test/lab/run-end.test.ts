@@ -23,14 +23,18 @@ it('a broken invariant fails a lab that has not asked for its check', async () =
   expect(results()).toEqual(['E pass', 'L1 fail'])
 })
 
-const removed = [{node: 1, bytes: 1}]
+const removed = [{node: 1, bytes: 1, changes: 1}]
+const UNSYNCED = {promise: {unsynced: {exceptTopics: []}}}
+const UNSYNCED_VOTES = {...UNSYNCED, engine: {rules: {createsBeforeFsync: true}}}
+const powerLoss = {what: 'power loss', removed, atMs: change(1).atMs}
 
 it.each([
-  ['has wiped a disk', {what: 'wipe'}, undefined, []],
-  ['has cut the power without a promise', {what: 'power loss', removed}, {unsynced: {exceptTopics: []}}, []],
-  ['has cut the power despite a promise', {what: 'power loss', removed}, {}, ['L1 fail']],
-])('if the lab %s, the run ends accordingly', (_, injected, promise, expected) => {
-  const {book, run, results} = brokenRun({promise})
+  ['has wiped a disk', {what: 'wipe'}, {}, []],
+  ['has cut the power, and votes are not fsynced', powerLoss, UNSYNCED_VOTES, []],
+  ['has cut the power, and only records are not fsynced', powerLoss, UNSYNCED, ['L1 fail']],
+  ['has cut the power, and everything is fsynced', powerLoss, {promise: {}}, ['L1 fail']],
+])('if the lab %s, the run ends accordingly', (_, injected, declared, expected) => {
+  const {book, run, results} = brokenRun(declared)
   book.evidence.faults.push(fault(injected as never))
   run.close()
   expect(results()).toEqual(expected)
