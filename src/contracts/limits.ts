@@ -15,6 +15,7 @@ export type LimitId =
   | 'stacks'
   | 'raft-events'
   | 'unrepeatable-damage'
+  | 'accepted-everywhere'
   | 'power-loss-of-all-nodes'
   | 'memory-disk'
   | 'votes'

@@ -9,11 +9,20 @@ import {
   type Signature,
 } from '../contracts/accepted-findings.ts'
 import type {TestedBug} from '../contracts/crash-search.ts'
+import type {Limit} from '../contracts/limits.ts'
 import type {Judgement} from './verdict.ts'
 
 const EXACT = ['cause', 'call', 'file', 'fault', 'harm', 'workload'] as const
 /** One signature can stand for findings that differ in these. */
 export const LISTS = ['requests', 'during', 'callPaths'] as const
+
+const ACCEPTED_EVERYWHERE: Limit = {
+  id: 'accepted-everywhere',
+  what: 'whether accepted bugs have spread',
+  why:
+    'An accepted entry names no requests or call paths, so it accepts its bug wherever that occurs. ' +
+    'A search with --write-accepted and a new file writes entries that name them.',
+}
 
 export function isOfRestart(signature: Signature): signature is RestartSignature {
   return 'differences' in signature
@@ -75,14 +84,29 @@ export function withAcceptance(failure: Judgement, signature?: Signature, list?:
     signature,
     lines: [...failure.lines, {label, text}],
   })
-  if (reason)
-    return {...withLine('why', reason), result: 'not applicable', warning: true, accepted: reason, loss: undefined}
   if (!list) return {...failure, signature}
   if (!signature) return withLine('note', 'it cannot be accepted, because nothing tells it from other failures')
+  if (reason)
+    return {
+      ...withLine('why', reason),
+      result: 'not applicable',
+      warning: true,
+      accepted: reason,
+      loss: undefined,
+      limit: isAcceptedOnlyEverywhere(signature, list) ? ACCEPTED_EVERYWHERE : undefined,
+    }
   return withLine(
     'note',
     reason === undefined ? whyNotListed(signature, list) : `its entry in ${list.file} needs a reason`,
   )
+}
+
+/** Says whether each entry that accepts this finding leaves out a list that the finding has. */
+function isAcceptedOnlyEverywhere(found: Signature, {entries}: AcceptedList): boolean {
+  if (isOfRestart(found)) return false
+  const lacksList = (entry: Signature): boolean =>
+    !isOfRestart(entry) && LISTS.some(field => found[field]?.length && !entry[field])
+  return entries.filter(entry => entry.reason && covers(entry, found)).every(lacksList)
 }
 
 function whyNotListed(found: Signature, {file, entries, ofOtherPrograms}: AcceptedList): string {

@@ -2,8 +2,8 @@ import {readFileSync, writeFileSync} from 'node:fs'
 import {dirname, join} from 'node:path'
 import {expect, it} from 'vitest'
 import {REDACTED} from '../../src/base/secrets.ts'
-import {covers} from '../../src/judge/accepted-findings.ts'
-import type {Verdict} from '../../src/judge/verdict.ts'
+import {covers, withAcceptance} from '../../src/judge/accepted-findings.ts'
+import {fail, type Verdict} from '../../src/judge/verdict.ts'
 import {idOfEntry} from '../../src/report/accepted-findings.ts'
 import type {Report} from '../../src/report/report.ts'
 import {acceptedList, acceptFinding, addAccepted, removeEntries} from '../../src/runner/accepted-file.ts'
@@ -70,6 +70,17 @@ it.each([
     isCovered,
     true,
   ])
+})
+
+it.each([
+  ['names them', [{...ENTRY, during: ['put']}], ['put'], undefined],
+  ['does not name them', [ENTRY], ['put'], 'accepted-everywhere'],
+  ['does not name them, beside one that does', [ENTRY, {...ENTRY, during: ['put']}], ['put'], undefined],
+  ['cannot name them', [ENTRY], [], undefined],
+])('the limit of accepting a finding in some requests, by an entry that %s', (_, entries, during, limit) => {
+  const list = {file: 'accepted.json', scope: {}, entries}
+  const judgement = withAcceptance(fail({expected: 'a', seen: 'b'}), {...SIGNATURE, during}, list)
+  expect([judgement.accepted, judgement.limit?.id]).toEqual(['known', limit])
 })
 
 it('an entry applies only to its program, from any directory, and an entry without one to all', () => {
