@@ -88,11 +88,13 @@ describe('a cluster that the lab did not start', {timeout: 120_000}, () => {
     const report: Report = JSON.parse(readFileSync(join(out, 'report.json'), 'utf8'))
     // Snapshots come often enough on a scratch cluster alone.
     const snapshots = 'not applicable'
+    const powerLoss = 'not applicable'
     expect(report.steps.map(s => s.result)).toEqual([
       ...Array(5).fill('unknown'),
       snapshots,
       'unknown',
       'unknown',
+      powerLoss,
       'pass',
       'not applicable',
     ])

@@ -6,7 +6,7 @@ import {CLUSTER_ID} from '../engines/kafka/disk/broker.ts'
 import type {Stubs} from './shell.ts'
 
 /** Matches the calls of a tool that change something. */
-export const CHANGE = /^(?!.*--help).* (member (add|remove)|restore|stream (add|rm)|\w+_member|forget\w+|join\w+) /
+const CHANGE = /^(?!.*--help).* (member (add|remove)|restore|stream (add|rm)|\w+_member|forget\w+|join\w+) /
 
 /** Each stub fails while the file `down` exists, unless it is asked for help. */
 const TOOLS: Record<string, string> = {

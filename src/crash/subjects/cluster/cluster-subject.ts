@@ -40,7 +40,7 @@ import {LARGE_VALUE_BYTES, Session, type SessionOptions, Violated} from './sessi
 import type {TraceExits} from './trace-exits.ts'
 import type {TracedCluster} from './traced-cluster.ts'
 
-export function durabilityOf({promise, engine, replicas}: About): PromisedDurability {
+function durabilityOf({promise, engine, replicas}: About): PromisedDurability {
   if (promise?.unsynced === undefined) return {powerLoss: 'all-nodes', replicas}
   return {powerLoss: 'one-node', hasUnsyncedMetadata: engine?.rules.createsBeforeFsync, replicas}
 }

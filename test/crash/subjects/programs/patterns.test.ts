@@ -54,12 +54,6 @@ describe.runIf(canTrace)('a command', () => {
     expect([result, faults]).toEqual(['pass', new Set(['passed'])])
   })
 
-  it('says that a file from $TMPDIR must be on the same file system', async () => {
-    const run = 't=$(mktemp) && echo new > $t && sync $t && mv $t f && sync . && echo saved'
-    const {result, notes} = await searched({setup, check, run})
-    expect([result, notes]).toEqual(['pass', expect.arrayContaining([expect.stringContaining('$TMPDIR')])])
-  })
-
   it.each([
     [{setup, check, run: 'echo new > f && sync f && echo saved'}, REPLACE],
     [{setup, check, run: RARE.replace('VALUE', 'bad')}, RARE.replace('VALUE', 'new')],

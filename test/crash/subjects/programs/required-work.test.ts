@@ -78,9 +78,9 @@ describe.runIf(canTrace)('a command', () => {
     ['echo new > $t && sync $t', 'pass'],
     ['echo old > $t && sync $t && printf new | dd of=$t conv=notrunc status=none', 'unknown'],
     ['echo newer > $t && sync $t && truncate -s 3 $t', 'unknown'],
-  ])('that moves a file in from outside after `%s` is %s', async (prepare, result) => {
+  ])('that moves a file in from elsewhere on its file system after `%s` is %s', async (prepare, result) => {
     const run = `t=${temporaryFolder()}/t; ${prepare} && mv $t f && sync . && echo saved`
-    expect((await searched({...FILE, run})).result).toBe(result)
+    expect((await searched({...FILE, run}, {sameFileSystem: true})).result).toBe(result)
   })
 
   it('passes if it aborts after an error, and is unknown if it hangs', async () => {
@@ -134,7 +134,7 @@ describe.runIf(canTrace)('a command', () => {
       expect((await searched({...FILE, run}, {only: await labOf(IN_PLACE)})).result).toBe(result)
     })
 
-    it('only warns of a bug that the original had too, and fails for a new one at an old operation', async () => {
+    it('fails for a bug that the original had too, and for a new one at an old operation', async () => {
       const both = {setup: 'echo old | tee f > g', check: '[ -s f ] && grep -q "^[on]" g'}
       const [inPlace, replaced] = ['echo new > f && sync f', 'echo new > t && sync t && mv t f']
       const other = (sync: string) => `echo new > u && ${sync} mv u g`
@@ -143,8 +143,9 @@ describe.runIf(canTrace)('a command', () => {
         const {result, verdicts} = await searched({...both, run: `${replaced} && ${other(after)}`}, {only})
         return [result, verdicts.filter(one => one.warning).length]
       }
-      expect(await resultAfter('', '')).toEqual(['pass', 1])
+      expect(await resultAfter('', '')).toEqual(['fail', 0])
       expect(await resultAfter('sync u &&', '')).toEqual(['fail', 0])
+      expect(await resultAfter('', 'sync u &&')).toEqual(['pass', 0])
     })
   })
 })
