@@ -64,6 +64,8 @@ export interface LabRunOptions extends Omit<StepRecorderOptions, 'now'> {
   book: EvidenceBook
   about: () => About
   continueOnFailure?: boolean
+  /** The lab may change a node's files in ways that are not recorded, such as by restoring an older copy. */
+  damages?: boolean
   /** It is notified of failures, so that it can shorten later waits. */
   limits?: WaitLimits
   /** The ids of the steps to run. The others are left out. */
@@ -139,6 +141,7 @@ export class LabRun extends StepRecorder implements LabContext {
   readonly #book: EvidenceBook
   readonly #about: () => About
   readonly #continueOnFailure: boolean
+  readonly #damages: boolean
   readonly #limits: WaitLimits | undefined
   readonly #writeWaits = new WriteWaits()
   readonly #replicas: Replicas | undefined
@@ -183,6 +186,7 @@ export class LabRun extends StepRecorder implements LabContext {
     this.#about = () =>
       this.leftOpen.some(({reason}) => reason === 'out of time') ? {...o.about(), isCutShort: true} : o.about()
     this.#continueOnFailure = o.continueOnFailure ?? false
+    this.#damages = o.damages ?? false
     this.#limits = o.limits
     this.#only = o.only
     this.#waits = o.waits
@@ -382,9 +386,9 @@ export class LabRun extends StepRecorder implements LabContext {
     }
   }
 
-  /** So does a broken invariant of Raft. A lab that has damaged a disk has to say itself which ones still hold. */
+  /** So does a broken invariant of Raft. A lab that damages disks has to say itself which ones still hold. */
   #judgeUncheckedStates(): void {
-    if (!this.#hasFailed && !this.#wasDamaged()) this.#addFailed(RAFT_INVARIANTS)
+    if (!this.#hasFailed && !this.#damages && !this.#wasDamaged()) this.#addFailed(RAFT_INVARIANTS)
   }
 
   get #hasFailed(): boolean {

@@ -5,13 +5,13 @@ import {about, change, fault, window} from '../judge/evidence.ts'
 import {fakeRun} from './fake-run.ts'
 
 /** Its evidence has two leaders in one term, and writes that were not acknowledged in time. */
-function brokenRun(more = {}) {
+function brokenRun(more = {}, damages = false) {
   const book = new EvidenceBook(() => performance.now())
   const interrupt = new AbortController()
   book.evidence.changes.push(change(1, {role: 'leader'}), change(2, {role: 'leader', vote: 2}))
   const send = {number: 1, process: 'p', topic: 't', partition: 0, value: 'a', invokedAtMs: 0, endedAtMs: 1}
   book.evidence.history.push({...send, do: 'send', result: 'ok', offset: 0})
-  const run = fakeRun({book, signal: interrupt.signal, about: () => ({...about, ...more})})
+  const run = fakeRun({book, damages, signal: interrupt.signal, about: () => ({...about, ...more})})
   const results = () => run.verdicts.map(({check, result}) => `${check} ${result}`)
   return {book, interrupt, run, results}
 }
@@ -21,6 +21,12 @@ it('a broken invariant fails a lab that has not asked for its check', async () =
   await run.step('a step', async () => run.check.that('it holds', true))
   run.close()
   expect(results()).toEqual(['E pass', 'L1 fail'])
+})
+
+it('it does not fail a lab that may have restored an older copy of a disk', () => {
+  const {run, results} = brokenRun({}, true)
+  run.close()
+  expect(results()).toEqual([])
 })
 
 const removed = [{node: 1, bytes: 1, changes: 1}]

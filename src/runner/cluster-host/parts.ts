@@ -305,6 +305,7 @@ export class LabParts {
       failFast: run.failFast ?? false,
       // On an existing cluster, a failure is left in place for inspection.
       continueOnFailure: lab.about.continueOnFailure === true && !run.cluster,
+      damages: lab.about.damages,
       limits: lab.about.continueOnFailure ? cluster.waits : undefined,
       only: run.only,
       isBrief: run.request.brief,
