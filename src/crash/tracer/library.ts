@@ -8,12 +8,13 @@ import type {Program} from './program.ts'
 
 /** The build takes some seconds of CPU time, and minutes on a busy machine. */
 const COMPILE_MS = 10 * 60_000
-const SOURCES = [
+export const LIBRARY_SOURCES = [
   'files.c',
   'watched.c',
   'journal.c',
   'slots.c',
   'images.c',
+  'dropped.c',
   'names.c',
   'syncs.c',
   'changes.c',
@@ -64,7 +65,7 @@ export async function libraryFor(program: Program, side: string): Promise<string
 export async function compileLibrary(into: string): Promise<void> {
   const {execa} = await import('execa')
   const flags = ['-shared', '-fPIC', '-O2', '-nostdlib', '-fno-stack-protector', '-fvisibility=hidden']
-  const sources = SOURCES.map(name => join(packageRoot(), 'native', name))
+  const sources = LIBRARY_SOURCES.map(name => join(packageRoot(), 'native', name))
   const done = await execa(executable('cc'), [...flags, '-o', into, ...sources], {reject: false, timeout: COMPILE_MS})
   if (done.exitCode === 0) return
   const why = done.stderr?.split('\n')[0] || done.shortMessage
