@@ -37,7 +37,7 @@ esac`,
   *join*) printf n1@localhost, > node;;
 esac`,
   'rabbitmq-queues': `case "$*" in
-  *status*) printf '"%s@localhost","%s"\\n' n1 noproc n2 leader n3 follower;;
+  *status*) printf '│ %s@localhost │ %s │ voter │\\n' n1 noproc n2 leader n3 follower;;
   *delete*) rm -f replica;;
   *add*) test -e node && echo new > replica;;
 esac`,

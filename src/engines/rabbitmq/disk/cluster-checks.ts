@@ -35,11 +35,14 @@ export function othersRun(node: string, which: 'majority' | 'all'): Check[] {
   return [isInstalled('rabbitmqctl'), {test: sh`${evaluate(...expression)} > /dev/null`, failure}]
 }
 
-/** Another replica leads the queue, and the others that follow it make a majority. */
+/**
+ * Another replica leads the queue, and the others that follow it make a majority. The table is parsed, because the
+ * command's CSV formatter fails on these rows. Its first and third fields are borders.
+ */
 export function hasMajorityWithout(node: string, {vhost, name}: Queue): Check {
-  const test = sh`rabbitmq-queues -n ${node} -q quorum_status -p ${vhost} ${name} \t--formatter csv | tr -d '"' |
-  awk -F , -v node=${node} '$1 !~ /@/ { next } { all++ } $1 == node { next }
-    $2 == "leader" { leader++ } $2 == "leader" || $2 == "follower" { up++ }
+  const test = sh`rabbitmq-queues -n ${node} -q quorum_status -p ${vhost} ${name} |
+  awk -v node=${node} '$2 !~ /@/ { next } { all++ } $2 == node { next }
+    $4 == "leader" { leader++ } $4 == "leader" || $4 == "follower" { up++ }
     END { exit !leader || 2 * up <= all }'`
   return {test, failure: `The other replicas of ${name} have no leader, or are no majority.`}
 }
