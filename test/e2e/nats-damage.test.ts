@@ -67,7 +67,7 @@ describe.each(['SIGTERM', 'SIGKILL'] as const)('gaps in a stream, after %s and a
     const work = mkdtempSync(join(home.dir, 'gaps-'))
     const [nats, dir] = [new RealNats(findProgram(NATS_SERVER, {}), work, 1), join(work, 'store')]
     const written = await nats.serve(dir, signal, async manager => {
-      await manager.streams.add({name: 's', subjects: ['s.*'], max_bytes: 128_000, ...config})
+      await manager.streams.add({name: 's', subjects: ['s.*'], max_bytes: 120_000, ...config})
       for (let n = 1; n <= MESSAGES; n++)
         await manager.jetstream().publish(n >= 20 && n <= 70 ? 's.middle' : 's.other', `message ${n} `.padEnd(1_000))
       await change(manager)
@@ -106,5 +106,9 @@ describe.each(['SIGTERM', 'SIGKILL'] as const)('gaps in a stream, after %s and a
     ],
   ])('%s does not', async (_, damage) => {
     expect(await exitCodes({}, deleting(100, 100), damage)).not.toContain(0)
+  })
+
+  it('a missing block before a deleted message does not', async () => {
+    expect(await exitCodes({}, deleting(61, 61), dir => remove(block(dir, 2)))).not.toContain(0)
   })
 })

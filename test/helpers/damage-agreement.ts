@@ -119,7 +119,6 @@ const ONLY_REDELIVERS = /\/o\.dat/
 export function expectAgreement(found: Tally, mayMissLoss?: RegExp, leavesEvidence?: RegExp): void {
   expect.soft(found.warnedLosses.filter(name => !ONLY_REDELIVERS.test(name))).toEqual([])
   expect.soft(found.forgottenLosses.filter(name => leavesEvidence?.test(name))).toEqual([])
-  if (process.env.SHOW) console.log(found.forgottenLosses, found.missedLosses, found.warnedLosses)
   expect.soft(found.wrongStarts).toEqual([])
   expect.soft(found.withoutStep).toEqual([])
   expect.soft(found.missedLosses.filter(name => !mayMissLoss?.test(name))).toEqual([])

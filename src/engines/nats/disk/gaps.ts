@@ -37,7 +37,7 @@ export function shrunkenBlock({dir, summary}: StoreScan, index: StoreIndex | und
   return undefined
 }
 
-/** The first gap that nothing explains, or else the first one that may be a client's work. */
+/** The first gap that nothing explains, or else the first one that the files show to be a client's work. */
 export function gapProblem({dir, summary}: StoreScan, index: StoreIndex | undefined): DiskProblem | undefined {
   const config = configOf(dir)
   const blocks = blocksOf(dir, config, summary)
@@ -62,7 +62,7 @@ function blocksOf(dir: string, {max_bytes = 0, max_msgs = 0}: StreamConfig, {lar
   const files = blockNames(dir).map(name => join(dir, 'msgs', name))
   const sizes = files.map(file => linkedFiles.stat(file)?.size ?? 0)
   const isSmall =
-    max_bytes > 0 ? max_bytes <= 4 * SMALL_BLOCK_BYTES : max_msgs > 0 && sizes.every(size => size <= SMALL_BLOCK_BYTES)
+    max_bytes > 0 ? max_bytes < 4 * SMALL_BLOCK_BYTES : max_msgs > 0 && sizes.every(size => size <= SMALL_BLOCK_BYTES)
   const full = isSmall ? SMALL_BLOCK_BYTES : BLOCK_BYTES
   return files.map((file, i) => ({
     file,
@@ -96,7 +96,7 @@ function isRemovedByLimits(gap: Gap, config: StreamConfig, summary: StoreSummary
 function mayBePurged(gap: Gap, blocks: readonly Block[], summary: StoreSummary): boolean {
   const block = blocks.find(({file}) => file === gap.file)
   const hasTombstone = [...summary.tombstones].some(sequence => sequence <= gap.to + 1)
-  return hasTombstone || block?.isShort !== false || hasLostTombstones(gap, blocks, summary)
+  return hasTombstone || block?.isShort !== false
 }
 
 /** The message that empties a block gets no tombstone, and neither do those of a block that a purge removes. */
@@ -104,19 +104,7 @@ function mayBeDeleted(gap: Gap, blocks: readonly Block[], summary: StoreSummary)
   const [before, after] = [gap.previousFile, gap.file].map(path => blocks.find(({file}) => file === path))
   if (!before || !after) return true
   if (before === after && after.isShort && after !== blocks.at(-1)) return true
-  return (
-    isDeleted(gap, summary, after.number - before.number + 1) ||
-    summary.tombstones.has(gap.from - 1) ||
-    summary.tombstones.has(gap.to + 1) ||
-    hasLostTombstones(gap, blocks, summary)
-  )
-}
-
-/** A later block has been compacted or removed, although no message is missing after it. It had the tombstones. */
-function hasLostTombstones(gap: Gap, blocks: readonly Block[], {gaps}: StoreSummary): boolean {
-  const beforeGaps = new Set(gaps.filter(one => one.previousFile !== one.file).map(one => one.previousFile))
-  const later = blocks.slice(blocks.findIndex(({file}) => file === gap.file))
-  return later
-    .slice(0, -1)
-    .some(({file, number, isShort}, i) => (isShort || later[i + 1].number > number + 1) && !beforeGaps.has(file))
+  // A tombstone on one side only may be that of a single message, beside a block that was lost.
+  const isInsidePurge = summary.tombstones.has(gap.from - 1) && summary.tombstones.has(gap.to + 1)
+  return isInsidePurge || isDeleted(gap, summary, after.number - before.number + 1)
 }
