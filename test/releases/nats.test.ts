@@ -14,10 +14,11 @@ testRelease(`NATS ${release}`, {
     {
       // After that, Raft guarantees nothing. A poll can miss the reset to term 0, but the server logs it.
       name: 'nats-falling-term',
+      exploreKeys: ['fails-term-monotonic'],
       explains: (_, {failures, logs}) =>
         failures.some(({check}) => check === 'L2') || logs.includes('Resetting WAL state'),
     },
-    {name: 'nats-cleared-vote', explains: ({check}) => check === 'L2v'},
+    {name: 'nats-cleared-vote', exploreKeys: ['fails-vote-kept'], explains: ({check}) => check === 'L2v'},
     {name: 'nats-lost-retry', explains: ({check}) => check === 'W-retries'},
     {
       // Each search meets other ones, such as a cleared vote or a deleted consumer that returns. Some sites must pass.

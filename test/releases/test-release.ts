@@ -4,6 +4,7 @@ import {join} from 'node:path'
 import {afterEach, beforeEach, describe, expect, it} from 'vitest'
 import {EXIT} from '../../src/base/errors.ts'
 import type {OpenItem} from '../../src/contracts/work.ts'
+import type {FindingSummary} from '../../src/explore/finding.ts'
 import type {Report} from '../../src/report/report.ts'
 import type {NumberedVerdict} from '../../src/report/results.ts'
 import {BrokerHome} from '../helpers/broker-home.ts'
@@ -17,6 +18,8 @@ export interface KnownBug {
   name: string
   /** `logs`: the output of the run's nodes. */
   explains(failure: NumberedVerdict, run: {failures: readonly NumberedVerdict[]; logs: string}): boolean
+  /** The keys of the findings by which `explore` reports it. */
+  exploreKeys?: readonly string[]
 }
 
 export interface Release {
@@ -97,9 +100,15 @@ export function testRelease(name: string, {install, searchFor, bugs, explainsHar
     })
 
     it('explores', async () => {
-      const flags = `${engine} --runs 1 --seed 1 --faults kill,partition --shrink-for 0s --replays 1 --json`
-      const {stdout, stderr} = await home.run(`explore ${flags}`.split(' '))
-      expect(JSON.parse(stdout), stdout + stderr).toMatchObject({result: 'pass', runs: {total: 1, passed: 1}})
+      const search = '--for 30s --runs 1 --seed 1 --faults kill --workloads none --shrink-for 0s --replays 1'
+      const {stdout, stderr} = await home.run(`explore ${engine} ${search} --json`.split(' '))
+      const {findings, incidents, runs} = JSON.parse(stdout)
+      const unexplained = findings.filter(
+        ({key}: FindingSummary) => !bugs.some(({exploreKeys}) => exploreKeys?.includes(key)),
+      )
+      expect(unexplained, stderr).toEqual([])
+      expect(runs, stdout).toMatchObject({total: 1, inconclusive: 0})
+      expect(incidents).toBeGreaterThan(0)
     })
 
     it('reads the files with the wal commands', async () => {
