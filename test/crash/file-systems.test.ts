@@ -2,6 +2,7 @@ import {describe, expect, it} from 'vitest'
 import {fileSystemsAllowing} from '../../src/crash/model/crash-state.ts'
 import {CLUSTER_PLAN} from '../../src/crash/plan/cluster-plan.ts'
 import {ADAPTER_PLAN, COMMAND_PLAN} from '../../src/crash/plan/command-plan.ts'
+import {cutOf} from '../../src/crash/trace/timeline.ts'
 import {
   type FakeProgram,
   type FakeRun,
@@ -54,6 +55,29 @@ describe.each([
   it('adds no state to a program whose fsyncs cover the same on both', async () => {
     const [both, one] = [await searched(store()), await searched(store(), {fileSystem: 'ext4'})]
     expect([both.result, both.checked.length]).toEqual(['pass', one.checked.length])
+  })
+
+  it('never crashes a recovery at a moment before its first crash', async () => {
+    const log = store()
+    // XFS keeps each file only from the fsync of the log on, and POSIX never.
+    const {result, checked} = await searched({
+      start(disk) {
+        const values = log.start(disk)
+        disk.open(`started${disk.now()}`)
+        return values
+      },
+      put(disk, value, count) {
+        const other = `d${disk.now()}`
+        disk.call('mkdir', other)
+        disk.call('fsync', '.')
+        disk.open(`${other}/unused`)
+        disk.call('fsync', '.')
+        log.put(disk, value, count)
+      },
+    })
+    const second = checked.filter(({timeline}) => timeline.origin)
+    const early = second.filter(state => cutOf(state, 1) < (state.timeline.ownSteps(1)[0]?.index ?? 0))
+    expect([result, second.length > 0, early.length]).toEqual(['pass', true, 0])
   })
 
   it('never lets a crash on one file system follow a crash that only the other allows', async () => {

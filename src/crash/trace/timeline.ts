@@ -142,6 +142,11 @@ export abstract class Timeline {
     return this.disk(node).steps.slice(this.#firstSteps.get(node), cut)
   }
 
+  /** The number of a node's steps that had completed at this time. It includes all those of the origin. */
+  cutAt(node: NodeId, atMs: number): number {
+    return Math.max(this.disk(node).cutAt(atMs), this.#firstSteps.get(node) ?? 0)
+  }
+
   /** Makes it the timeline of a run that was killed at this earlier moment. */
   endAt(atMs: number): void {
     this.disks = new Map([...this.disks].map(([node, disk]) => [node, disk.killedAt(disk.cutAt(atMs))]))
@@ -210,8 +215,10 @@ function withMappedWrites(image: Image, writes: readonly Step[]): Image {
   return image
 }
 
-export function killAt(timeline: Timeline, node: NodeId, atMs: number): CrashState {
-  const cuts = new Map([...timeline.disks].map(([id, disk]) => [id, disk.cutAt(atMs)]))
+/** A moment before the origin means the start of the run, because it has the origin's steps and acknowledgements. */
+export function killAt(timeline: Timeline, node: NodeId, wantedMs: number): CrashState {
+  const atMs = Math.max(wantedMs, timeline.origin?.atMs ?? -Infinity)
+  const cuts = new Map([...timeline.disks.keys()].map(id => [id, timeline.cutAt(id, atMs)]))
   return {timeline, atMs, cuts, node, step: timeline.disk(node).steps[(cuts.get(node) ?? 0) - 1], losses: new Map()}
 }
 
