@@ -28,7 +28,16 @@ it('serves the commands, and no link bypasses the proxies after a failover', {ti
   await ok('start')
   expect((await ok('hardstate')).match(/meta\.dets.* same$/gm)).toHaveLength(3)
   await ok('wal verify')
-  await ok('wal diff')
+  // A replica whose snapshot covers its whole log has no entry that could be compared.
+  const diff = await home.run(['wal', 'diff', '--json'])
+  const pairs = diff.stdout
+    .trimEnd()
+    .split('\n')
+    .map(line => JSON.parse(line))
+  const others = pairs.filter(({verdict}) => verdict !== 'same')
+  expect(others).toMatchObject(others.map(() => ({verdict: 'incomplete', same: null})))
+  expect(pairs.length - others.length).toBeGreaterThanOrEqual(3)
+  expect(diff.code).toBe(others.length > 0 ? 3 : 0)
   expect(await ok('link ls --json')).not.toContain('bypassed')
   expect(await ok('partition --leader')).toContain('all blocked')
 })
