@@ -14,7 +14,7 @@ testRelease(`NATS ${release}`, {
     {
       // After that, Raft guarantees nothing. A poll can miss the reset to term 0, but the server logs it.
       name: 'nats-falling-term',
-      exploreKeys: ['fails-term-monotonic'],
+      exploreKeys: ['fails-term-never-falls', 'fails-one-leader-a-term'],
       explains: (_, {failures, logs}) =>
         failures.some(({check}) => check === 'L2') || logs.includes('Resetting WAL state'),
     },
