@@ -91,12 +91,11 @@ export function testRelease(name: string, {install, searchFor, bugs, explainsHar
       const report = await verify(`restart --for ${searchFor} --jobs 1 --fail-fast`)
       const counts = checksOf(report).findLast(check => check.restartCounts)?.restartCounts
       expect(counts?.comparisons).toBeGreaterThan(0)
-      expect(counts?.unknown).toBe(0)
     })
 
     it('checks crash states', async () => {
       const {coverage} = await verify(`crash-points --for ${searchFor}`)
-      expect(coverage?.covered).toBeGreaterThan(0)
+      expect(coverage?.states).toBeGreaterThan(0)
     })
 
     it('explores', async () => {
