@@ -1,5 +1,5 @@
 /**
- * On two cores, a part takes at most 20 minutes. The files of a part run in parallel.
+ * On two cores, a part takes at most 25 minutes. The files of a part run in parallel.
  * @typedef {object} Part
  * @property {string} about
  * @property {number} minutes Roughly how long it takes beside another part. This only decides which parts start first.
@@ -87,7 +87,7 @@ export const PARTS = {
   },
   'no-shortcuts': {
     about: 'the crash search gives each planted mistake the same verdict with --no-shortcuts',
-    minutes: 18,
+    minutes: 25,
     files: ['test/e2e/no-shortcuts-library.test.ts', 'test/e2e/no-shortcuts-servers.test.ts'],
   },
   'self-test-plants': {
@@ -161,7 +161,7 @@ export const PARTS = {
   },
   remedies: {
     about: 'the steps of wal verify, carried out on the four brokers',
-    minutes: 7,
+    minutes: 15,
     files: [
       'test/remedies/etcd.test.ts',
       'test/remedies/kafka.test.ts',
