@@ -144,7 +144,8 @@ export abstract class Timeline {
 
   /** The number of a node's steps that had completed at this time. It includes all those of the origin. */
   cutAt(node: NodeId, atMs: number): number {
-    return Math.max(this.disk(node).cutAt(atMs), this.#firstSteps.get(node) ?? 0)
+    const inherited = this.origin && this.#firstSteps.get(node)
+    return Math.max(this.disk(node).cutAt(atMs), inherited ?? 0)
   }
 
   /** Makes it the timeline of a run that was killed at this earlier moment. */
