@@ -114,6 +114,10 @@ export abstract class NodeHandle {
   abstract start(o?: {dieAt: string; by: string}): Promise<ReadyLine>
   /** Sends a signal, and expects the resulting exit. False: it had already exited. */
   abstract signal(signal: NodeJS.Signals, becomes: NodeStateWord, by: string): boolean
+  /** Stops its processes for a kill that follows at once. The result undoes that; undefined if nothing was stopped. */
+  stopForKill(): (() => void) | undefined {
+    return undefined
+  }
   /** A graceful stop, then a kill after the grace period. Resolves when it has exited. */
   abstract stop(by: string): Promise<{forced: boolean}>
   /** From now on, expects an exit by SIGKILL, and no other. Undefined cancels that. */

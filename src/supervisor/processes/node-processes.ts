@@ -39,6 +39,11 @@ export class NodeProcesses {
     return true
   }
 
+  /** Stops the main process and its descendants, without reading the process table. */
+  stopQuickly(): void {
+    processTree(this.#main.pid, pid => (signalPid(pid, 'SIGSTOP') ? childrenOfMainThread(pid) : []))
+  }
+
   /** Whether all are paused. It pauses any that was still being forked when its parent was signalled. */
   confirmStopped(): boolean {
     const members = this.#stopAll()
@@ -53,7 +58,7 @@ export class NodeProcesses {
 
   /** Reading the process table takes milliseconds, so it waits until all nodes of the same action are stopped. */
   #kill(): void {
-    processTree(this.#main.pid, pid => (signalPid(pid, 'SIGSTOP') ? childrenOfMainThread(pid) : []))
+    this.stopQuickly()
     queueMicrotask(() => this.#killAll())
   }
 

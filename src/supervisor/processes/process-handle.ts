@@ -352,6 +352,13 @@ export class ProcessHandle extends NodeHandle {
     return true
   }
 
+  override stopForKill(): (() => void) | undefined {
+    const tree = this.#tree
+    if (!tree || !this.running || this.paused) return undefined
+    tree.stopQuickly()
+    return () => void tree.signal('SIGCONT')
+  }
+
   #send(id: ProcessId, signal: NodeJS.Signals): boolean {
     return this.#tree ? this.#tree.signal(signal) : signalProcess(id, signal)
   }

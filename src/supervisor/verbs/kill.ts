@@ -40,7 +40,7 @@ export const kill: Verb<'kill'> = {
 
 async function killNow(action: Kill, cluster: Cluster, context: ActionContext): Promise<ActionOutcome> {
   const {by} = context
-  const who = await victims(action, cluster)
+  const who = await victims(action, cluster, {areKilledAtOnce: (action.signal ?? 'SIGKILL') === 'SIGKILL'})
   startAgainAfter(action.forMs, 'kill', who, cluster, by)
   const facts: Fact[] = []
   const report = (fact: Fact): void => {
@@ -72,11 +72,19 @@ function modelOf({fileSystem, strictNames}: Kill): Kill['fileSystem'] {
 }
 
 /** Refuses a power loss that cannot be simulated, before any node is killed. */
-async function victims(action: Kill, cluster: Cluster): Promise<NodeHandle[]> {
+async function victims(action: Kill, cluster: Cluster, {areKilledAtOnce = false} = {}): Promise<NodeHandle[]> {
   if (action.powerLoss) mustBeLossy(cluster.spec)
   if (action.powerLoss) requireModel(modelOf(action), cluster.spec)
   const who = await cluster.chosen(action.who)
-  if (action.powerLoss) requireWriteTracking(who, cluster.spec)
+  if (!action.powerLoss) return who
+  // This check blocks the proxies. A running node could start an election meanwhile, and fsync its log with its vote.
+  const resumes = areKilledAtOnce ? who.flatMap(n => n.stopForKill() ?? []) : []
+  try {
+    requireWriteTracking(who, cluster.spec)
+  } catch (error) {
+    for (const resume of resumes) resume()
+    throw error
+  }
   return who
 }
 
