@@ -68,7 +68,7 @@ export function stateFile(consumer: string, mayDelete: boolean): FileItem {
 function decodeState(bytes: Buffer): Position | undefined {
   const [magic, version] = bytes
   if (magic !== MAGIC || (version !== 1 && version !== 2)) return undefined
-  const numbers = varints(bytes.subarray(2), bytes.length)
+  const numbers = varints(bytes.subarray(2))
   const [, acknowledged, deliveries, delivered, pending] = numbers
   const redeliveredAt = pending > 0 ? 6 + pending * (version + 1) : 5
   if (numbers.length !== redeliveredAt + 1 + 2 * numbers[redeliveredAt]) return undefined

@@ -39,6 +39,7 @@ export function shrunkenBlock({dir, summary}: StoreScan, index: StoreIndex | und
 
 /** The first gap that nothing explains, or else the first one that the files show to be a client's work. */
 export function gapProblem({dir, summary}: StoreScan, index: StoreIndex | undefined): DiskProblem | undefined {
+  if (summary.gaps.length === 0) return undefined
   const config = configOf(dir)
   const blocks = blocksOf(dir, config, summary)
   let warning: DiskProblem | undefined

@@ -102,12 +102,12 @@ function keyFile(file: string, key: Buffer): FileItem {
   return {...place, problem, why, nextStart: natsWill('truncates', 'delete the block of this key')}
 }
 
-/** Up to `count` unsigned varints. Large ones are rounded. */
-export function varints(bytes: Buffer, count: number): number[] {
+/** The unsigned varints in these bytes. Large ones are rounded. */
+export function varints(bytes: Buffer): number[] {
   const numbers: number[] = []
   let value = 0
   let scale = 1
-  for (let at = 0; at < bytes.length && numbers.length < count; at++) {
+  for (let at = 0; at < bytes.length; at++) {
     value += (bytes[at] & 0x7f) * scale
     scale *= 128
     if (bytes[at] >= 0x80) continue
