@@ -3,7 +3,7 @@ import {fileURLToPath} from 'node:url'
 import picomatch from 'picomatch'
 import {defineConfig} from 'vitest/config'
 import {PARTS} from './scripts/testing/long-parts.mjs'
-import {cpusAllowed} from './src/io/node/cpus-allowed.ts'
+import {cpusAllowed} from './src/base/io/node/cpus-allowed.ts'
 
 const LONG = Object.values(PARTS).flatMap(part => part.files ?? [])
 const BROKERS = ['test/brokers/*.test.ts']

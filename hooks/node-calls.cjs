@@ -1,5 +1,5 @@
 // Logs each call of `fs` that may change the traced directory, with the program's stack, and again when it has ended.
-// Most operations are made on other threads, so src/source-lines/interpreters matches them by call, path and time.
+// Most operations are made on other threads, so src/disk/source-lines/interpreters matches them by call, path and time.
 const {createHook, executionAsyncResource} = require('node:async_hooks')
 const fs = require('node:fs')
 const {findSourceMap, syncBuiltinESMExports} = require('node:module')

@@ -1,6 +1,6 @@
 /*
  * The file `faults` in the journal's directory. chronik writes it, and the program's file operations read it through a
- * shared mapping. Without the file, nothing is traced and no fault is injected. src/crash/tracer/control.ts has the
+ * shared mapping. Without the file, nothing is traced and no fault is injected. src/disk/tracer/control.ts has the
  * same layout.
  */
 #pragma once

@@ -2,7 +2,7 @@
  * Sends a node's TCP connections to the bound ports of other nodes through chronik's proxies.
  *
  * CHRONIK_ROUTES_FILE names an array of `struct route`, and CHRONIK_ROUTES_NODE is the number of this node. The file is
- * read at each call, because nodes are added and removed. src/supervisor/links/routes.ts writes it.
+ * read at each call, because nodes are added and removed. src/cluster/supervisor/links/routes.ts writes it.
  *
  * A connection of node N to 127.0.0.1 goes to 127.4.0.N, and one to ::1 goes to 127.6.0.N. These addresses tell the
  * proxy where a connection comes from, even if it is already closed, and tell getpeername what the program asked for.

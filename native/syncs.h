@@ -2,7 +2,7 @@
 #pragma once
 #include "slots.h"
 
-/** The metadata changes that a sync depends on. src/io/file-system-rules.ts decides what that commits. */
+/** The metadata changes that a sync depends on. src/disk/power-loss/file-system-rules.ts decides what that commits. */
 struct commit {
   uint64_t change; /* the last one when the file last changed: in any way for fsync, in length or blocks for fdatasync */
   uint64_t name;   /* the file's last rename or link */

@@ -1,7 +1,7 @@
 /*
  * The file `trace` in the journal's directory: one record for each operation below the watched directory, in the order
  * of completion. Without data it is rotated to `trace.1`. With data it also has the calls that rules have counted and
- * that have failed by themselves: an error without IS_INJECTED. src/crash/tracer/records.ts reads it.
+ * that have failed by themselves: an error without IS_INJECTED. src/disk/tracer/records.ts reads it.
  */
 #pragma once
 #include "control.h"

@@ -49,9 +49,14 @@ mkdirSync('dist', {recursive: true})
 if (existsSync('scripts/kafka-codecs.mjs'))
   execFileSync(process.execPath, ['scripts/kafka-codecs.mjs'], {stdio: ['ignore', 'ignore', 'inherit']})
 
-const programs = (existsSync('src/programs') ? readdirSync('src/programs') : [])
-  .filter(f => f.endsWith('.ts'))
-  .map(f => f.slice(0, -3))
+/** The long-running programs, by the names of their files in dist/. */
+const PROGRAMS = {
+  node: 'src/broker/programs/node.ts',
+  'node-planted': 'src/broker/programs/node-planted.ts',
+  'sim-worker': 'src/broker/programs/sim-worker.ts',
+  'suite-host': 'src/run/program.ts',
+  supervisor: 'src/cluster/supervisor/program.ts',
+}
 
 // Large packages that few starts need are files of their own: inside of a program, every start would parse them.
 const SELDOM = {
@@ -115,19 +120,19 @@ await build({
 })
 
 // Each long-running program is one file: it starts by itself, without the rest of the package.
-const alone = programs.filter(name => name !== 'cli' && wanted(name))
+const alone = Object.keys(PROGRAMS).filter(wanted)
 const STARTED_OFTEN = ['node', 'node-planted', 'supervisor', 'suite-host']
 await Promise.all(
   alone.map(name => {
-    const options = {...common, plugins: [seldomApart, clientsApart], entryPoints: [`src/programs/${name}.ts`]}
+    const options = {...common, plugins: [seldomApart, clientsApart], entryPoints: {[name]: PROGRAMS[name]}}
     return STARTED_OFTEN.includes(name) ? buildWithLauncher(name, options) : build(options)
   }),
 )
 
-if (wanted('second-client') && existsSync('src/workload/clients/second-client.ts'))
+if (wanted('second-client'))
   await buildWithLauncher('second-client', {
     ...common,
-    entryPoints: ['src/workload/clients/second-client.ts'],
+    entryPoints: ['src/workloads/clients/second-client.ts'],
     alias: {
       // Only its schema registry reads Avro.
       avsc: join(root, 'scripts/empty-module.mjs'),
@@ -135,8 +140,8 @@ if (wanted('second-client') && existsSync('src/workload/clients/second-client.ts
     },
   })
 
-if (only.length === 0 || only.includes('cli')) {
-  const commands = filesUnder('src/commands')
+if (wanted('cli')) {
+  const loadedByOclif = [...filesUnder('src/cli/commands'), ...filesUnder('src/cli/hooks')]
   await build({
     ...common,
     // oclif and ink go by names. A call for each function that is made is nothing for the long-running programs.
@@ -146,14 +151,11 @@ if (only.length === 0 || only.includes('cli')) {
     chunkNames: 'chunks/[name]-[hash]',
     plugins: [yamlIn('..')],
     entryPoints: {
-      ...(programs.includes('cli') ? {cli: 'src/programs/cli.ts'} : {}),
-      ...(existsSync('src/lab/entry.ts') ? {lab: 'src/lab/entry.ts'} : {}),
-      ...(existsSync('src/library/index.ts') ? {index: 'src/library/index.ts'} : {}),
+      cli: 'src/cli/program.ts',
+      lab: 'src/lab/entry.ts',
+      index: 'src/cluster/library/index.ts',
       engine: 'src/engines/api.ts',
-      ...Object.fromEntries(commands.map(f => [f.slice('src/'.length).replace(/\.tsx?$/, ''), f])),
-      ...Object.fromEntries(
-        filesUnder('src/cli/hooks').map(f => [f.slice('src/cli/'.length).replace(/\.tsx?$/, ''), f]),
-      ),
+      ...Object.fromEntries(loadedByOclif.map(f => [f.slice('src/cli/'.length).replace(/\.tsx?$/, ''), f])),
     },
   })
   await buildCommonJsLibrary()
@@ -161,8 +163,8 @@ if (only.length === 0 || only.includes('cli')) {
   await build({...common, entryPoints: labs, outdir: 'dist/labs', external: [...external, 'chronik/lab']})
   await writeSuiteIndex()
   await buildReportPage()
-  if (existsSync('src/lab/entry.ts')) writeTypes()
-  if (programs.includes('cli')) await writeManifest()
+  writeTypes()
+  await writeManifest()
 }
 if (only.length === 0) {
   writeThirdParty()
@@ -178,7 +180,7 @@ async function build(options) {
     }
 }
 
-// The program as the function that src/programs/shared/launch.ts calls. A script has no import() of its own.
+// The program as the function that src/base/tuning/launch.ts calls. A script has no import() of its own.
 async function buildWithLauncher(name, options) {
   await build({
     ...options,
@@ -191,7 +193,7 @@ async function buildWithLauncher(name, options) {
   const file = `dist/${name}.js`
   // The new name is as long as the old one, so the source map stays valid.
   writeFileSync(file, readFileSync(file, 'utf8').replace(/(?<![.\w$])import\(/g, '__load('))
-  const entryPoints = {[name]: 'src/programs/shared/launch.ts'}
+  const entryPoints = {[name]: 'src/base/tuning/launch.ts'}
   await build({...common, format: 'cjs', outExtension: {'.js': '.cjs'}, banner: {}, entryPoints})
   // A supervisor that outlives an upgrade starts its nodes by this name.
   if (name.startsWith('node')) writeFileSync(`dist/${name}.mjs`, `import './${name}.cjs'\n`)
@@ -202,7 +204,7 @@ async function buildCommonJsLibrary() {
   await build({
     ...common,
     format: 'cjs',
-    entryPoints: {index: 'src/library/index.ts'},
+    entryPoints: {index: 'src/cluster/library/index.ts'},
     plugins: [yamlIn('.')],
     outExtension: {'.js': '.cjs'},
     supported: {'dynamic-import': false},
@@ -273,7 +275,7 @@ function writeTypes() {
     '--target es2023 --allowImportingTsExtensions --verbatimModuleSyntax --strict --skipLibCheck --types node --jsx react-jsx --ignoreConfig'
   execFileSync(
     process.execPath,
-    [tsc, ...`${flags} ${more}`.split(' '), 'src/lab/entry.ts', 'src/library/index.ts', 'src/engines/api.ts'],
+    [tsc, ...`${flags} ${more}`.split(' '), 'src/lab/entry.ts', 'src/cluster/library/index.ts', 'src/engines/api.ts'],
     {
       stdio: ['ignore', 'inherit', 'inherit'],
     },
@@ -287,7 +289,7 @@ function writeTypes() {
   // Both module systems can import CommonJS declarations.
   writeFileSync('dist/types/package.json', '{"type": "commonjs"}\n')
   for (const file of ['dist/index.d.ts', 'dist/index.d.cts'])
-    writeFileSync(file, "export * from './types/library/index.js'\n")
+    writeFileSync(file, "export * from './types/cluster/library/index.js'\n")
 }
 
 // The licences of what the bundles contain. Packages that are installed beside them bring their own.

@@ -1,10 +1,10 @@
-// Makes src/formats/kafka/generated/ from Kafka's message definitions in src/formats/kafka/schemas/. Deterministic,
+// Makes src/protocol/kafka/generated/ from Kafka's message definitions in src/protocol/kafka/schemas/. Deterministic,
 // without dependencies.
 import {mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync} from 'node:fs'
 import {dirname, join} from 'node:path'
 import {fileURLToPath} from 'node:url'
 
-const folder = join(dirname(dirname(fileURLToPath(import.meta.url))), 'src/formats/kafka')
+const folder = join(dirname(dirname(fileURLToPath(import.meta.url))), 'src/protocol/kafka')
 const LAST = 32_767
 /** Types that are read and written by a call of their name, with what they are in TypeScript. */
 const SIMPLE = {

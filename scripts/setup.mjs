@@ -9,7 +9,7 @@ import {fileURLToPath} from 'node:url'
 export const root = dirname(dirname(fileURLToPath(import.meta.url)))
 /** Holds the hash of the sources that dist/ was built from. */
 export const BUILT_FROM = join(root, 'dist', '.built')
-const CODECS = join(root, 'src', 'formats', 'kafka', 'generated')
+const CODECS = join(root, 'src', 'protocol', 'kafka', 'generated')
 
 /** Gives an exit code other than 0 when the set-up failed; everything has been said by then. */
 export function setUp() {

@@ -2,9 +2,9 @@
 import {existsSync, mkdirSync, rmSync, writeFileSync} from 'node:fs'
 import {delimiter, join} from 'node:path'
 import {execa} from 'execa'
+import {onPath} from '../src/base/io/node/on-path.ts'
 import {installKafka} from '../src/engines/kafka/install.ts'
 import {cacheDir} from '../src/engines/releases.ts'
-import {onPath} from '../src/io/node/on-path.ts'
 
 /** After you change the version of a compiler or of Kafka, run `npm run binaries -- --write`. */
 const VERSIONS = {

@@ -84,9 +84,9 @@ const READERS_OF_KAFKA_FILES = [
   'src/cli/wal/kafka/',
   'src/cli/wal/inspect-command.ts',
   'src/cli/dashboard/log-items.ts',
-  'src/replica-logs/read/',
-  'src/runner/imported-run.ts',
-  'src/supervisor/faults/log-files.ts',
+  'src/cluster/replica-logs/read/',
+  'src/run/imported-run.ts',
+  'src/cluster/supervisor/faults/log-files.ts',
 ]
 /** The parts of `inspect` that Kafka's reader shares with that of the WAL. */
 const SHARED_BY_READERS = /^src\/inspect\/(batch-values|diff|entry-sums|file-window|reading|reread|scan)\.ts$/
@@ -154,11 +154,11 @@ describe('tidy', () => {
     expect(backwards).toEqual([])
   })
 
-  it('only the sim command and the programs import from src/embedded', () => {
+  it('only the sim command and the programs import from src/broker', () => {
     const users = files.filter(file => !/^src\/(embedded|programs)\//.test(file))
-    expect(users.filter(file => imports.get(file)?.some(target => target.startsWith('src/embedded/')))).toEqual([
+    expect(users.filter(file => imports.get(file)?.some(target => target.startsWith('src/broker/')))).toEqual([
       'src/cli/render/sim-self-test.ts',
-      'src/commands/sim.ts',
+      'src/cli/commands/sim.ts',
     ])
   })
 
@@ -177,7 +177,7 @@ describe('tidy', () => {
     for (const [file, targets] of imports)
       for (const target of targets) {
         // What two programs share lies beside them.
-        const shared = moduleOf(file) === 'programs' && target.startsWith('src/programs/shared/')
+        const shared = moduleOf(file) === 'programs' && target.startsWith('src/broker/programs/')
         if (moduleOf(target) === 'programs' && !shared) broken.push(`${file} imports ${target}`)
       }
     for (const file of files.filter(f => moduleOf(f) === 'programs')) {
@@ -247,9 +247,9 @@ describe('tidy', () => {
 
   it('execa starts every process', () => {
     // It asks the system about processes in every command: execa would take longer to load than that takes.
-    const asking = ['src/supervisor/processes/process-id.ts']
+    const asking = ['src/cluster/supervisor/processes/process-id.ts']
     // It starts hundreds of checks a second, and execa's streams and promises would cost more than a small one does.
-    const frequent = ['src/crash/subjects/directory/traced-shell.ts', 'src/io/node/metadata.ts']
+    const frequent = ['src/search/crash/subjects/directory/traced-shell.ts', 'src/base/io/node/metadata.ts']
     // Every command loads them, and an engine's `env` and `disk` cannot wait for an import.
     const synchronous = ['src/engines/go-program.ts', 'src/engines/remedies/users.ts']
     const direct = files.filter(file => imports.get(file)?.includes('node:child_process'))

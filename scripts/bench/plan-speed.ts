@@ -1,8 +1,8 @@
 // `plan-speed SHAPE STEPS`, with --expose-gc: the CPU time and memory for modelling and planning a trace, as JSON.
-import {CLUSTER_PLAN} from '../../src/crash/plan/cluster-plan.ts'
-import type {TaskGroup} from '../../src/crash/plan/task.ts'
-import {TimelinePlans} from '../../src/crash/plan/timeline-plans.ts'
-import {wholeSearch} from '../../src/crash/plan/whole-search.ts'
+import {CLUSTER_PLAN} from '../../src/search/crash/plan/cluster-plan.ts'
+import type {TaskGroup} from '../../src/search/crash/plan/task.ts'
+import {TimelinePlans} from '../../src/search/crash/plan/timeline-plans.ts'
+import {wholeSearch} from '../../src/search/crash/plan/whole-search.ts'
 import {SHAPES, SyntheticTimeline} from './synthetic-trace.ts'
 
 const WARM_UP_STEPS = 5_000

@@ -1,8 +1,8 @@
 // Traces of any length that resemble those of NATS and Kafka: many small files, few syncs, and concurrent writers.
 import type {NodeId} from '../../src/base/ids.ts'
-import {DiskHistory} from '../../src/crash/model/disk-history.ts'
-import {type Acknowledgement, Timeline} from '../../src/crash/trace/timeline.ts'
-import {markerRecord, type OperationKind, parseRecords} from '../../src/crash/tracer/records.ts'
+import {DiskHistory} from '../../src/disk/power-loss/states/disk-history.ts'
+import {markerRecord, type OperationKind, parseRecords} from '../../src/disk/tracer/records.ts'
+import {type Acknowledgement, Timeline} from '../../src/search/crash/trace/timeline.ts'
 
 export const SHAPES = {
   /** Small appends and many replaced files, with hardly any sync. */

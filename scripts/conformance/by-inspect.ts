@@ -1,8 +1,8 @@
 import {createHash} from 'node:crypto'
-import {type GroupPlace, readGroup} from '../../src/inspect/group.ts'
-import {eachLiveEntry, type ReadLog} from '../../src/inspect/live-entries.ts'
-import {segmentFiles} from '../../src/inspect/segments.ts'
-import type {ReadOnlyFiles} from '../../src/io/ports.ts'
+import type {ReadOnlyFiles} from '../../src/base/io/ports.ts'
+import {type GroupPlace, readGroup} from '../../src/engines/wal/group.ts'
+import {eachLiveEntry, type ReadLog} from '../../src/engines/wal/live-entries.ts'
+import {segmentFiles} from '../../src/engines/wal/segments.ts'
 import type {Outcome} from './image.ts'
 
 /** What the independent reader makes of a group's directory. */

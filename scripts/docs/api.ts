@@ -1,11 +1,12 @@
 // The reference of the package's three entry points and of report.json, from their types and comments.
-import {ACTIONS} from '../../src/faults/catalogue.ts'
-import {FORMER_NAMES} from '../../src/judge/checks/index.ts'
+
+import {FORMER_NAMES} from '../../src/checks/definitions/index.ts'
+import {ACTIONS} from '../../src/cluster/faults/catalogue.ts'
 import {type Declaration, type Documented, declarationOf, exportsOf} from './declarations.ts'
 import {anchor, code, codeList, generatedPage, prose, table} from './markdown.ts'
 
 const ENTRY_POINTS = {
-  chronik: 'src/library/index.ts',
+  chronik: 'src/cluster/library/index.ts',
   'chronik/lab': 'src/lab/entry.ts',
   'chronik/engine': 'src/engines/api.ts',
 }
@@ -66,7 +67,7 @@ export function enginePage(): string {
 export function reportReference(): string[] {
   const types = {
     'src/report/report.ts': ['Report', 'SummaryReport', 'StepReport', 'RecordCounts', 'CrashCoverage'],
-    'src/report/results.ts': ['Verdict', 'ClusterReport'],
+    'src/lab/results.ts': ['Verdict', 'ClusterReport'],
   }
   return Object.entries(types).flatMap(([path, names]) =>
     names.flatMap(name => objectSection(declarationOf(path, name), '###')),

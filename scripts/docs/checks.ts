@@ -1,9 +1,9 @@
-import {NEEDS} from '../../src/contracts/capabilities.ts'
-import {SIM_CHECKS} from '../../src/embedded/sim/checks.ts'
-import {CHECKS} from '../../src/judge/checks/index.ts'
-import {SUITES} from '../../src/runner/suites.ts'
-import {BUILT_IN_WORKLOADS} from '../../src/workload/built-in.ts'
-import {checkIdOf} from '../../src/workload/calls/workload-check.ts'
+import {NEEDS} from '../../src/base/contracts/capabilities.ts'
+import {SIM_CHECKS} from '../../src/broker/sim/checks.ts'
+import {CHECKS} from '../../src/checks/definitions/index.ts'
+import {SUITES} from '../../src/run/suites.ts'
+import {BUILT_IN_WORKLOADS} from '../../src/workloads/built-in.ts'
+import {checkIdOf} from '../../src/workloads/calls/workload-check.ts'
 import {declarationOf} from './declarations.ts'
 import {code, codeList, generatedPage, prose, table} from './markdown.ts'
 
@@ -45,7 +45,7 @@ export function checksPage(): string {
 }
 
 function capabilityTable(): string {
-  const {members} = declarationOf('src/contracts/capabilities.ts', 'Capability')
+  const {members} = declarationOf('src/base/contracts/capabilities.ts', 'Capability')
   return table(
     ['Name', 'Meaning', 'Shown if absent', 'Needs'],
     Object.entries(NEEDS).map(([name, {absent, requires = [], anyOf}]) => [

@@ -1,4 +1,4 @@
-import type {CrashFault, Harm} from '../../src/contracts/crash-search.ts'
+import type {CrashFault, Harm} from '../../src/base/contracts/crash-search.ts'
 
 /** A row of docs/findings.md. The files in test/findings run each row that has a `reproduction` or a `programLab`. */
 export interface Finding {

@@ -3,7 +3,7 @@
 //   --mutants N   how many are tried (50), of those that the compiler accepts
 //   --seed S      draws others; the same seed goes on where an earlier run ended
 //   --seeds N     how many seeds with faults a mutant may survive, and how many short ones for the visitor's sake (12)
-//   --in FOLDER   only files whose path begins so: src/embedded/raft/log
+//   --in FOLDER   only files whose path begins so: src/broker/raft/log
 //   --workers N   how many are tried at once (1)
 //   --again       survivors of earlier runs are tried once more
 //   --real N      the first so many of the caught ones are verified on real processes, too (0)
@@ -14,8 +14,8 @@ import {createHash} from 'node:crypto'
 import {mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync} from 'node:fs'
 import {join} from 'node:path'
 import {parseArgs} from 'node:util'
-import {ALL_SCENARIOS} from '../../src/embedded/sim/aimed-scenarios.ts'
-import {FINAL_CASES} from '../../src/embedded/sim/at-rest.ts'
+import {ALL_SCENARIOS} from '../../src/broker/sim/aimed-scenarios.ts'
+import {FINAL_CASES} from '../../src/broker/sim/at-rest.ts'
 import {bundle} from './bundle.ts'
 import {DECIDED} from './decided.ts'
 import {ALL_SUITES, type RealOutcome, RealTrials} from './real.ts'
@@ -26,7 +26,7 @@ import {Trials} from './trial.ts'
 import {Types} from './types.ts'
 import {UNSEEN} from './unseen.ts'
 
-const ROOMS = ['src/embedded/raft', 'src/embedded/wal', 'src/embedded/broker']
+const ROOMS = ['src/broker/raft', 'src/broker/wal', 'src/broker/server']
 /** Most mutants are done at once. The workers go on with those behind one that takes long. */
 const AHEAD_A_WORKER = 20
 
@@ -78,7 +78,7 @@ const all = drawn(
   values.seed,
 )
 if (all.length === 0) {
-  process.stderr.write(`--in ${values.in}: nothing there can be changed; it is a path like src/embedded/raft\n`)
+  process.stderr.write(`--in ${values.in}: nothing there can be changed; it is a path like src/broker/raft\n`)
   process.exit(2)
 }
 // Their source lines have changed. A mutant that such an entry excused is reported as a survivor again.

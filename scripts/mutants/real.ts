@@ -4,7 +4,7 @@ import {join} from 'node:path'
 import {execa, type ResultPromise} from 'execa'
 import {EXIT} from '../../src/base/errors.ts'
 import type {Report} from '../../src/report/report.ts'
-import {SUITES, UPGRADE} from '../../src/runner/suites.ts'
+import {SUITES, UPGRADE} from '../../src/run/suites.ts'
 
 /** What the suites say of a broker. */
 export type RealOutcome =

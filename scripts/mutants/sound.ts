@@ -1,7 +1,7 @@
 import {existsSync, readFileSync, writeFileSync} from 'node:fs'
 import {join} from 'node:path'
 import {pathToFileURL} from 'node:url'
-import type {runTask as RunTask} from '../../src/embedded/sim/task.ts'
+import type {runTask as RunTask} from '../../src/broker/sim/task.ts'
 import {bundle, type Changed} from './bundle.ts'
 import type {Switches} from './switches.ts'
 
@@ -131,7 +131,7 @@ export class SoundRuns {
       if (sound.runs.length === planned.length) return sound
     }
     const program = join(scratch, 'sound.mjs')
-    await bundle(root, 'src/embedded/sim/task.ts', program, changed)
+    await bundle(root, 'src/broker/sim/task.ts', program, changed)
     const {length} = changed.mutants
     const switches: Switches = {on: 0, reached: new Uint8Array(length + 1), differs: new Uint32Array(length + 1)}
     globalThis.$mutants = switches

@@ -1,8 +1,8 @@
 import {writeFileSync} from 'node:fs'
 import {basename, dirname, join} from 'node:path'
 import {messageOf} from '../../src/base/errors.ts'
-import {Pool} from '../../src/embedded/sim/pool.ts'
-import type {TaskDone} from '../../src/embedded/sim/task.ts'
+import {Pool} from '../../src/broker/sim/pool.ts'
+import type {TaskDone} from '../../src/broker/sim/task.ts'
 import type {Outcome} from './results.ts'
 import type {Run, SoundRun} from './sound.ts'
 

@@ -4,6 +4,6 @@
  */
 export async function usableCpus() {
   const {tsImport} = await import('tsx/esm/api')
-  const {cpusAllowed} = await tsImport('../../src/io/node/cpus-allowed.ts', import.meta.url)
+  const {cpusAllowed} = await tsImport('../../src/base/io/node/cpus-allowed.ts', import.meta.url)
   return cpusAllowed()
 }

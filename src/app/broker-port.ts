@@ -1,7 +1,7 @@
 import {once} from 'node:events'
 import net from 'node:net'
 import {EXIT, systemCode} from '../base/errors.ts'
-import type {Address} from '../io/ports.ts'
+import type {Address} from '../base/io/ports.ts'
 import {cannotTest} from './spec.ts'
 
 const HOST = '127.0.0.1'

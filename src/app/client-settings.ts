@@ -1,6 +1,6 @@
-import {TIMESTAMPS} from '../client/consumer.ts'
-import {type AppEvidence, partitionName} from '../judge/app/evidence.ts'
-import {libraryNamed} from '../judge/app/libraries.ts'
+import {TIMESTAMPS} from '../protocol/client/consumer.ts'
+import {type AppEvidence, partitionName} from './checks/evidence.ts'
+import {libraryNamed} from './checks/libraries.ts'
 import type {TopicPartition} from './members.ts'
 import type {RequestOf} from './protocol.ts'
 

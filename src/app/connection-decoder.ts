@@ -1,8 +1,8 @@
 import {viewOf} from '../base/bytes.ts'
-import {KafkaError} from '../formats/kafka/errors.ts'
-import {readRequestHeader} from '../formats/kafka/request-header.ts'
-import {WireReader, WireWriter} from '../formats/kafka/wire.ts'
-import type {Address} from '../io/ports.ts'
+import type {Address} from '../base/io/ports.ts'
+import {KafkaError} from '../protocol/kafka/errors.ts'
+import {readRequestHeader} from '../protocol/kafka/request-header.ts'
+import {WireReader, WireWriter} from '../protocol/kafka/wire.ts'
 import {API_VERSIONS, APIS, type ApiKey, isDecoded, type RequestOf, type ResponseOf} from './protocol.ts'
 
 /** Observes the requests of one instance, and their responses. */

@@ -1,6 +1,6 @@
 // Finds out whether a record contains an input or a rejected output, as a dead letter must.
 import {isUtf8} from 'node:buffer'
-import type {Copy} from '../judge/app/dead-letters.ts'
+import type {Copy} from './checks/dead-letters.ts'
 import type {Content} from './serde/serde.ts'
 
 /** The value of an input or of an output. */

@@ -1,5 +1,5 @@
-import type {Dropout} from '../judge/app/app-case.ts'
-import {type AppEvidence, partitionName} from '../judge/app/evidence.ts'
+import type {Dropout} from './checks/app-case.ts'
+import {type AppEvidence, partitionName} from './checks/evidence.ts'
 import type {Member} from './members.ts'
 import {PARTITIONS} from './spec.ts'
 

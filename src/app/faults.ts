@@ -1,8 +1,8 @@
 // Faults of the service's instances, and of the network between them and the brokers.
-import {timeoutClock} from '../io/node/timeout-clock.ts'
-import {accountsOf} from '../judge/app/account.ts'
-import {isCommittedEarly} from '../judge/app/checks.ts'
-import {DONE_ROWS} from '../judge/app/evidence.ts'
+import {timeoutClock} from '../base/io/node/timeout-clock.ts'
+import {accountsOf} from './checks/account.ts'
+import {isCommittedEarly} from './checks/checks.ts'
+import {DONE_ROWS} from './checks/evidence.ts'
 import {joined} from './readiness.ts'
 import type {Session} from './session.ts'
 import type {CommitMoment} from './traffic-observer.ts'

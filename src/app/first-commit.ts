@@ -1,5 +1,5 @@
 // A crash on partitions that have no committed offset, as after a first deployment or after offsets have expired.
-import {partitionName} from '../judge/app/evidence.ts'
+import {partitionName} from './checks/evidence.ts'
 import {add, crash, kill} from './faults.ts'
 import {START_MS} from './readiness.ts'
 import type {Session} from './session.ts'

@@ -1,4 +1,4 @@
-import type {Input} from '../judge/app/evidence.ts'
+import type {Input} from './checks/evidence.ts'
 import {IDS_MAX} from './ids.ts'
 import type {Progress} from './progress.ts'
 import type {Prepared, Sender} from './senders.ts'

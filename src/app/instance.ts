@@ -1,9 +1,9 @@
 import {closeSync} from 'node:fs'
 import type {Writable} from 'node:stream'
 import {execa} from 'execa'
-import {openChildLog} from '../io/node/child-log.ts'
-import {GUARD_DISMISSED, guarded} from '../io/node/guarded.ts'
-import {signalTree} from '../io/node/signal-tree.ts'
+import {openChildLog} from '../base/io/node/child-log.ts'
+import {GUARD_DISMISSED, guarded} from '../base/io/node/guarded.ts'
+import {signalTree} from '../base/io/node/signal-tree.ts'
 
 export interface Launch {
   command: readonly string[]

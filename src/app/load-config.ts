@@ -1,7 +1,7 @@
 import {existsSync} from 'node:fs'
 import {messageOf, UsageError} from '../base/errors.ts'
+import {importUserModule} from '../base/io/node/user-module.ts'
 import {oneLine} from '../base/one-line.ts'
-import {importUserModule} from '../io/node/user-module.ts'
 import type {AppConfig, AppFunctions} from './config.ts'
 import type {AppSpec} from './spec.ts'
 

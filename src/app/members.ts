@@ -1,5 +1,5 @@
-import {WireReader} from '../formats/kafka/wire.ts'
-import {partitionName} from '../judge/app/evidence.ts'
+import {WireReader} from '../protocol/kafka/wire.ts'
+import {partitionName} from './checks/evidence.ts'
 import type {RequestOf, ResponseOf} from './protocol.ts'
 
 export interface TopicPartition {

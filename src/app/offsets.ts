@@ -1,4 +1,4 @@
-import {type Commit, partitionName} from '../judge/app/evidence.ts'
+import {type Commit, partitionName} from './checks/evidence.ts'
 import type {TopicPartition} from './members.ts'
 
 /**

@@ -1,4 +1,4 @@
-import type {Commit, Write} from '../judge/app/evidence.ts'
+import type {Commit, Write} from './checks/evidence.ts'
 
 interface Open {
   writes: Write[]

@@ -1,5 +1,5 @@
-import {type Account, expectedOf, isRecurring, lacksWrites, missingOn, needsCommit} from '../judge/app/account.ts'
-import {type Copy, deadLetterKind} from '../judge/app/dead-letters.ts'
+import {type Account, expectedOf, isRecurring, lacksWrites, missingOn, needsCommit} from './checks/account.ts'
+import {type Copy, deadLetterKind} from './checks/dead-letters.ts'
 import {
   type AppEvidence,
   type Assignment,
@@ -10,8 +10,8 @@ import {
   partitionName,
   type Read,
   type Write,
-} from '../judge/app/evidence.ts'
-import {isInternal, isReadBack, READ_BACK_MAX} from '../judge/app/topics.ts'
+} from './checks/evidence.ts'
+import {isInternal, isReadBack, READ_BACK_MAX} from './checks/topics.ts'
 import type {TopicPartition} from './members.ts'
 import {Offsets} from './offsets.ts'
 

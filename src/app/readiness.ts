@@ -1,6 +1,6 @@
 import {once} from 'node:events'
 import net from 'node:net'
-import {partitionName} from '../judge/app/evidence.ts'
+import {partitionName} from './checks/evidence.ts'
 import {isUrl} from './http.ts'
 import {fill} from './placeholders.ts'
 import type {Session} from './session.ts'

@@ -1,8 +1,8 @@
 // Writes that fail with an error that clients do not retry. The service may retry, stop, or write dead letters.
-import {timeoutClock} from '../io/node/timeout-clock.ts'
-import {type Account, awaitsRetry, isAcknowledged} from '../judge/app/account.ts'
-import {isRejected, REJECTION} from '../judge/app/dead-letters.ts'
-import type {Write} from '../judge/app/evidence.ts'
+import {timeoutClock} from '../base/io/node/timeout-clock.ts'
+import {type Account, awaitsRetry, isAcknowledged} from './checks/account.ts'
+import {isRejected, REJECTION} from './checks/dead-letters.ts'
+import type {Write} from './checks/evidence.ts'
 import {add, commitWaitMs, failWrites, kill} from './faults.ts'
 import type {Session} from './session.ts'
 import {KEYS} from './templates.ts'

@@ -1,7 +1,7 @@
 import {statSync} from 'node:fs'
 import {stripVTControlCharacters} from 'node:util'
+import {readFileEnd} from '../base/io/node/file-end.ts'
 import {oneLine} from '../base/one-line.ts'
-import {readFileEnd} from '../io/node/file-end.ts'
 
 const TAIL_BYTES = 1 << 20
 const LAST_LINES = 3

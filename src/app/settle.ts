@@ -1,8 +1,8 @@
 // The waits that end a step or a fault-free run.
-import {timeoutClock} from '../io/node/timeout-clock.ts'
-import {type Account, awaitsRetry, overtakenAmong} from '../judge/app/account.ts'
-import type {AppCase, Dropout} from '../judge/app/app-case.ts'
-import {diedWithIt} from '../judge/app/writer-checks.ts'
+import {timeoutClock} from '../base/io/node/timeout-clock.ts'
+import {type Account, awaitsRetry, overtakenAmong} from './checks/account.ts'
+import type {AppCase, Dropout} from './checks/app-case.ts'
+import {diedWithIt} from './checks/writer-checks.ts'
 import {dropoutsAmong} from './dropouts.ts'
 import type {Session} from './session.ts'
 

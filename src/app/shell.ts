@@ -1,6 +1,6 @@
 import {execa} from 'execa'
+import {timeoutClock} from '../base/io/node/timeout-clock.ts'
 import {shellWord} from '../base/shell-word.ts'
-import {timeoutClock} from '../io/node/timeout-clock.ts'
 import {fill, type Placeholders} from './placeholders.ts'
 
 const TIMEOUT_MS = 20_000

@@ -1,5 +1,5 @@
+import {timeoutClock} from '../base/io/node/timeout-clock.ts'
 import {formatDuration} from '../base/units.ts'
-import {timeoutClock} from '../io/node/timeout-clock.ts'
 import {cannotTest, POLL_MS} from './spec.ts'
 
 const REPORT_FIRST_MS = 10_000

@@ -5,7 +5,7 @@ import {messageOf, UsageError} from '../base/errors.ts'
 import {oneLine} from '../base/one-line.ts'
 import {packageRoot} from '../base/package-root.ts'
 import {shellWord} from '../base/shell-word.ts'
-import type {StoreKind} from '../crash/subjects/adapter/protocol.ts'
+import type {StoreKind} from '../search/crash/subjects/adapter/protocol.ts'
 
 export const STARTER_LANGUAGES = ['go', 'rust', 'python', 'java', 'c', 'javascript'] as const
 export type StarterLanguage = (typeof STARTER_LANGUAGES)[number]

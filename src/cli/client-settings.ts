@@ -1,9 +1,9 @@
 import {join} from 'node:path'
 import type {KafkaConfig} from 'kafkajs'
-import {tlsOf} from '../contracts/security.ts'
-import type {ClusterSnapshot} from '../contracts/supervisor-protocol.ts'
-import {keptSecurity} from '../supervisor/access.ts'
-import {CA_FILE, clientFiles} from '../supervisor/files/client-files.ts'
+import {tlsOf} from '../base/contracts/security.ts'
+import type {ClusterSnapshot} from '../base/contracts/supervisor-protocol.ts'
+import {keptSecurity} from '../cluster/supervisor/access.ts'
+import {CA_FILE, clientFiles} from '../cluster/supervisor/files/client-files.ts'
 import {table} from './render/table.ts'
 
 /** The client settings for a secured cluster, as printed by `--json`. */

@@ -1,6 +1,6 @@
 import {Flags, type Interfaces} from '@oclif/core'
+import type {DamageKind} from '../base/contracts/damage.ts'
 import type {ExitCode} from '../base/errors.ts'
-import type {DamageKind} from '../contracts/damage.ts'
 import {integer} from './base.ts'
 import {FaultCommand} from './fault.ts'
 import {nodeFlags, requiredSelector} from './nodes.ts'

@@ -1,6 +1,6 @@
 import {Flags} from '@oclif/core'
+import {ALL_VOTE_MAX} from '../base/contracts/first-members.ts'
 import {UsageError} from '../base/errors.ts'
-import {ALL_VOTE_MAX} from '../contracts/first-members.ts'
 import {accepts, DEFAULT_ENGINE, ENGINE_NAMES, notAccepted, resolveEngine, type UserOptions} from '../engines/index.ts'
 import {configuredEngine, type EngineChoice, type TypedSettings} from '../engines/settings.ts'
 import {integer} from './base.ts'

@@ -10,12 +10,12 @@ import {
   messageOf,
   UsageError,
 } from '../base/errors.ts'
+import {makeFolder} from '../base/io/node/make-folder.ts'
 import {nearest} from '../base/nearest.ts'
 import {echoRedactor, redactArguments} from '../base/secrets.ts'
 import {withSourceLines} from '../base/source-lines.ts'
 import {withCommand} from '../base/wrap.ts'
-import {makeFolder} from '../io/node/make-folder.ts'
-import {runsRoot} from '../supervisor/registry.ts'
+import {runsRoot} from '../cluster/supervisor/registry.ts'
 import {withInvocation} from './invocation.ts'
 import {sanitiseLines} from './render/sanitise.ts'
 import {terminalColumns} from './terminal.ts'

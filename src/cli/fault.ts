@@ -1,5 +1,5 @@
 import {EXIT, type ExitCode} from '../base/errors.ts'
-import {type Action, actionToCommand} from '../faults/catalogue.ts'
+import {type Action, actionToCommand} from '../cluster/faults/catalogue.ts'
 import {BaseCommand} from './base.ts'
 import {clearLine, showWaiting} from './progress.ts'
 import {failedStarts} from './refusals.ts'

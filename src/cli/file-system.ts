@@ -1,5 +1,5 @@
 import {Flags} from '@oclif/core'
-import {FILE_SYSTEM_MODELS} from '../contracts/power-loss.ts'
+import {FILE_SYSTEM_MODELS} from '../base/contracts/power-loss.ts'
 
 /** `--file-system`, for every command that simulates power losses. */
 export const fileSystemFlag = Flags.option({

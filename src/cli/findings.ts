@@ -3,11 +3,11 @@
 import {accessSync, constants} from 'node:fs'
 import {Flags} from '@oclif/core'
 import {environmentError} from '../base/errors.ts'
+import {makeFolder} from '../base/io/node/make-folder.ts'
 import {oneLine} from '../base/one-line.ts'
 import {count} from '../base/plural.ts'
-import type {FindingSummary, ReduceOptions} from '../explore/finding.ts'
-import {makeFolder} from '../io/node/make-folder.ts'
 import {briefKillLines} from '../report/kill-traces.ts'
+import type {FindingSummary, ReduceOptions} from '../run/explore/finding.ts'
 import {duration, integer} from './base.ts'
 
 const SHRINK_MS = 600_000

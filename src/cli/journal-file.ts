@@ -1,8 +1,8 @@
 import {join} from 'node:path'
+import type {JournalEvent} from '../base/contracts/journal.ts'
 import {UsageError} from '../base/errors.ts'
 import {oneLine} from '../base/one-line.ts'
 import {parseDuration} from '../base/units.ts'
-import type {JournalEvent} from '../contracts/journal.ts'
 import {Tail} from './tail.ts'
 
 /** Reads a cluster's journal from its file, so no supervisor is needed. */

@@ -1,6 +1,6 @@
 import type {Readable} from 'node:stream'
 import {ByteLines} from '../base/byte-lines.ts'
-import type {BatchWriter} from '../client/batches.ts'
+import type {BatchWriter} from '../protocol/client/batches.ts'
 
 /** Reading pauses while more than this is buffered. */
 const WAITING_BYTES_MAX = 8 << 20

@@ -1,6 +1,6 @@
+import type {DirectedLink} from '../base/contracts/faults.ts'
 import {UsageError} from '../base/errors.ts'
 import {oneLine} from '../base/one-line.ts'
-import type {DirectedLink} from '../contracts/faults.ts'
 import {nodeOf} from './nodes.ts'
 
 /** Parses `1:2,3:1`, which are the links from n1 to n2 and from n3 to n1. */

@@ -1,9 +1,10 @@
 import {join} from 'node:path'
 import {wrapWords} from '../base/wrap.ts'
+import {runsRoot} from '../cluster/supervisor/registry.ts'
+import type {RunRequest} from '../lab/request.ts'
+import type {NumberedVerdict} from '../lab/results.ts'
+import type {HostLine} from '../lab/run-events.ts'
 import {type Report, runName} from '../report/report.ts'
-import type {RunRequest} from '../report/request.ts'
-import type {NumberedVerdict} from '../report/results.ts'
-import type {HostLine} from '../report/run-events.ts'
 import {
   afterSteps,
   commandResultLines,
@@ -18,8 +19,7 @@ import {
   shownLines,
   stepLines,
 } from '../report/tty.ts'
-import {progressOf} from '../runner/batch/required-suites.ts'
-import {runsRoot} from '../supervisor/registry.ts'
+import {progressOf} from '../run/batch/required-suites.ts'
 import {withInvocation} from './invocation.ts'
 import {clearLine, showProgress, showRunEvent, showWaiting} from './progress.ts'
 import {runArgument} from './reported-run.ts'

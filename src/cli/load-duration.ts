@@ -1,4 +1,4 @@
-import type {Cancellable, Clock} from '../io/ports.ts'
+import type {Cancellable, Clock} from '../base/io/ports.ts'
 
 /** With a shorter --for, the creation of the topics still gets this long. */
 const SETUP_MS = 10_000

@@ -1,7 +1,7 @@
+import type {JournalEvent} from '../base/contracts/journal.ts'
 import {formatCount, formatDuration} from '../base/units.ts'
-import type {JournalEvent} from '../contracts/journal.ts'
-import type {SupervisorClient} from '../supervisor/client.ts'
-import type {Checkpoint, CountedLoad} from '../workload/continuous/counted-load.ts'
+import type {SupervisorClient} from '../cluster/supervisor/client.ts'
+import type {Checkpoint, CountedLoad} from '../workloads/continuous/counted-load.ts'
 
 const NAMED_MAX = 3
 const SILENT_MS = 5_000

@@ -1,4 +1,4 @@
-import type {Selector} from '../contracts/action.ts'
+import type {Selector} from '../base/contracts/action.ts'
 import {FaultCommand} from './fault.ts'
 import {groupFlags, type NodeChoice, nodeFlags, oneNode, selectorOf} from './nodes.ts'
 

@@ -1,9 +1,9 @@
 import {Flags} from '@oclif/core'
+import type {Selector} from '../base/contracts/action.ts'
+import {SELECTOR_ROLES, type SelectorRole} from '../base/contracts/action.ts'
 import {UsageError} from '../base/errors.ts'
 import {groupName, METADATA_GROUP, type NodeId} from '../base/ids.ts'
 import {nearest} from '../base/nearest.ts'
-import type {Selector} from '../contracts/action.ts'
-import {SELECTOR_ROLES, type SelectorRole} from '../contracts/action.ts'
 import {integer} from './base.ts'
 
 /** The partition that the role flags refer to. */

@@ -1,10 +1,10 @@
 import type {Command} from '@oclif/core'
-import type {Requester} from '../contracts/action.ts'
-import type {ClusterPlace} from '../supervisor/registry.ts'
-import type {Session} from '../tui/session.ts'
+import type {Requester} from '../base/contracts/action.ts'
+import type {ClusterPlace} from '../cluster/supervisor/registry.ts'
 import {ClusterHost} from './dashboard-host.ts'
 import {tildePath} from './status-table.ts'
 import {hasUnicode} from './terminal.ts'
+import type {Session} from './tui/session.ts'
 
 /**
  * Opens the dashboard on this terminal. `fromStart` starts a workload and asks before quitting. `task` starts the tour
@@ -24,9 +24,9 @@ export async function openSession(
   const {requester, colour, fromStart = false, clusterFlag, task} = o
   // Imported lazily, because it loads ink and react.
   const [{Session}, {initialModel}, {tourFrom}] = await Promise.all([
-    import('../tui/session.ts'),
-    import('../tui/model.ts'),
-    import('../tui/tour/guide.ts'),
+    import('./tui/session.ts'),
+    import('./tui/model.ts'),
+    import('./tui/tour/guide.ts'),
   ])
   const dir = tildePath(place.dir)
   const model = initialModel({name: place.name, clusterFlag, dir, asksOnLeave: fromStart, nowMs: Date.now()})

@@ -1,8 +1,8 @@
 // Tells the user of `load` or `produce` why it makes no progress, and tells the command when waiting is futile.
 import {setTimeout as pause} from 'node:timers/promises'
-import {someOf} from '../contracts/describe-facts.ts'
-import {brokersOf} from '../contracts/layout.ts'
-import type {ClusterSnapshot} from '../contracts/supervisor-protocol.ts'
+import {someOf} from '../base/contracts/describe-facts.ts'
+import {brokersOf} from '../base/contracts/layout.ts'
+import type {ClusterSnapshot} from '../base/contracts/supervisor-protocol.ts'
 
 const POLL_MS = 500
 /** After this time without progress, the cluster's state is looked at. */

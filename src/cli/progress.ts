@@ -1,6 +1,6 @@
 // Says what a long command is doing: on one erasable line of a terminal, or on separate lines of stderr in a pipe.
 import {oneLine} from '../base/one-line.ts'
-import type {HostLine} from '../report/run-events.ts'
+import type {HostLine} from '../lab/run-events.ts'
 import type {StepPosition} from './step-position.ts'
 import {WIDTH} from './terminal.ts'
 

@@ -1,6 +1,6 @@
+import {ANOTHER_DISK, type ClusterSnapshot} from '../base/contracts/supervisor-protocol.ts'
 import {oneLine} from '../base/one-line.ts'
 import {shellWord} from '../base/shell-word.ts'
-import {ANOTHER_DISK, type ClusterSnapshot} from '../contracts/supervisor-protocol.ts'
 
 interface Refusal {
   text: string

@@ -1,8 +1,8 @@
 import {basename, dirname, relative} from 'node:path'
 import {ChronikError, EXIT, UsageError} from '../base/errors.ts'
+import {runsRoot} from '../cluster/supervisor/registry.ts'
 import type {Report} from '../report/report.ts'
-import {findRun, type RunEntry} from '../runner/runs.ts'
-import {runsRoot} from '../supervisor/registry.ts'
+import {findRun, type RunEntry} from '../run/runs.ts'
 import {tildePath} from './status-table.ts'
 
 /**

@@ -1,11 +1,12 @@
 // Resolves a selector for a command that only reads, such as `logs` or `wal dump`.
+
+import type {Selector} from '../base/contracts/action.ts'
+import {brokersOf, controllersOf, type Layout} from '../base/contracts/layout.ts'
+import {snapshotForGroup} from '../base/contracts/snapshot-for-group.ts'
 import {ChronikError, EXIT} from '../base/errors.ts'
 import {METADATA_GROUP, type NodeId} from '../base/ids.ts'
-import type {Selector} from '../contracts/action.ts'
-import {brokersOf, controllersOf, type Layout} from '../contracts/layout.ts'
-import {snapshotForGroup} from '../contracts/snapshot-for-group.ts'
-import type {SupervisorClient} from '../supervisor/client.ts'
-import type {ClusterSpec} from '../supervisor/files/spec.ts'
+import type {SupervisorClient} from '../cluster/supervisor/client.ts'
+import type {ClusterSpec} from '../cluster/supervisor/files/spec.ts'
 
 /** `connect` is called only for a role that depends on the cluster's state, so the others work while it is down. */
 export async function selectedNodes(

@@ -2,7 +2,7 @@
 
 import {count} from '../base/plural.ts'
 import {timeLeftWords} from '../base/time-left.ts'
-import type {HostLine} from '../report/run-events.ts'
+import type {HostLine} from '../lab/run-events.ts'
 
 export class StepPosition {
   #steps = 0

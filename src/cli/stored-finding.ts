@@ -1,9 +1,9 @@
 // Selects a finding of a stored run by the arguments `[RUN] NUMBER`.
 import {UsageError} from '../base/errors.ts'
 import {oneLine} from '../base/one-line.ts'
-import {isViolation} from '../judge/verdict.ts'
+import {isViolation} from '../checks/verdict.ts'
+import type {NumberedVerdict} from '../lab/results.ts'
 import {type Report, verdictsOf} from '../report/report.ts'
-import type {NumberedVerdict} from '../report/results.ts'
 import {reportedRun} from './reported-run.ts'
 
 export interface StoredFinding {

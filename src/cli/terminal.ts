@@ -1,5 +1,5 @@
 import {wrapText} from '../base/wrap.ts'
-import type {TermColour} from '../replica-logs/diagram.ts'
+import type {TermColour} from '../cluster/replica-logs/diagram.ts'
 import {type Row, table} from './render/table.ts'
 
 /** Whether to use colour. `--no-color`, NO_COLOR, FORCE_COLOR and TERM=dumb decide, in this order. */

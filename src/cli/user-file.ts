@@ -1,7 +1,7 @@
 import {messageOf, UsageError} from '../base/errors.ts'
+import {readUserBytes} from '../base/io/node/user-bytes.ts'
 import {oneLine} from '../base/one-line.ts'
 import {savedText} from '../base/saved-text.ts'
-import {readUserBytes} from '../io/node/user-bytes.ts'
 
 const MEGABYTES_MAX = 64
 

@@ -3,8 +3,7 @@
  * `defineEngine`; `chronik verify recovery --engine ./mine.ts` tests that broker.
  */
 
-import type {TopicSeen} from '../client/agreed-topics.ts'
-import type {KAFKA_FEATURES} from '../contracts/capabilities.ts'
+import type {KAFKA_FEATURES} from '../base/contracts/capabilities.ts'
 import type {
   BrokerRules,
   EngineContract,
@@ -12,21 +11,22 @@ import type {
   EngineRules,
   FsyncSetting,
   SafeSetting,
-} from '../contracts/engine.ts'
-import type {GeneratedCalls} from '../contracts/generated-calls.ts'
-import type {ProcessRole} from '../contracts/layout.ts'
-import type {Broker, LogAddress, LogClient} from '../contracts/log-client.ts'
-import type {RecoveredLog} from '../contracts/lone-node.ts'
-import type {NodeSettings} from '../contracts/node-config.ts'
-import type {GroupState, LoggedState, LogLine, PartitionState, RoleWord} from '../contracts/node-state.ts'
-import type {WorkloadClients} from '../workload/client-interfaces.ts'
+} from '../base/contracts/engine.ts'
+import type {GeneratedCalls} from '../base/contracts/generated-calls.ts'
+import type {ProcessRole} from '../base/contracts/layout.ts'
+import type {Broker, LogAddress, LogClient} from '../base/contracts/log-client.ts'
+import type {RecoveredLog} from '../base/contracts/lone-node.ts'
+import type {NodeSettings} from '../base/contracts/node-config.ts'
+import type {GroupState, LoggedState, LogLine, PartitionState, RoleWord} from '../base/contracts/node-state.ts'
+import type {TopicSeen} from '../protocol/client/agreed-topics.ts'
+import type {WorkloadClients} from '../workloads/client-interfaces.ts'
 import type {DeprecatedFields} from './deprecated-fields.ts'
 
-export {NODE_NUMBER_MAX} from '../contracts/first-members.ts'
-export * from '../contracts/generated-calls.ts'
-export type * from '../contracts/log-client.ts'
-export {DEFAULT_SETTINGS} from '../contracts/node-config.ts'
-export type * from '../workload/client-interfaces.ts'
+export {NODE_NUMBER_MAX} from '../base/contracts/first-members.ts'
+export * from '../base/contracts/generated-calls.ts'
+export type * from '../base/contracts/log-client.ts'
+export {DEFAULT_SETTINGS} from '../base/contracts/node-config.ts'
+export type * from '../workloads/client-interfaces.ts'
 export {cacheDir, isOlder} from './releases.ts'
 export type {
   BrokerRules,

@@ -1,11 +1,12 @@
 // Reads the settings back from a running broker, so that none is accepted and then ignored.
+
+import type {EngineOptions} from '../base/contracts/engine.ts'
+import {brokersOf} from '../base/contracts/layout.ts'
+import type {ClusterSnapshot} from '../base/contracts/supervisor-protocol.ts'
 import {UsageError} from '../base/errors.ts'
+import {type Access, clientPorts} from '../base/io/node/client-ports.ts'
 import {nearest} from '../base/nearest.ts'
-import {type BrokerConfig, brokerConfigs} from '../client/broker-configs.ts'
-import type {EngineOptions} from '../contracts/engine.ts'
-import {brokersOf} from '../contracts/layout.ts'
-import type {ClusterSnapshot} from '../contracts/supervisor-protocol.ts'
-import {type Access, clientPorts} from '../io/node/client-ports.ts'
+import {type BrokerConfig, brokerConfigs} from '../protocol/client/broker-configs.ts'
 
 /** Kafka passes keys that it does not define on to its listeners and plugins. */
 const OF_LISTENER = /^listener\.name\./

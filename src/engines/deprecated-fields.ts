@@ -1,4 +1,4 @@
-import type {EngineContract, EngineRules} from '../contracts/engine.ts'
+import type {EngineContract, EngineRules} from '../base/contracts/engine.ts'
 
 /** The fields of an engine definition up to release 0.2.0. `defined/migrate.ts` translates them. */
 export interface DeprecatedFields {

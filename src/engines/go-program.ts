@@ -3,8 +3,8 @@ import {spawnSync} from 'node:child_process'
 import {existsSync, mkdirSync, mkdtempSync, readdirSync, renameSync, rmSync, writeFileSync} from 'node:fs'
 import {dirname, join} from 'node:path'
 import {ChronikError, EXIT} from '../base/errors.ts'
+import {isProgram, onPath} from '../base/io/node/on-path.ts'
 import {oneLine} from '../base/one-line.ts'
-import {isProgram, onPath} from '../io/node/on-path.ts'
 import {cacheDir, type EngineOptions, type InstallContext, isOlder} from './api.ts'
 
 const VERSION_MS = 20_000

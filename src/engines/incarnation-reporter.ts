@@ -1,8 +1,8 @@
 import {randomBytes} from 'node:crypto'
+import type {NodeConfig, ReadyLine} from '../base/contracts/node-config.ts'
+import type {GroupChange, GroupState, NodeLive} from '../base/contracts/node-state.ts'
 import {isInternalTopic} from '../base/ids.ts'
-import type {TopicSeen} from '../client/metadata.ts'
-import type {NodeConfig, ReadyLine} from '../contracts/node-config.ts'
-import type {GroupChange, GroupState, NodeLive} from '../contracts/node-state.ts'
+import type {TopicSeen} from '../protocol/client/metadata.ts'
 import type {Incarnation} from './engine.ts'
 
 /**

@@ -2,11 +2,11 @@
 
 import {existsSync, realpathSync} from 'node:fs'
 import {resolve} from 'node:path'
+import type {EngineContract, EngineFile, EngineName, EngineOptions, EnginePorts} from '../base/contracts/engine.ts'
+import {ALL_VOTE_MAX} from '../base/contracts/first-members.ts'
 import {ChronikError, EXIT, UsageError} from '../base/errors.ts'
 import {oneLine} from '../base/one-line.ts'
 import {shellWord} from '../base/shell-word.ts'
-import type {EngineContract, EngineFile, EngineName, EngineOptions, EnginePorts} from '../contracts/engine.ts'
-import {ALL_VOTE_MAX} from '../contracts/first-members.ts'
 import {attachedContract} from './attached/contract.ts'
 import {ENGINES} from './built-in.ts'
 import {type DiskReader, diskReaderOf, findsLogs} from './disk-reader.ts'

@@ -1,9 +1,9 @@
 import {randomBytes} from 'node:crypto'
 import {rmSync} from 'node:fs'
+import type {EngineOptions} from '../base/contracts/engine.ts'
+import {DEFAULT_SETTINGS} from '../base/contracts/node-config.ts'
 import {UsageError} from '../base/errors.ts'
-import type {EngineOptions} from '../contracts/engine.ts'
-import {DEFAULT_SETTINGS} from '../contracts/node-config.ts'
-import {makeTemporaryFolder} from '../io/node/make-folder.ts'
+import {makeTemporaryFolder} from '../base/io/node/make-folder.ts'
 import {nodeOf} from './defined/node.ts'
 import type {Engine} from './engine.ts'
 

@@ -1,5 +1,5 @@
 // The bugs of docs/findings.md that the crash search can meet.
-import type {KnownFinding} from '../contracts/crash-search.ts'
+import type {KnownFinding} from '../base/contracts/crash-search.ts'
 
 const ETCD_FILES = 'member/snap/db'
 const NATS_FILES = 'jetstream/**'

@@ -1,5 +1,5 @@
+import type {LogLine} from '../base/contracts/node-state.ts'
 import {type Encoding, encodingOf, savedText} from '../base/saved-text.ts'
-import type {LogLine} from '../contracts/node-state.ts'
 
 export interface Line extends LogLine {
   /** The program's own text, without leading timestamps and container names. */

@@ -1,18 +1,14 @@
 // Reads the logs in a node's data directory, with the reader of Apache Kafka or with that of the embedded broker's WAL.
 // The files of every other engine are read by its `disk` function, through disk-reader.ts.
+
+import type {GroupReading} from '../base/contracts/disk-reading.ts'
 import type {GroupName, Index} from '../base/ids.ts'
-import type {Codecs} from '../formats/kafka/codecs.ts'
-import {BatchValues} from '../inspect/batch-values.ts'
-import {
-  type NodeAndRecords,
-  type RecordsOfLog,
-  readWalNodeAndRecords,
-  walRecordsByLog,
-} from '../inspect/client-records.ts'
-import {type ChecksumsAbove, namer, readWalNode} from '../inspect/node.ts'
-import type {GroupReading} from '../inspect/reading.ts'
-import type {ReadOnlyFiles} from '../io/ports.ts'
+import type {ReadOnlyFiles} from '../base/io/ports.ts'
+import type {Codecs} from '../protocol/kafka/codecs.ts'
 import {isKafkaNode, readKafkaNode, readKafkaRecords} from './kafka/disk/node.ts'
+import {BatchValues} from './wal/batch-values.ts'
+import {type NodeAndRecords, type RecordsOfLog, readWalNodeAndRecords, walRecordsByLog} from './wal/client-records.ts'
+import {type ChecksumsAbove, namer, readWalNode} from './wal/node.ts'
 
 /** Reads every log of a node. `readWalNode` describes the options. */
 export function readNode(

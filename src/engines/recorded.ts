@@ -1,5 +1,5 @@
 // The engines of runs that were recorded elsewhere, and readers for their saved output.
-import type {LoggedState} from '../contracts/node-state.ts'
+import type {LoggedState} from '../base/contracts/node-state.ts'
 import {chronikServer, kafka} from './built-in.ts'
 import {RecoveryReader} from './chronik-server/log-reader.ts'
 import {embedded} from './embedded.ts'

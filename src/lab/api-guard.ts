@@ -1,5 +1,5 @@
 import {ChronikError, EXIT} from '../base/errors.ts'
-import {CHECK_IDS, findCheck} from '../judge/checks/index.ts'
+import {CHECK_IDS, findCheck} from '../checks/definitions/index.ts'
 import type {Check, LabContext} from './api.ts'
 import {type Arguments, RULES} from './argument-schemas.ts'
 import {awaitedBy, SlowCalls} from './slow-calls.ts'

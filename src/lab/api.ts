@@ -3,31 +3,31 @@
  * `chronik verify ./my-lab.ts` runs it on a temporary cluster.
  */
 
+import type {ActionResult, LinkShape, Selector} from '../base/contracts/action.ts'
+import type {Need} from '../base/contracts/capabilities.ts'
+import type {EngineContract} from '../base/contracts/engine.ts'
+import type {LinkView} from '../base/contracts/faults.ts'
+import type {GroupState, NodeLive} from '../base/contracts/node-state.ts'
+import type {ClusterSnapshot, NodeReading} from '../base/contracts/supervisor-protocol.ts'
+import type {WorkloadName} from '../base/contracts/workload-names.ts'
 import type {GroupName, Index, NodeId, Term} from '../base/ids.ts'
-import type {ActionResult, LinkShape, Selector} from '../contracts/action.ts'
-import type {Need} from '../contracts/capabilities.ts'
-import type {EngineContract} from '../contracts/engine.ts'
-import type {LinkView} from '../contracts/faults.ts'
-import type {GroupState, NodeLive} from '../contracts/node-state.ts'
-import type {ClusterSnapshot, NodeReading} from '../contracts/supervisor-protocol.ts'
-import type {WorkloadName} from '../contracts/workload-names.ts'
-import type {DamageableFile, FileRecord, NodeFiles} from '../evidence/node-files-api.ts'
-import type {Action, FaultName as NemesisFault} from '../faults/catalogue.ts'
-import type {RequestFault} from '../faults/kinds/request.ts'
-import type {CheckName, CheckId as ShortId} from '../judge/checks/index.ts'
-import type {Call, DiskReading, Operation, PushedChange} from '../judge/evidence.ts'
-import type {Verdict} from '../judge/verdict.ts'
-import type {Impact} from '../report/results.ts'
-import {OPERATION_TYPES, type OperationType} from '../workload/background/operation-types.ts'
-import type {AnyWorkload} from '../workload/calls/definition.ts'
-import type {TransactionCall, TransactionHeld} from '../workload/transactions/calls.ts'
+import type {CheckName, CheckId as ShortId} from '../checks/definitions/index.ts'
+import type {Call, DiskReading, Operation, PushedChange} from '../checks/evidence.ts'
+import type {Verdict} from '../checks/verdict.ts'
+import type {Action, FaultName as NemesisFault} from '../cluster/faults/catalogue.ts'
+import type {RequestFault} from '../cluster/faults/kinds/request.ts'
+import {OPERATION_TYPES, type OperationType} from '../workloads/background/operation-types.ts'
+import type {AnyWorkload} from '../workloads/calls/definition.ts'
+import type {TransactionCall, TransactionHeld} from '../workloads/transactions/calls.ts'
 import type {ConformanceClient} from './conformance-api.ts'
 import type {CrashAdapter, CrashCommand, CrashProgram, CrashSelector, CrashStates} from './crash-states-api.ts'
+import type {DamageableFile, FileRecord, NodeFiles} from './evidence/node-files-api.ts'
 import type {LogExtent, Logs} from './logs-api.ts'
 import type {LabOptions} from './options-api.ts'
 import type {RapidResult, RapidSpec} from './rapid/api.ts'
 import type {LateRequests} from './requests-api.ts'
 import type {Restarts} from './restart/api.ts'
+import type {Impact} from './results.ts'
 import type {Writer} from './writer-api.ts'
 
 export type {
@@ -84,8 +84,8 @@ type Known<T extends string> = string extends T ? string : CheckName | ShortId
 
 export type {AppConfig} from '../app/config.ts'
 export {APP_STEPS} from '../app/steps.ts'
-export {DISK_CHECKS, HISTORY_CHECKS, TRANSACTION_CHECKS} from '../judge/check-groups.ts'
-export type {LostWrite} from '../judge/promise/lost-write.ts'
+export {DISK_CHECKS, HISTORY_CHECKS, TRANSACTION_CHECKS} from '../checks/check-groups.ts'
+export type {LostWrite} from '../checks/promise/lost-write.ts'
 export {
   type Anomaly,
   type CallOf,
@@ -97,7 +97,7 @@ export {
   type WorkloadClient,
   type WorkloadContext,
   type WorkloadDefinition,
-} from '../workload/calls/definition.ts'
+} from '../workloads/calls/definition.ts'
 export {INCIDENTS, type IncidentName} from './incidents.ts'
 export {OPERATION_TYPES}
 

@@ -1,12 +1,12 @@
 import * as z from 'zod'
-import {SELECTOR_ROLES} from '../contracts/action.ts'
-import {NEED_NAMES} from '../contracts/capabilities.ts'
-import {DEFAULT_SETTINGS} from '../contracts/node-config.ts'
-import {RESTARTS} from '../contracts/restart-case.ts'
-import {SHARED_WORKLOAD_NAMES, WORKLOAD_NAMES} from '../contracts/workload-names.ts'
-import {NEMESIS_FAULTS} from '../faults/nemesis.ts'
-import {OPERATION_TYPES} from '../workload/background/operation-types.ts'
-import {TEST_CASES} from '../workload/conformance/test-cases.ts'
+import {SELECTOR_ROLES} from '../base/contracts/action.ts'
+import {NEED_NAMES} from '../base/contracts/capabilities.ts'
+import {DEFAULT_SETTINGS} from '../base/contracts/node-config.ts'
+import {RESTARTS} from '../base/contracts/restart-case.ts'
+import {SHARED_WORKLOAD_NAMES, WORKLOAD_NAMES} from '../base/contracts/workload-names.ts'
+import {NEMESIS_FAULTS} from '../cluster/faults/nemesis.ts'
+import {OPERATION_TYPES} from '../workloads/background/operation-types.ts'
+import {TEST_CASES} from '../workloads/conformance/test-cases.ts'
 import type {
   About,
   App,

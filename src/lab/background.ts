@@ -1,6 +1,6 @@
 // Helpers for labs that test something else, and run the background workload from before the first fault to the end.
 import type {ChronikError} from '../base/errors.ts'
-import {HISTORY_CHECKS} from '../judge/check-groups.ts'
+import {HISTORY_CHECKS} from '../checks/check-groups.ts'
 import type {LabContext, LoadSpec, OperationType} from './api.ts'
 
 /** For a lab that needs no writes of its own. */

@@ -1,13 +1,13 @@
 // The crash search on a command, for a test runner.
 
 import {join, resolve} from 'node:path'
+import type {AcceptedFinding} from '../base/contracts/accepted-findings.ts'
+import type {CrashCoverage, CrashFinding, CrashProgram} from '../base/contracts/crash-search.ts'
+import type {FileSystemModel} from '../base/contracts/power-loss.ts'
+import type {OpenItem} from '../base/contracts/work.ts'
 import {ChronikError, EXIT, type ExitCode} from '../base/errors.ts'
 import {packageRoot} from '../base/package-root.ts'
-import type {AcceptedFinding} from '../contracts/accepted-findings.ts'
-import type {CrashCoverage, CrashFinding, CrashProgram} from '../contracts/crash-search.ts'
-import type {FileSystemModel} from '../contracts/power-loss.ts'
-import type {OpenItem} from '../contracts/work.ts'
-import {outcomeOf} from '../judge/verdict.ts'
+import {outcomeOf} from '../checks/verdict.ts'
 import type {Report} from '../report/report.ts'
 
 export type CrashCommandOptions = CrashProgram & CrashSearchOptions
@@ -67,7 +67,7 @@ export async function crashCommand(options: CrashCommandOptions): Promise<CrashC
   const {cwd = process.cwd(), env = process.env, signal, out} = options
   const args = [join(packageRoot(), 'bin', 'run.js'), 'verify', 'crash-points', '--json', ...flagsOf(options)]
   // Imported lazily, because every lab loads this module.
-  const [{execa}, {runsRoot}] = await Promise.all([import('execa'), import('../supervisor/registry.ts')])
+  const [{execa}, {runsRoot}] = await Promise.all([import('execa'), import('../cluster/supervisor/registry.ts')])
   const ended = await execa(process.execPath, args, {cwd, env, extendEnv: false, cancelSignal: signal, reject: false})
   signal?.throwIfAborted()
   if (!ended.stdout) throw ended

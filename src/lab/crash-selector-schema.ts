@@ -1,6 +1,6 @@
 import * as z from 'zod'
-import {CRASH_FAULTS, HARMS} from '../contracts/crash-search.ts'
-import {FILE_SYSTEM_MODELS} from '../contracts/power-loss.ts'
+import {CRASH_FAULTS, HARMS} from '../base/contracts/crash-search.ts'
+import {FILE_SYSTEM_MODELS} from '../base/contracts/power-loss.ts'
 
 const text = z.string().optional()
 const site = z.strictObject({call: text, file: text, during: text, fault: z.enum(CRASH_FAULTS).optional()})

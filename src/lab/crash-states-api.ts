@@ -1,4 +1,4 @@
-import type {CrashAdapter, CrashCommand, CrashProgram, CrashSelector} from '../contracts/crash-search.ts'
+import type {CrashAdapter, CrashCommand, CrashProgram, CrashSelector} from '../base/contracts/crash-search.ts'
 
 export type {CrashAdapter, CrashCommand, CrashProgram, CrashSelector}
 

@@ -1,8 +1,8 @@
 import {appendFileSync, readFileSync, rmSync} from 'node:fs'
 import {join} from 'node:path'
 import type {Admin} from 'kafkajs'
-import {timeoutClock} from '../io/node/timeout-clock.ts'
-import type {KafkaClients} from '../workload/clients/kafkajs.ts'
+import {timeoutClock} from '../base/io/node/timeout-clock.ts'
+import type {KafkaClients} from '../workloads/clients/kafkajs.ts'
 
 /** In the cluster directory: the topics that the next run may delete, one name per line. */
 const FILE = 'verify-topics'

@@ -1,7 +1,7 @@
 // Makes each replica of a partition its leader in turn, so that a workload can read the copy of each.
 import type {GroupName, NodeId, Term} from '../base/ids.ts'
-import {findLeader, termOf} from '../faults/leader.ts'
-import {replicasOf} from '../judge/replicas.ts'
+import {replicasOf} from '../checks/replicas.ts'
+import {findLeader, termOf} from '../cluster/faults/leader.ts'
 import type {Cluster, ClusterState} from './api.ts'
 
 /** In failover timeouts: for so long, a replica gets further attempts. */

@@ -1,13 +1,13 @@
 // The clients that a cluster's engine supplies, bound to that cluster's ports and options.
-import type {Broker, ClientFactory, LogClientFactory} from '../contracts/log-client.ts'
-import type {ClusterSnapshot} from '../contracts/supervisor-protocol.ts'
+import type {Broker, ClientFactory, LogClientFactory} from '../base/contracts/log-client.ts'
+import type {ClusterSnapshot} from '../base/contracts/supervisor-protocol.ts'
+import {readSpec} from '../cluster/supervisor/files/spec.ts'
 import type {EngineClientFactory} from '../engines/api.ts'
 import {portsFrom} from '../engines/defined/node.ts'
 import {ATTACHED, engineOf} from '../engines/index.ts'
-import {readSpec} from '../supervisor/files/spec.ts'
-import type {WorkloadClients} from '../workload/client-interfaces.ts'
-import type {StoreCopies} from '../workload/set/store-copies.ts'
-import {ValueSets} from '../workload/set/value-set.ts'
+import type {WorkloadClients} from '../workloads/client-interfaces.ts'
+import type {StoreCopies} from '../workloads/set/store-copies.ts'
+import {ValueSets} from '../workloads/set/value-set.ts'
 
 export interface EngineClients {
   /** For the basic workload. Absent: the brokers speak Kafka's protocol. */
@@ -36,8 +36,8 @@ export async function engineClientsOf(cluster: ClusterSnapshot): Promise<EngineC
 async function setClients({kv, queue}: WorkloadClients): Promise<Omit<EngineClients, 'workloads'>> {
   const sets = new ValueSets()
   if (kv) {
-    const {setsInStore} = await import('../workload/set/in-store.ts')
-    const {StoreCopies} = await import('../workload/set/store-copies.ts')
+    const {setsInStore} = await import('../workloads/set/in-store.ts')
+    const {StoreCopies} = await import('../workloads/set/store-copies.ts')
     return {
       sets,
       log: async brokers => setsInStore(await kv(brokers), sets, async () => kv(brokers)),
@@ -45,6 +45,6 @@ async function setClients({kv, queue}: WorkloadClients): Promise<Omit<EngineClie
     }
   }
   if (!queue) return {}
-  const {setsInQueue} = await import('../workload/set/in-queue.ts')
+  const {setsInQueue} = await import('../workloads/set/in-queue.ts')
   return {sets, log: async brokers => setsInQueue(await queue(brokers), sets)}
 }

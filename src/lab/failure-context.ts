@@ -2,10 +2,10 @@
 import {statSync} from 'node:fs'
 import type {NodeId} from '../base/ids.ts'
 import {formatCount} from '../base/units.ts'
-import {changesFiles} from '../judge/damage.ts'
-import type {Evidence, FaultRecord} from '../judge/evidence.ts'
-import type {Verdict, VerdictLine} from '../judge/verdict.ts'
-import {describePanic, type Panic, panicIn, quoted} from '../supervisor/processes/node-panics.ts'
+import {changesFiles} from '../checks/damage.ts'
+import type {Evidence, FaultRecord} from '../checks/evidence.ts'
+import type {Verdict, VerdictLine} from '../checks/verdict.ts'
+import {describePanic, type Panic, panicIn, quoted} from '../cluster/supervisor/processes/node-panics.ts'
 
 const NODES_SHOWN = 3
 /** The checks that are unknown when the cluster makes no progress: those of waits, and of the final read. */

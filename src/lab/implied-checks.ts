@@ -1,5 +1,5 @@
 // The checks that a run makes although its lab has not asked for them, as when the lab ends early.
-import type {CheckName} from '../judge/checks/index.ts'
+import type {CheckName} from '../checks/definitions/index.ts'
 
 /** Raft's invariants that the nodes' reports alone can show. Every run ends with them. */
 export const RAFT_INVARIANTS: readonly CheckName[] = [

@@ -1,6 +1,6 @@
+import type {SafeSetting} from '../base/contracts/engine.ts'
 import {UsageError} from '../base/errors.ts'
 import {oneLine} from '../base/one-line.ts'
-import type {SafeSetting} from '../contracts/engine.ts'
 
 /** Something that a user can change: the unsafe settings that protect this, the fsync setting, or the release. */
 export type Remedy = SafeSetting['protects'] | 'fsync' | 'release'

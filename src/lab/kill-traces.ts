@@ -1,13 +1,14 @@
 // Keeps the end of a node's file trace at each kill, because it may be rotated before a final read finds a loss.
+
+import type {KillTrace, OperationAtKill} from '../base/contracts/kill-trace.ts'
 import type {NodeId} from '../base/ids.ts'
-import type {KillTrace, OperationAtKill} from '../contracts/kill-trace.ts'
-import {DiskHistory} from '../crash/model/disk-history.ts'
-import {isChange} from '../crash/model/step.ts'
-import {describeOperation, shownPath, siteOf} from '../crash/trace/sites.ts'
-import {TraceControl} from '../crash/tracer/control.ts'
-import type {FileOperation} from '../crash/tracer/records.ts'
-import type {Evidence} from '../judge/evidence.ts'
-import type {Verdict} from '../judge/verdict.ts'
+import type {Evidence} from '../checks/evidence.ts'
+import type {Verdict} from '../checks/verdict.ts'
+import {DiskHistory} from '../disk/power-loss/states/disk-history.ts'
+import {isChange} from '../disk/power-loss/states/step.ts'
+import {TraceControl} from '../disk/tracer/control.ts'
+import type {FileOperation} from '../disk/tracer/records.ts'
+import {describeOperation, shownPath, siteOf} from '../disk/tracer/sites.ts'
 
 const OPERATIONS_SHOWN = 16
 /** More than are shown, because some records are not operations. */

@@ -1,8 +1,8 @@
 // Finds a Raft leader without the nodes' help: it exchanges messages with every follower, and they exchange none.
 import {setTimeout} from 'node:timers/promises'
+import type {LinkTraffic} from '../base/contracts/faults.ts'
 import type {NodeId} from '../base/ids.ts'
-import type {LinkTraffic} from '../contracts/faults.ts'
-import {timeoutClock} from '../io/node/timeout-clock.ts'
+import {timeoutClock} from '../base/io/node/timeout-clock.ts'
 
 /** The quietest of a leader's links carries so many times as much as any link between followers. */
 const FACTOR = 4

@@ -1,7 +1,7 @@
+import type {ClusterSnapshot, NodeReading} from '../base/contracts/supervisor-protocol.ts'
 import type {NodeId} from '../base/ids.ts'
-import type {ClusterSnapshot, NodeReading} from '../contracts/supervisor-protocol.ts'
-import {findLeader} from '../faults/leader.ts'
-import type {FaultRecord} from '../judge/evidence.ts'
+import type {FaultRecord} from '../checks/evidence.ts'
+import {findLeader} from '../cluster/faults/leader.ts'
 
 /** Have so many nodes crashed or failed to start that no quorum remains? */
 export function majorityCrashed({nodes, quorum}: ClusterSnapshot): boolean {

@@ -1,8 +1,8 @@
-import {type ClientPorts, KafkaConnection, NoResponse} from '../client/connection.ts'
-import {API_VERSIONS, CLIENT_SOFTWARE} from '../client/versions.ts'
-import type {Address} from '../io/ports.ts'
-import type {Operation} from '../judge/evidence.ts'
-import {type Support, supportOf} from '../workload/support.ts'
+import type {Address} from '../base/io/ports.ts'
+import type {Operation} from '../checks/evidence.ts'
+import {type ClientPorts, KafkaConnection, NoResponse} from '../protocol/client/connection.ts'
+import {API_VERSIONS, CLIENT_SOFTWARE} from '../protocol/client/versions.ts'
+import {type Support, supportOf} from '../workloads/support.ts'
 
 const RESPONSE_TIMEOUT_MS = 5_000
 /** The newest version of ApiVersions whose request says nothing of the cluster. */

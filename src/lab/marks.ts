@@ -1,6 +1,6 @@
 // Where the evidence of a step begins.
-import type {Mark} from '../evidence/evidence-book.ts'
-import type {Judged} from '../evidence/stored-evidence.ts'
+import type {Mark} from './evidence/evidence-book.ts'
+import type {Judged} from './evidence/stored-evidence.ts'
 
 /** Checks look at the faults, copies, restarts and windows of their step, and at everything else of the whole run. */
 export function fromOf(mark: Mark): Judged['from'] {

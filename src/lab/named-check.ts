@@ -1,6 +1,6 @@
 import {ChronikError, EXIT} from '../base/errors.ts'
-import type {Check} from '../judge/check.ts'
-import {CHECK_IDS, findCheck} from '../judge/checks/index.ts'
+import type {Check} from '../checks/check.ts'
+import {CHECK_IDS, findCheck} from '../checks/definitions/index.ts'
 
 /** The built-in check that a lab has asked for by its name or id. Throws a usage error if there is none. */
 export function namedCheck(id: string): Check {

@@ -1,8 +1,8 @@
+import type {ActionResult} from '../base/contracts/action.ts'
+import type {Lacks} from '../base/contracts/capabilities.ts'
 import type {NodeId} from '../base/ids.ts'
-import type {ActionResult} from '../contracts/action.ts'
-import type {Lacks} from '../contracts/capabilities.ts'
-import {type NemesisSpec, nemesis as run} from '../faults/nemesis.ts'
-import type {Driver} from '../faults/runner.ts'
+import {type NemesisSpec, nemesis as run} from '../cluster/faults/nemesis.ts'
+import type {Driver} from '../cluster/faults/runner.ts'
 
 type NemesisContext<R extends ActionResult> = Pick<Driver<R>, 'act' | 'now'> & {
   nodes: readonly NodeId[]

@@ -1,5 +1,5 @@
-import type {ClusterSnapshot} from '../contracts/supervisor-protocol.ts'
-import type {SupervisorClient} from '../supervisor/client.ts'
+import type {ClusterSnapshot} from '../base/contracts/supervisor-protocol.ts'
+import type {SupervisorClient} from '../cluster/supervisor/client.ts'
 
 /** A cluster that is formatted, and has never been started. */
 export interface NewCluster {

@@ -1,5 +1,5 @@
 // A step of a lab that has begun, and how it is timed.
-import type {StepReport} from '../report/results.ts'
+import type {StepReport} from './results.ts'
 
 export type OpenStep = StepReport & {
   beganMs: number

@@ -1,5 +1,5 @@
-import type {Need} from '../contracts/capabilities.ts'
-import type {NodeSettings} from '../contracts/node-config.ts'
+import type {Need} from '../base/contracts/capabilities.ts'
+import type {NodeSettings} from '../base/contracts/node-config.ts'
 import type {CrashProgram} from './crash-states-api.ts'
 
 export interface LabOptions {

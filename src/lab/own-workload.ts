@@ -1,9 +1,9 @@
 // Loads a workload that the user has named on the command line.
 import {resolve} from 'node:path'
 import {messageOf, UsageError} from '../base/errors.ts'
+import {importUserModule} from '../base/io/node/user-module.ts'
 import {oneLine} from '../base/one-line.ts'
-import {importUserModule} from '../io/node/user-module.ts'
-import type {AnyWorkload} from '../workload/calls/definition.ts'
+import type {AnyWorkload} from '../workloads/calls/definition.ts'
 import {whyInvalid} from './api-guard.ts'
 import {OWN_WORKLOAD} from './argument-schemas.ts'
 

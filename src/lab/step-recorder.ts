@@ -1,6 +1,5 @@
+import type {Need, UnmetNeed} from '../base/contracts/capabilities.ts'
 import {ChronikError, EXIT} from '../base/errors.ts'
-import type {Need, UnmetNeed} from '../contracts/capabilities.ts'
-import {LACKS} from '../evidence/lacking.ts'
 import {
   fail,
   type Judgement,
@@ -10,13 +9,14 @@ import {
   type Verdict,
   worstLoss,
   worstOfStep,
-} from '../judge/verdict.ts'
-import type {NumberedVerdict, StepReport} from '../report/results.ts'
-import type {HostLine} from '../report/run-events.ts'
+} from '../checks/verdict.ts'
 import type {Check, Impact, LabContext} from './api.ts'
 import {NotSeen} from './cluster-observer.ts'
+import {LACKS} from './evidence/lacking.ts'
 import {isMistakeOfLab} from './mistake-of-lab.ts'
 import {type OpenStep, withTimes} from './open-step.ts'
+import type {NumberedVerdict, StepReport} from './results.ts'
+import type {HostLine} from './run-events.ts'
 import {inPlace, labLine, messageInPlace} from './source-location.ts'
 import {compared, notAValue, shown} from './values.ts'
 

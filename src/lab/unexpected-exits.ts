@@ -2,11 +2,11 @@
 import type {NodeId} from '../base/ids.ts'
 import {distinct} from '../base/lists.ts'
 import {nodeNames} from '../base/node-names.ts'
-import {CHECK_IDS} from '../judge/checks/index.ts'
-import {NOT_HIGHER} from '../judge/checks/live.ts'
-import {isUnexpectedExit} from '../judge/checks/process.ts'
-import type {Evidence} from '../judge/evidence.ts'
-import type {Verdict} from '../judge/verdict.ts'
+import {CHECK_IDS} from '../checks/definitions/index.ts'
+import {NOT_HIGHER} from '../checks/definitions/live.ts'
+import {isUnexpectedExit} from '../checks/definitions/process.ts'
+import type {Evidence} from '../checks/evidence.ts'
+import type {Verdict} from '../checks/verdict.ts'
 
 export class UnexpectedExits {
   readonly #evidence: Pick<Evidence, 'exits' | 'starts'>

@@ -1,5 +1,5 @@
 import {ChronikError, EXIT} from '../base/errors.ts'
-import type {Operation} from '../judge/evidence.ts'
+import type {Operation} from '../checks/evidence.ts'
 
 /** The cluster does not work although no fault was injected yet. That says nothing about its recovery. */
 export class ClusterUnusable extends ChronikError {

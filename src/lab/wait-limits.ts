@@ -1,5 +1,5 @@
+import {timeoutClock} from '../base/io/node/timeout-clock.ts'
 import {describeCpuShare} from '../base/units.ts'
-import {timeoutClock} from '../io/node/timeout-clock.ts'
 
 /** A condition has to stay impossible for this long before its wait ends: the lab may be about to start a node. */
 const IMPOSSIBLE_FOR_MS = 2_000

@@ -1,17 +1,17 @@
 // Finds the workloads that `load.start({workloads})` names, and a client for each.
 
+import type {Broker, ClientFactory} from '../base/contracts/log-client.ts'
+import {WORKLOAD_NAMES, type WorkloadName} from '../base/contracts/workload-names.ts'
 import {ChronikError, EXIT} from '../base/errors.ts'
 import {invariant} from '../base/invariant.ts'
-import {KafkaCluster} from '../client/metadata.ts'
-import type {Broker, ClientFactory} from '../contracts/log-client.ts'
-import {WORKLOAD_NAMES, type WorkloadName} from '../contracts/workload-names.ts'
-import {type Access, clientPorts} from '../io/node/client-ports.ts'
-import {BUILT_IN_WORKLOADS} from '../workload/built-in.ts'
-import {DefinedWorkload, type WorkloadEnvironment} from '../workload/calls/defined-workload.ts'
-import type {AnyWorkload, WorkloadClient} from '../workload/calls/definition.ts'
-import type {WorkloadClients} from '../workload/client-interfaces.ts'
-import {ClientSource} from '../workload/clients/guarded-client.ts'
-import type {Unsupported} from '../workload/support.ts'
+import {type Access, clientPorts} from '../base/io/node/client-ports.ts'
+import {KafkaCluster} from '../protocol/client/metadata.ts'
+import {BUILT_IN_WORKLOADS} from '../workloads/built-in.ts'
+import {DefinedWorkload, type WorkloadEnvironment} from '../workloads/calls/defined-workload.ts'
+import type {AnyWorkload, WorkloadClient} from '../workloads/calls/definition.ts'
+import type {WorkloadClients} from '../workloads/client-interfaces.ts'
+import {ClientSource} from '../workloads/clients/guarded-client.ts'
+import type {Unsupported} from '../workloads/support.ts'
 import type {LoadSpec} from './api.ts'
 
 export interface WorkloadAccess {

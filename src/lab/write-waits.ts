@@ -1,5 +1,5 @@
-import type {WindowRecord} from '../judge/evidence.ts'
-import {fail, type Judgement, unknown} from '../judge/verdict.ts'
+import type {WindowRecord} from '../checks/evidence.ts'
+import {fail, type Judgement, unknown} from '../checks/verdict.ts'
 
 const ADVICE = 'pass mayTimeOut: true if the lab expects this timeout'
 

@@ -1,4 +1,4 @@
-import type {Evidence} from '../judge/evidence.ts'
+import type {Evidence} from '../checks/evidence.ts'
 
 /**
  * The time from `sinceMs` until every partition had acknowledged a write that was sent later; undefined if one has not.

@@ -1,11 +1,16 @@
 // Finds the accepted findings that have gone. Each fails its run, or else its entry would excuse the bug's return.
 import {createHash} from 'node:crypto'
+import type {
+  AcceptedFinding,
+  AcceptedList,
+  AcceptedReport,
+  CrashSignature,
+} from '../base/contracts/accepted-findings.ts'
+import type {CrashCoverage} from '../base/contracts/crash-search.ts'
 import {oneLine} from '../base/one-line.ts'
 import {shellWord} from '../base/shell-word.ts'
-import type {AcceptedFinding, AcceptedList, AcceptedReport, CrashSignature} from '../contracts/accepted-findings.ts'
-import type {CrashCoverage} from '../contracts/crash-search.ts'
-import {describeEntry, isMetBy, isOfRestart, isOfTest} from '../judge/accepted-findings.ts'
-import {fail, type Judgement} from '../judge/verdict.ts'
+import {describeEntry, isMetBy, isOfRestart, isOfTest} from '../checks/accepted-findings.ts'
+import {fail, type Judgement} from '../checks/verdict.ts'
 
 export const GONE_TITLE = 'an accepted finding was not found again'
 

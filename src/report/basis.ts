@@ -1,7 +1,7 @@
-import {NEED_NAMES, NEEDS, type Need} from '../contracts/capabilities.ts'
-import type {EvidenceSource} from '../judge/check.ts'
-import {CHECKS} from '../judge/checks/index.ts'
-import type {Verdict} from '../judge/verdict.ts'
+import {NEED_NAMES, NEEDS, type Need} from '../base/contracts/capabilities.ts'
+import type {EvidenceSource} from '../checks/check.ts'
+import {CHECKS} from '../checks/definitions/index.ts'
+import type {Verdict} from '../checks/verdict.ts'
 
 /** The evidence on which a run's result is based. */
 export interface Basis {

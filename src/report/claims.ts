@@ -1,6 +1,6 @@
 // What a report may claim: no more than its checks have tested.
 import {distinct} from '../base/lists.ts'
-import {outcomeOf} from '../judge/verdict.ts'
+import {outcomeOf} from '../checks/verdict.ts'
 import {type Report, verdictsOf} from './report.ts'
 
 /**

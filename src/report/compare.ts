@@ -1,5 +1,5 @@
-import {describeSize} from '../contracts/layout.ts'
-import {type Result, worstOfStep} from '../judge/verdict.ts'
+import {describeSize} from '../base/contracts/layout.ts'
+import {type Result, worstOfStep} from '../checks/verdict.ts'
 import {type Report, verdictsOf} from './report.ts'
 
 export interface Comparison {

@@ -3,9 +3,9 @@ import {distinct} from '../base/lists.ts'
 import {oneLine} from '../base/one-line.ts'
 import {count} from '../base/plural.ts'
 import {hanging} from '../base/wrap.ts'
+import type {NumberedVerdict} from '../lab/results.ts'
 import {failuresIn} from './findings.ts'
 import {type DistinctFailure, type Report, runName, verdictsOf} from './report.ts'
-import type {NumberedVerdict} from './results.ts'
 
 const SEEN_MAX = 200
 

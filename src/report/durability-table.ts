@@ -1,6 +1,6 @@
 import {formatCount} from '../base/units.ts'
-import {outcomeOf} from '../judge/verdict.ts'
-import type {Impact, StepReport} from './results.ts'
+import {outcomeOf} from '../checks/verdict.ts'
+import type {Impact, StepReport} from '../lab/results.ts'
 import {seconds, WORD} from './text.ts'
 
 export const INCIDENT_COLUMNS = ['incident', 'result', 'records lost', 'unavailable', 'prevented by']

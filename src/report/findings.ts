@@ -1,9 +1,9 @@
 // Groups the verdicts of a run into distinct findings, for the terminal. The report keeps every verdict.
 
+import type {KillTrace} from '../base/contracts/kill-trace.ts'
 import {groupedBy} from '../base/lists.ts'
-import type {KillTrace} from '../contracts/kill-trace.ts'
-import {isViolation, type Verdict} from '../judge/verdict.ts'
-import type {NumberedVerdict} from './results.ts'
+import {isViolation, type Verdict} from '../checks/verdict.ts'
+import type {NumberedVerdict} from '../lab/results.ts'
 
 /** Verdicts that say the same, in the order of the run. */
 export type VerdictGroup = [NumberedVerdict, ...NumberedVerdict[]]

@@ -1,5 +1,5 @@
 // A node's last file operations before a kill, as text.
-import type {KillTrace} from '../contracts/kill-trace.ts'
+import type {KillTrace} from '../base/contracts/kill-trace.ts'
 
 const BRIEF_OPERATIONS = 6
 

@@ -1,6 +1,7 @@
 // The limits of a verdict, in words.
+
+import type {Limit} from '../base/contracts/limits.ts'
 import {count} from '../base/plural.ts'
-import type {Limit} from '../contracts/limits.ts'
 
 /** `not tested: durability, io_uring`. Undefined: there is no limit. */
 export function limitWords(limits: readonly Limit[] = []): string | undefined {

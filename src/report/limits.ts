@@ -1,5 +1,5 @@
 // What the verdict of a run does not cover.
-import type {Limit} from '../contracts/limits.ts'
+import type {Limit} from '../base/contracts/limits.ts'
 import type {Report} from './report.ts'
 
 const READ_FRESHNESS: Limit = {

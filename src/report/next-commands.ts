@@ -1,7 +1,7 @@
 // The commands with which a user acts on a finding of a stored run.
 import {oneLine} from '../base/one-line.ts'
-import {shellArgument} from './request.ts'
-import type {NumberedVerdict} from './results.ts'
+import {shellArgument} from '../lab/request.ts'
+import type {NumberedVerdict} from '../lab/results.ts'
 
 export interface NextCommand {
   /** What it does, for a page. */

@@ -1,4 +1,4 @@
-import {type RecordCounts, recordCountsLine} from '../judge/record-counts.ts'
+import {type RecordCounts, recordCountsLine} from '../checks/record-counts.ts'
 import {type Report, verdictsOf} from './report.ts'
 
 /** The counts cover only the main load. Beside another workload's lost write, `0 lost` alone would mislead. */

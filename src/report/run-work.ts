@@ -1,9 +1,9 @@
 // The required work of one run, and its conclusion as reports store it.
-import type {CrashCoverage} from '../contracts/crash-search.ts'
-import type {WorkItem} from '../contracts/work.ts'
-import {type Circumstances, conclude} from '../judge/conclusion.ts'
-import {outcomeOf, type Verdict} from '../judge/verdict.ts'
-import {workOf} from '../judge/work-of-verdicts.ts'
+import type {CrashCoverage} from '../base/contracts/crash-search.ts'
+import type {WorkItem} from '../base/contracts/work.ts'
+import {type Circumstances, conclude} from '../checks/conclusion.ts'
+import {outcomeOf, type Verdict} from '../checks/verdict.ts'
+import {workOf} from '../checks/work-of-verdicts.ts'
 import {GONE_TITLE} from './accepted-findings.ts'
 import type {Report, SummaryReport} from './report.ts'
 

@@ -1,4 +1,4 @@
-import type {ClusterReport} from './results.ts'
+import type {ClusterReport} from '../lab/results.ts'
 
 /** The facts below the heading have the whole command. */
 const COMMAND_CHARACTERS = 60

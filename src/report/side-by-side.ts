@@ -1,9 +1,9 @@
-import {sitesWords} from '../crash/summary/coverage-words.ts'
+import {isViolation, outcomeOf, type WithResult, worstLoss, worstOfStep} from '../checks/verdict.ts'
+import {hardStateWords} from '../checks/words.ts'
 import {DEFAULT_ENGINE, withRelease} from '../engines/index.ts'
-import {isViolation, outcomeOf, type WithResult, worstLoss, worstOfStep} from '../judge/verdict.ts'
-import {hardStateWords} from '../judge/words.ts'
+import type {NumberedVerdict} from '../lab/results.ts'
+import {sitesWords} from '../search/crash/summary/coverage-words.ts'
 import type {Report, SideBySide} from './report.ts'
-import type {NumberedVerdict} from './results.ts'
 import {seconds, TIME_WORDS, waitedRow} from './text.ts'
 
 const NOT_MEASURED = '-'

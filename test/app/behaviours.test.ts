@@ -1,16 +1,16 @@
 // Runs the steps, waits and checks of `verify app` on simulated services, in simulated time.
 import fc from 'fast-check'
 import {describe, expect, it, vi} from 'vitest'
+import {LabApp, type LabAppContext} from '../../src/app/app.ts'
 import {ChronikError, EXIT} from '../../src/base/errors.ts'
-import type {AppOptions} from '../../src/cli/app/config-file.ts'
-import {appSpecOf} from '../../src/cli/app/spec.ts'
-import {type Judgement, worst} from '../../src/judge/verdict.ts'
-import {LabApp, type LabAppContext} from '../../src/lab/app.ts'
+import {type Judgement, worst} from '../../src/checks/verdict.ts'
+import type {AppOptions} from '../../src/cli/verify/app/config-file.ts'
+import {appSpecOf} from '../../src/cli/verify/app/spec.ts'
 import {sized} from '../helpers/sized.ts'
 import {type Behaviour, ROUTES} from './simulation/service.ts'
 import {logs, timeoutClock} from './simulation/world.ts'
 
-vi.mock('../../src/io/node/timeout-clock.ts', () => import('./simulation/world.ts'))
+vi.mock('../../src/base/io/node/timeout-clock.ts', () => import('./simulation/world.ts'))
 vi.mock('../../src/app/readers.ts', () => import('./simulation/world.ts'))
 vi.mock('../../src/app/senders.ts', () => import('./simulation/world.ts'))
 vi.mock('../../src/app/admin.ts', async () => (await import('./simulation/world.ts')).admin)

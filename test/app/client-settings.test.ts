@@ -1,6 +1,6 @@
 import {describe, expect, it} from 'vitest'
 import {ClientSettings} from '../../src/app/client-settings.ts'
-import {TIMESTAMPS} from '../../src/client/consumer.ts'
+import {TIMESTAMPS} from '../../src/protocol/client/consumer.ts'
 import {relayEvidence} from '../helpers/app.ts'
 
 describe('what requests show of a client', () => {

@@ -1,9 +1,9 @@
 import {describe, expect, it} from 'vitest'
 import {ConnectionDecoder, type Listener} from '../../src/app/connection-decoder.ts'
 import {APIS, type ApiKey, type ResponseOf} from '../../src/app/protocol.ts'
-import {writeApiVersionsRequest} from '../../src/formats/kafka/generated/api-versions-request.ts'
-import {writeMetadataRequest} from '../../src/formats/kafka/generated/metadata-request.ts'
-import {WireReader, WireWriter} from '../../src/formats/kafka/wire.ts'
+import {writeApiVersionsRequest} from '../../src/protocol/kafka/generated/api-versions-request.ts'
+import {writeMetadataRequest} from '../../src/protocol/kafka/generated/metadata-request.ts'
+import {WireReader, WireWriter} from '../../src/protocol/kafka/wire.ts'
 
 const CORRELATION = 7
 

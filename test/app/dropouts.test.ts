@@ -2,7 +2,7 @@ import {expect, it} from 'vitest'
 import {dropoutsAmong} from '../../src/app/dropouts.ts'
 import {Progress} from '../../src/app/progress.ts'
 import {TrafficObserver} from '../../src/app/traffic-observer.ts'
-import {plainCodecs} from '../../src/formats/kafka/codecs.ts'
+import {plainCodecs} from '../../src/protocol/kafka/codecs.ts'
 import {faultFree, judged, relayEvidence} from '../helpers/app.ts'
 
 /** `1g:02` assigns partitions 0 and 2 to instance 1 in group g, and `1` restarts that instance. */

@@ -12,8 +12,8 @@ import {Query} from '../../src/app/query.ts'
 import {feedSender} from '../../src/app/senders.ts'
 import {Serde} from '../../src/app/serde/serde.ts'
 import {Templates} from '../../src/app/templates.ts'
-import {type AppOptions, withConfigFile} from '../../src/cli/app/config-file.ts'
-import {appSpecOf} from '../../src/cli/app/spec.ts'
+import {type AppOptions, withConfigFile} from '../../src/cli/verify/app/config-file.ts'
+import {appSpecOf} from '../../src/cli/verify/app/spec.ts'
 import {anInput} from '../helpers/app.ts'
 
 const dir = mkdtempSync(join(tmpdir(), 'chronik-app-'))

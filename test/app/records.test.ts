@@ -1,4 +1,5 @@
 import {describe, expect, it} from 'vitest'
+import {DONE_ROWS} from '../../src/app/checks/evidence.ts'
 import {Ids} from '../../src/app/ids.ts'
 import {Outputs} from '../../src/app/outputs.ts'
 import {fill} from '../../src/app/placeholders.ts'
@@ -6,8 +7,7 @@ import {Progress} from '../../src/app/progress.ts'
 import {Serde} from '../../src/app/serde/serde.ts'
 import {Templates} from '../../src/app/templates.ts'
 import {utf8} from '../../src/base/bytes.ts'
-import {encodeBatch, iterateRecords} from '../../src/formats/record-batch.ts'
-import {DONE_ROWS} from '../../src/judge/app/evidence.ts'
+import {encodeBatch, iterateRecords} from '../../src/protocol/kafka/record-batch.ts'
 import {anInput, relayEvidence} from '../helpers/app.ts'
 
 const ids = new Ids(true, '0123456789abcdef01234567')

@@ -2,10 +2,10 @@ import {mkdtempSync, rmSync, writeFileSync} from 'node:fs'
 import {tmpdir} from 'node:os'
 import {join} from 'node:path'
 import {afterAll, expect, it} from 'vitest'
+import {withLoggedErrors} from '../../src/app/checks/logged-errors.ts'
 import {excerptOf} from '../../src/app/service-log.ts'
 import {exitHint} from '../../src/app/start-hints.ts'
-import {withLoggedErrors} from '../../src/judge/app/logged-errors.ts'
-import {fail, pass} from '../../src/judge/verdict.ts'
+import {fail, pass} from '../../src/checks/verdict.ts'
 
 const dir = mkdtempSync(join(tmpdir(), 'chronik-log-'))
 afterAll(() => rmSync(dir, {recursive: true}))

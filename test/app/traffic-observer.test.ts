@@ -1,10 +1,10 @@
 import {describe, expect, it} from 'vitest'
+import {accountsOf} from '../../src/app/checks/account.ts'
 import {Progress} from '../../src/app/progress.ts'
 import type {ApiKey} from '../../src/app/protocol.ts'
 import {TrafficObserver} from '../../src/app/traffic-observer.ts'
-import {plainCodecs} from '../../src/formats/kafka/codecs.ts'
-import {encodeBatch} from '../../src/formats/record-batch.ts'
-import {accountsOf} from '../../src/judge/app/account.ts'
+import {plainCodecs} from '../../src/protocol/kafka/codecs.ts'
+import {encodeBatch} from '../../src/protocol/kafka/record-batch.ts'
 import {anInput, anOutput, aWrite, judged as judgeAll, relayEvidence} from '../helpers/app.ts'
 
 const PRODUCER = 7

@@ -1,5 +1,5 @@
 import {expect, test} from 'vitest'
-import {ByteQueue} from '../../src/embedded/io/byte-queue.ts'
+import {ByteQueue} from '../../src/broker/io/byte-queue.ts'
 
 const bytes = Uint8Array.from({length: 60}, (_, i) => i)
 

@@ -2,7 +2,7 @@
 import {readFileSync, writeFileSync} from 'node:fs'
 import {join} from 'node:path'
 import {afterAll, beforeAll, expect, it} from 'vitest'
-import type {LoneRecovery} from '../../src/contracts/lone-node.ts'
+import type {LoneRecovery} from '../../src/base/contracts/lone-node.ts'
 import {loneRunner} from '../../src/engines/kafka/lone/runner.ts'
 import {type Report, verdictsOf} from '../../src/report/report.ts'
 import {BrokerHome} from '../helpers/broker-home.ts'

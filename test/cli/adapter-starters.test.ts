@@ -4,7 +4,7 @@ import {join} from 'node:path'
 import {afterEach, beforeEach, expect, it} from 'vitest'
 import {UsageError} from '../../src/base/errors.ts'
 import {STARTER_LANGUAGES, writeAdapterStarter} from '../../src/cli/adapter-starters.ts'
-import {STORE_KINDS} from '../../src/crash/subjects/adapter/protocol.ts'
+import {STORE_KINDS} from '../../src/search/crash/subjects/adapter/protocol.ts'
 import {expectProtocol} from '../helpers/starters.ts'
 
 let dir: string

@@ -2,7 +2,7 @@ import {afterEach, beforeEach, describe, expect, it, vi} from 'vitest'
 import {clearLine, showRunEvent, whileWaiting} from '../../src/cli/progress.ts'
 import {StartProgress} from '../../src/cli/start-progress.ts'
 import {StepPosition} from '../../src/cli/step-position.ts'
-import type {NumberedVerdict, StepReport} from '../../src/report/results.ts'
+import type {NumberedVerdict, StepReport} from '../../src/lab/results.ts'
 
 const OUTPUT = {asJson: false, quiet: false}
 const STEP = {say: 'step', number: 2, title: 'leader killed'} as const

@@ -1,6 +1,6 @@
 import {expect, it} from 'vitest'
+import type {ClusterSnapshot} from '../../src/base/contracts/supervisor-protocol.ts'
 import {failedStarts} from '../../src/cli/refusals.ts'
-import type {ClusterSnapshot} from '../../src/contracts/supervisor-protocol.ts'
 
 it('a start has failed if one of the started nodes has crashed', () => {
   const snapshot = {nodes: ['CRASHED', 'up'].map((state, at) => ({id: at + 1, state}))} as ClusterSnapshot

@@ -1,8 +1,8 @@
 import {describe, expect, it} from 'vitest'
 import {sanitise, shortened} from '../../src/cli/render/sanitise.ts'
 import {walLine, walRow} from '../../src/cli/render/wal-row.ts'
-import {hexView} from '../../src/inspect/hex.ts'
-import type {Seen} from '../../src/inspect/walk.ts'
+import {hexView} from '../../src/engines/wal/hex.ts'
+import type {Seen} from '../../src/engines/wal/walk.ts'
 
 const UNFIT = /[\u0000-\u001f\u007f-\u009f\u061c\u200b-\u200f\u2028-\u202e\u2060-\u206f\ufeff]/u
 

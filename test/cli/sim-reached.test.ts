@@ -1,6 +1,6 @@
 import {describe, expect, it} from 'vitest'
+import {stateOf} from '../../src/broker/sim/states.ts'
 import {reachedText} from '../../src/cli/render/sim-reached.ts'
-import {stateOf} from '../../src/embedded/sim/states.ts'
 
 describe('what a simulation reached', () => {
   it('faults, those that never came too, where nodes died, and states, each under its title', () => {

@@ -1,6 +1,6 @@
 import {describe, expect, it} from 'vitest'
+import type {SelfTest} from '../../src/broker/sim/self-test.ts'
 import {selfTestFailed, selfTestText} from '../../src/cli/render/sim-self-test.ts'
-import type {SelfTest} from '../../src/embedded/sim/self-test.ts'
 
 const CHECKS = [
   {id: 'D5', holds: 'one vote a term'},

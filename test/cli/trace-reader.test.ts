@@ -1,8 +1,8 @@
 import {expect, it} from 'vitest'
 import {TraceReader} from '../../src/cli/wal/trace-reader.ts'
 import {traceLine} from '../../src/cli/wal/trace-text.ts'
-import type {TraceControl} from '../../src/crash/tracer/control.ts'
-import type {FileOperation, OperationKind} from '../../src/crash/tracer/records.ts'
+import type {TraceControl} from '../../src/disk/tracer/control.ts'
+import type {FileOperation, OperationKind} from '../../src/disk/tracer/records.ts'
 
 /** A trace in memory, whose positions count records. */
 class Trace {

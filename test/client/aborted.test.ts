@@ -1,5 +1,5 @@
 import {describe, expect, it} from 'vitest'
-import {Aborted} from '../../src/client/aborted.ts'
+import {Aborted} from '../../src/protocol/client/aborted.ts'
 
 describe('what aborted transactions wrote', () => {
   it('is left out, also when several of them began before the answer', () => {

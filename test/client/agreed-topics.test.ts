@@ -1,5 +1,5 @@
 import {describe, expect, it} from 'vitest'
-import {agreedTopics, type TopicSeen} from '../../src/client/agreed-topics.ts'
+import {agreedTopics, type TopicSeen} from '../../src/protocol/client/agreed-topics.ts'
 
 const topic = (name: string, leader: number, epoch: number, id = name): TopicSeen => ({
   name,

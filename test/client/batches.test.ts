@@ -1,8 +1,8 @@
 import {describe, expect, it} from 'vitest'
 import {fromUtf8, utf8} from '../../src/base/bytes.ts'
-import {BatchWriter} from '../../src/client/batches.ts'
-import type {Producer, Sent} from '../../src/client/producer.ts'
-import {encodeBatch} from '../../src/formats/record-batch.ts'
+import {BatchWriter} from '../../src/protocol/client/batches.ts'
+import type {Producer, Sent} from '../../src/protocol/client/producer.ts'
+import {encodeBatch} from '../../src/protocol/kafka/record-batch.ts'
 import {settled} from '../helpers/fake-clock.ts'
 
 /** Keeps what it is given, and answers when it is told to. */

@@ -1,6 +1,6 @@
 import {describe, expect, it} from 'vitest'
-import {KafkaConnection, NoResponse} from '../../src/client/connection.ts'
-import {describeQuorum} from '../../src/client/quorum.ts'
+import {KafkaConnection, NoResponse} from '../../src/protocol/client/connection.ts'
+import {describeQuorum} from '../../src/protocol/client/quorum.ts'
 import {FakeClock} from '../helpers/fake-clock.ts'
 import {FakeNetwork} from '../helpers/fake-network.ts'
 

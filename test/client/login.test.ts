@@ -1,8 +1,8 @@
 import {describe, expect, it, onTestFinished} from 'vitest'
 import {fromUtf8, utf8} from '../../src/base/bytes.ts'
-import {KafkaCluster} from '../../src/client/metadata.ts'
-import {nodeClock} from '../../src/io/node/clock.ts'
-import {nodeNetwork} from '../../src/io/node/network.ts'
+import {nodeClock} from '../../src/base/io/node/clock.ts'
+import {nodeNetwork} from '../../src/base/io/node/network.ts'
+import {KafkaCluster} from '../../src/protocol/client/metadata.ts'
 import {fakeBroker} from '../helpers/fake-broker.ts'
 
 // The example in RFC 7677, section 3.

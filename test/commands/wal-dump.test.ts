@@ -2,7 +2,7 @@ import {execFileSync} from 'node:child_process'
 import {appendFileSync, cpSync, mkdirSync, readFileSync, writeFileSync} from 'node:fs'
 import {join} from 'node:path'
 import {afterAll, beforeAll, describe, expect, it} from 'vitest'
-import {encodeMetadataCommand} from '../../src/formats/metadata-command.ts'
+import {encodeMetadataCommand} from '../../src/protocol/wal/metadata-command.ts'
 import {Home, outcome, projectRoot} from '../helpers/chronik.ts'
 import {listing, SegmentBuilder} from '../inspect/fixtures.ts'
 

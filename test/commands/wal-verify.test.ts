@@ -1,7 +1,7 @@
 import {appendFileSync, cpSync, mkdirSync, readFileSync, writeFileSync} from 'node:fs'
 import {join} from 'node:path'
 import {afterAll, describe, expect, it} from 'vitest'
-import {encodeSnapshotFile} from '../../src/formats/snapshot-file.ts'
+import {encodeSnapshotFile} from '../../src/protocol/wal/snapshot-file.ts'
 import {Home, projectRoot} from '../helpers/chronik.ts'
 import {SegmentBuilder} from '../inspect/fixtures.ts'
 

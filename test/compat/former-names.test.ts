@@ -1,7 +1,7 @@
 import {expect, it} from 'vitest'
-import {inProtocolForm, timeoutOf} from '../../src/faults/action-timeout.ts'
-import {FORMER_NAMES, findCheck, releasedName} from '../../src/judge/checks/index.ts'
-import {requestOf} from '../../src/supervisor/request.ts'
+import {FORMER_NAMES, findCheck, releasedName} from '../../src/checks/definitions/index.ts'
+import {inProtocolForm, timeoutOf} from '../../src/cluster/faults/action-timeout.ts'
+import {requestOf} from '../../src/cluster/supervisor/request.ts'
 
 it('a check is found by its former name, which stored keys keep', () => {
   expect(['nobody-died-alone', 'no-unexpected-exit', 'P5'].map(name => findCheck(name)?.id)).toEqual(['P5', 'P5', 'P5'])

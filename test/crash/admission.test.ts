@@ -1,6 +1,6 @@
 import {setImmediate} from 'node:timers/promises'
 import {expect, it} from 'vitest'
-import {Admission} from '../../src/crash/scheduling/admission.ts'
+import {Admission} from '../../src/search/crash/scheduling/admission.ts'
 import {FakeSubject, resultOf, searchOn, store} from './fake-program.ts'
 
 it('admits workers in the order in which they have asked, up to the limit', async () => {

@@ -1,10 +1,10 @@
 // Compares the required states of short traces with every disk that the model allows.
 import fc from 'fast-check'
 import {expect, it} from 'vitest'
-import {FILE_SYSTEM_MODELS, type FileSystemModel} from '../../src/contracts/power-loss.ts'
-import type {DiskHistory} from '../../src/crash/model/disk-history.ts'
-import type {Image} from '../../src/crash/model/image.ts'
-import {imageAfter} from '../../src/crash/model/image-after.ts'
+import {FILE_SYSTEM_MODELS, type FileSystemModel} from '../../src/base/contracts/power-loss.ts'
+import type {DiskHistory} from '../../src/disk/power-loss/states/disk-history.ts'
+import type {Image} from '../../src/disk/power-loss/states/image.ts'
+import {imageAfter} from '../../src/disk/power-loss/states/image-after.ts'
 import {
   allowedLoss,
   fileSystemsOf,
@@ -14,12 +14,12 @@ import {
   ONLY_LENGTH,
   type Remainder,
   withoutRange,
-} from '../../src/crash/model/loss.ts'
-import {grows, isWrite, type Step} from '../../src/crash/model/step.ts'
-import {COMMAND_PLAN} from '../../src/crash/plan/command-plan.ts'
-import {stateOf} from '../../src/crash/plan/task.ts'
-import {statesWithoutAtomicWrites} from '../../src/crash/sensitivity/states.ts'
-import {cutOf, imageOf, Timeline} from '../../src/crash/trace/timeline.ts'
+} from '../../src/disk/power-loss/states/loss.ts'
+import {grows, isWrite, type Step} from '../../src/disk/power-loss/states/step.ts'
+import {COMMAND_PLAN} from '../../src/search/crash/plan/command-plan.ts'
+import {stateOf} from '../../src/search/crash/plan/task.ts'
+import {statesWithoutAtomicWrites} from '../../src/search/crash/sensitivity/states.ts'
+import {cutOf, imageOf, Timeline} from '../../src/search/crash/trace/timeline.ts'
 import {sized} from '../helpers/sized.ts'
 import {durable, filesIn, historyOf, plansOf} from './trace.ts'
 

@@ -1,6 +1,6 @@
 import {expect, it} from 'vitest'
-import {suspicionOf, updatesAt} from '../../src/crash/diagnosis/causes.ts'
-import {filePattern} from '../../src/crash/trace/sites.ts'
+import {filePattern} from '../../src/disk/tracer/sites.ts'
+import {suspicionOf, updatesAt} from '../../src/search/crash/diagnosis/causes.ts'
 import {durable, historyOf} from './trace.ts'
 
 it.each([

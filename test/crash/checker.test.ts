@@ -1,8 +1,8 @@
 import {expect, it} from 'vitest'
-import {Checker} from '../../src/crash/check/checker.ts'
-import {withPowerLoss} from '../../src/crash/model/crash-state.ts'
-import {DiskHistory} from '../../src/crash/model/disk-history.ts'
-import {killAt} from '../../src/crash/trace/timeline.ts'
+import {withPowerLoss} from '../../src/disk/power-loss/states/crash-state.ts'
+import {DiskHistory} from '../../src/disk/power-loss/states/disk-history.ts'
+import {Checker} from '../../src/search/crash/check/checker.ts'
+import {killAt} from '../../src/search/crash/trace/timeline.ts'
 import {FakeRun} from './fake-program.ts'
 
 const OPTIONS = {skipped: [], keys: 'sample', wantsTrace: () => false} as const

@@ -1,10 +1,10 @@
 // What follows an injected error on a server, and what the plan of a recovery makes of the damage that it inherits.
 import {describe, expect, it} from 'vitest'
-import {selectorOf} from '../../src/crash/finding/selector.ts'
-import {ADAPTER_PLAN} from '../../src/crash/plan/command-plan.ts'
-import {regressionGroups} from '../../src/crash/plan/regression.ts'
-import type {SearchState} from '../../src/crash/search-state.ts'
-import {coverageOf} from '../../src/crash/summary/summary.ts'
+import {selectorOf} from '../../src/search/crash/finding/selector.ts'
+import {ADAPTER_PLAN} from '../../src/search/crash/plan/command-plan.ts'
+import {regressionGroups} from '../../src/search/crash/plan/regression.ts'
+import type {SearchState} from '../../src/search/crash/search-state.ts'
+import {coverageOf} from '../../src/search/crash/summary/summary.ts'
 import {Exit, type FakeProgram, type FakeRun, FakeSubject, resultOf, searched, searchOn, store} from './fake-program.ts'
 
 describe('a server', () => {

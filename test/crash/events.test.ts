@@ -1,10 +1,10 @@
 import {expect, it} from 'vitest'
-import {selectorOf} from '../../src/crash/finding/selector.ts'
-import {crashesDuring} from '../../src/crash/plan/events.ts'
-import {type Failed, SearchTimeOver, Untraceable} from '../../src/crash/subject.ts'
-import {coverageOf, judgeCoverage} from '../../src/crash/summary/summary.ts'
-import type {TracedEvent} from '../../src/crash/trace/event.ts'
-import {snapshotWrite} from '../../src/crash/trace/snapshot.ts'
+import {selectorOf} from '../../src/search/crash/finding/selector.ts'
+import {crashesDuring} from '../../src/search/crash/plan/events.ts'
+import {type Failed, SearchTimeOver, Untraceable} from '../../src/search/crash/subject.ts'
+import {coverageOf, judgeCoverage} from '../../src/search/crash/summary/summary.ts'
+import type {TracedEvent} from '../../src/search/crash/trace/event.ts'
+import {snapshotWrite} from '../../src/search/crash/trace/snapshot.ts'
 import {FakeRun, FakeSubject, failedWith, openOf, resultOf, searchOn, store, type TestOptions} from './fake-program.ts'
 
 const PLAN = {powerLoss: 'all-nodes', replicas: 1, fileSystem: 'ext4'} as const

@@ -1,25 +1,32 @@
 // A subject that runs in memory: a program is two functions on a fake file system, and a check takes one fake second.
-import type {CrashSelector} from '../../src/contracts/crash-search.ts'
-import {DiskHistory} from '../../src/crash/model/disk-history.ts'
-import {ROOT} from '../../src/crash/model/image.ts'
-import {choosePlan} from '../../src/crash/plan/choose-plan.ts'
-import {CLUSTER_PLAN} from '../../src/crash/plan/cluster-plan.ts'
-import {fileSystemOptions} from '../../src/crash/plan/file-systems.ts'
-import {ruleSince} from '../../src/crash/plan/injections.ts'
-import type {Planner} from '../../src/crash/plan/search-plan.ts'
-import {Worker} from '../../src/crash/scheduling/worker.ts'
-import {type SearchOptions, SearchState} from '../../src/crash/search-state.ts'
-import type {CheckOptions, CheckOutcome, MissedReplay, Replay, Subject, Violation} from '../../src/crash/subject.ts'
-import {coverageOf, judgeCoverage} from '../../src/crash/summary/summary.ts'
-import {pathMatcher} from '../../src/crash/trace/sites.ts'
+import type {CrashSelector} from '../../src/base/contracts/crash-search.ts'
+import {DiskHistory} from '../../src/disk/power-loss/states/disk-history.ts'
+import {ROOT} from '../../src/disk/power-loss/states/image.ts'
+import {type FileOperation, markerRecord, type OperationKind, parseRecords} from '../../src/disk/tracer/records.ts'
+import {pathMatcher} from '../../src/disk/tracer/sites.ts'
+import {choosePlan} from '../../src/search/crash/plan/choose-plan.ts'
+import {CLUSTER_PLAN} from '../../src/search/crash/plan/cluster-plan.ts'
+import {fileSystemOptions} from '../../src/search/crash/plan/file-systems.ts'
+import {ruleSince} from '../../src/search/crash/plan/injections.ts'
+import type {Planner} from '../../src/search/crash/plan/search-plan.ts'
+import {Worker} from '../../src/search/crash/scheduling/worker.ts'
+import {type SearchOptions, SearchState} from '../../src/search/crash/search-state.ts'
+import type {
+  CheckOptions,
+  CheckOutcome,
+  MissedReplay,
+  Replay,
+  Subject,
+  Violation,
+} from '../../src/search/crash/subject.ts'
+import {coverageOf, judgeCoverage} from '../../src/search/crash/summary/summary.ts'
 import {
   type Acknowledgement,
   type CrashState,
   disksAfter,
   type Injection,
   Timeline,
-} from '../../src/crash/trace/timeline.ts'
-import {type FileOperation, markerRecord, type OperationKind, parseRecords} from '../../src/crash/tracer/records.ts'
+} from '../../src/search/crash/trace/timeline.ts'
 
 const [BLANK] = parseRecords(markerRecord('write'))
 

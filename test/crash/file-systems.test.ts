@@ -1,8 +1,8 @@
 import {describe, expect, it} from 'vitest'
-import {fileSystemsAllowing} from '../../src/crash/model/crash-state.ts'
-import {CLUSTER_PLAN} from '../../src/crash/plan/cluster-plan.ts'
-import {ADAPTER_PLAN, COMMAND_PLAN} from '../../src/crash/plan/command-plan.ts'
-import {cutOf} from '../../src/crash/trace/timeline.ts'
+import {fileSystemsAllowing} from '../../src/disk/power-loss/states/crash-state.ts'
+import {CLUSTER_PLAN} from '../../src/search/crash/plan/cluster-plan.ts'
+import {ADAPTER_PLAN, COMMAND_PLAN} from '../../src/search/crash/plan/command-plan.ts'
+import {cutOf} from '../../src/search/crash/trace/timeline.ts'
 import {
   type FakeProgram,
   type FakeRun,

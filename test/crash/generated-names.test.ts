@@ -1,7 +1,7 @@
 import {expect, it} from 'vitest'
-import {GeneratedNames} from '../../src/crash/trace/generated-names.ts'
-import {siteOf} from '../../src/crash/trace/sites.ts'
-import {markerRecord, parseRecords} from '../../src/crash/tracer/records.ts'
+import {markerRecord, parseRecords} from '../../src/disk/tracer/records.ts'
+import {siteOf} from '../../src/disk/tracer/sites.ts'
+import {GeneratedNames} from '../../src/search/crash/trace/generated-names.ts'
 
 const created = (path: string) => ({...parseRecords(markerRecord('create'))[0], path})
 

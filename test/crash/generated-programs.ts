@@ -1,8 +1,8 @@
 // Small commands with error handlers and recoveries, some correct and some not, as subjects that run in memory.
 import fc from 'fast-check'
-import {COMMAND_PLAN} from '../../src/crash/plan/command-plan.ts'
-import type {CheckOptions, CheckOutcome, MissedReplay, Replay, Subject} from '../../src/crash/subject.ts'
-import type {CrashState, Injection} from '../../src/crash/trace/timeline.ts'
+import {COMMAND_PLAN} from '../../src/search/crash/plan/command-plan.ts'
+import type {CheckOptions, CheckOutcome, MissedReplay, Replay, Subject} from '../../src/search/crash/subject.ts'
+import type {CrashState, Injection} from '../../src/search/crash/trace/timeline.ts'
 import {Exit, FakeRun, failedWith} from './fake-program.ts'
 
 /** The first of each list is correct. */

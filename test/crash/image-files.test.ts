@@ -2,9 +2,9 @@ import * as fs from 'node:fs'
 import {tmpdir} from 'node:os'
 import {join} from 'node:path'
 import {describe, expect, it, onTestFinished} from 'vitest'
-import {ROOT} from '../../src/crash/model/image.ts'
-import {differenceOnDisk, readImage, writeImage} from '../../src/crash/model/image-files.ts'
-import {RestoredFiles} from '../../src/crash/model/restored-files.ts'
+import {ROOT} from '../../src/disk/power-loss/states/image.ts'
+import {differenceOnDisk, readImage, writeImage} from '../../src/disk/power-loss/states/image-files.ts'
+import {RestoredFiles} from '../../src/disk/power-loss/states/restored-files.ts'
 
 const SPARSE_BYTES = 1 << 20
 

@@ -1,6 +1,6 @@
 import {afterEach, expect, it, vi} from 'vitest'
-import {selectorOf} from '../../src/crash/finding/selector.ts'
-import {firstCrashOf} from '../../src/crash/trace/timeline.ts'
+import {selectorOf} from '../../src/search/crash/finding/selector.ts'
+import {firstCrashOf} from '../../src/search/crash/trace/timeline.ts'
 import {type FakeProgram, type FakeRun, FakeSubject, openOf, searched, store} from './fake-program.ts'
 
 afterEach(() => vi.restoreAllMocks())

@@ -1,5 +1,5 @@
 import {expect, it} from 'vitest'
-import {Ledger} from '../../src/crash/scheduling/ledger.ts'
+import {Ledger} from '../../src/search/crash/scheduling/ledger.ts'
 
 const PASS = {result: 'pass'} as const
 const OPEN = {result: 'open', reason: 'not reached'} as const

@@ -1,7 +1,7 @@
 import fc from 'fast-check'
 import {describe, expect, it} from 'vitest'
-import {FILE_SYSTEM_MODELS, type FileSystemModel} from '../../src/contracts/power-loss.ts'
-import type {Step} from '../../src/crash/model/disk-history.ts'
+import {FILE_SYSTEM_MODELS, type FileSystemModel} from '../../src/base/contracts/power-loss.ts'
+import type {Step} from '../../src/disk/power-loss/states/disk-history.ts'
 import {
   fileSystemsOf,
   imageAfter,
@@ -10,7 +10,7 @@ import {
   restrictLoss,
   TEARS,
   type Variant,
-} from '../../src/crash/model/power-loss.ts'
+} from '../../src/disk/power-loss/states/power-loss.ts'
 import {durable, filesIn, historyOf} from './trace.ts'
 
 const START = [...durable('a', 'old'), ...durable('b', 'x')]

@@ -1,6 +1,6 @@
 import fc from 'fast-check'
 import {describe, expect, it} from 'vitest'
-import {fileSystemsOf, imageAfter, lossOf, TEARS, type Variant} from '../../src/crash/model/power-loss.ts'
+import {fileSystemsOf, imageAfter, lossOf, TEARS, type Variant} from '../../src/disk/power-loss/states/power-loss.ts'
 import {durable, filesIn, historyOf} from './trace.ts'
 
 function afterLoss(commands: string[], variant: Variant) {

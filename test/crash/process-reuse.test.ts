@@ -1,12 +1,12 @@
 // A reused process may remember something between two states. That must neither hide a bug nor invent one.
 import {describe, expect, it} from 'vitest'
-import {ProcessReuse} from '../../src/crash/check/process-reuse.ts'
-import {checkReusing} from '../../src/crash/check/reusing-check.ts'
-import {ADAPTER_PLAN} from '../../src/crash/plan/command-plan.ts'
-import {momentAfter, powerLossAt} from '../../src/crash/plan/crashes.ts'
-import {stateOf} from '../../src/crash/plan/task.ts'
-import type {CheckOptions, CheckOutcome} from '../../src/crash/subject.ts'
-import {type CrashState, endOf} from '../../src/crash/trace/timeline.ts'
+import {ProcessReuse} from '../../src/search/crash/check/process-reuse.ts'
+import {checkReusing} from '../../src/search/crash/check/reusing-check.ts'
+import {ADAPTER_PLAN} from '../../src/search/crash/plan/command-plan.ts'
+import {momentAfter, powerLossAt} from '../../src/search/crash/plan/crashes.ts'
+import {stateOf} from '../../src/search/crash/plan/task.ts'
+import type {CheckOptions, CheckOutcome} from '../../src/search/crash/subject.ts'
+import {type CrashState, endOf} from '../../src/search/crash/trace/timeline.ts'
 import {FakeRun, FakeSubject, failedWith, resultOf, searchOn, store} from './fake-program.ts'
 
 const PASS: CheckOutcome = {result: 'pass'}

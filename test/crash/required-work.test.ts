@@ -1,12 +1,12 @@
 // What a pass requires follows from the program and the flags, and no lost piece of work gives a pass.
 import fc from 'fast-check'
 import {describe, expect, it} from 'vitest'
-import {CLUSTER_PLAN} from '../../src/crash/plan/cluster-plan.ts'
-import {COMMAND_PLAN} from '../../src/crash/plan/command-plan.ts'
-import {type Candidate, choose} from '../../src/crash/scheduling/schedule.ts'
-import type {SearchState} from '../../src/crash/search-state.ts'
-import {type Subject, Untraceable} from '../../src/crash/subject.ts'
-import {coverageOf} from '../../src/crash/summary/summary.ts'
+import {CLUSTER_PLAN} from '../../src/search/crash/plan/cluster-plan.ts'
+import {COMMAND_PLAN} from '../../src/search/crash/plan/command-plan.ts'
+import {type Candidate, choose} from '../../src/search/crash/scheduling/schedule.ts'
+import type {SearchState} from '../../src/search/crash/search-state.ts'
+import {type Subject, Untraceable} from '../../src/search/crash/subject.ts'
+import {coverageOf} from '../../src/search/crash/summary/summary.ts'
 import {sized} from '../helpers/sized.ts'
 import {FakeSubject, resultOf, searchOn, store} from './fake-program.ts'
 

@@ -1,10 +1,10 @@
 import {expect, it} from 'vitest'
-import {withInterpreterStacks} from '../../src/crash/diagnosis/interpreter-stacks.ts'
-import {SameCaller} from '../../src/crash/diagnosis/same-caller.ts'
-import type {Finding} from '../../src/crash/finding/finding.ts'
-import type {HookedRun, HookedRunLimits} from '../../src/crash/subject.ts'
-import {killAt, Timeline} from '../../src/crash/trace/timeline.ts'
-import type {Caller} from '../../src/source-lines/interpreters/frames.ts'
+import type {Caller} from '../../src/disk/source-lines/interpreters/frames.ts'
+import {withInterpreterStacks} from '../../src/search/crash/diagnosis/interpreter-stacks.ts'
+import {SameCaller} from '../../src/search/crash/diagnosis/same-caller.ts'
+import type {Finding} from '../../src/search/crash/finding/finding.ts'
+import type {HookedRun, HookedRunLimits} from '../../src/search/crash/subject.ts'
+import {killAt, Timeline} from '../../src/search/crash/trace/timeline.ts'
 import {historyOf} from './trace.ts'
 
 class Run extends Timeline {

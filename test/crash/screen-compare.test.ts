@@ -1,11 +1,11 @@
 import {describe, expect, it} from 'vitest'
-import type {RecoveredLog} from '../../src/contracts/lone-node.ts'
-import {withPowerLoss} from '../../src/crash/model/crash-state.ts'
-import {deviationOf} from '../../src/crash/screen/compare.ts'
-import {readingOf} from '../../src/crash/screen/reading.ts'
-import {acknowledgedBefore, lastIntactCut, quietCuts} from '../../src/crash/screen/references.ts'
-import {areSiblings} from '../../src/crash/trace/sites.ts'
-import {killAfter} from '../../src/crash/trace/timeline.ts'
+import type {RecoveredLog} from '../../src/base/contracts/lone-node.ts'
+import {withPowerLoss} from '../../src/disk/power-loss/states/crash-state.ts'
+import {areSiblings} from '../../src/disk/tracer/sites.ts'
+import {deviationOf} from '../../src/search/crash/screen/compare.ts'
+import {readingOf} from '../../src/search/crash/screen/reading.ts'
+import {acknowledgedBefore, lastIntactCut, quietCuts} from '../../src/search/crash/screen/references.ts'
+import {killAfter} from '../../src/search/crash/trace/timeline.ts'
 import {FakeRun} from './fake-program.ts'
 
 type Log = Omit<RecoveredLog, 'name'> | undefined

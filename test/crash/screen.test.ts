@@ -1,11 +1,11 @@
 import {describe, expect, it} from 'vitest'
-import type {LoneRecovery} from '../../src/contracts/lone-node.ts'
-import {DiskHistory} from '../../src/crash/model/disk-history.ts'
-import type {Image} from '../../src/crash/model/image.ts'
-import type {SearchState} from '../../src/crash/search-state.ts'
-import {FailedByItself, Untraceable} from '../../src/crash/subject.ts'
-import {coverageOf, judgeCoverage} from '../../src/crash/summary/summary.ts'
-import {isCleanStop} from '../../src/crash/trace/timeline.ts'
+import type {LoneRecovery} from '../../src/base/contracts/lone-node.ts'
+import {DiskHistory} from '../../src/disk/power-loss/states/disk-history.ts'
+import type {Image} from '../../src/disk/power-loss/states/image.ts'
+import type {SearchState} from '../../src/search/crash/search-state.ts'
+import {FailedByItself, Untraceable} from '../../src/search/crash/subject.ts'
+import {coverageOf, judgeCoverage} from '../../src/search/crash/summary/summary.ts'
+import {isCleanStop} from '../../src/search/crash/trace/timeline.ts'
 import {
   type FakeProgram,
   FakeRun,

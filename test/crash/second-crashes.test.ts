@@ -1,9 +1,9 @@
 import {expect, it} from 'vitest'
-import {SecondCrashes} from '../../src/crash/check/second-crashes.ts'
-import type {Suspect} from '../../src/crash/finding/finding.ts'
-import {Budget} from '../../src/crash/scheduling/budget.ts'
-import {type CommandState, CommandTimeline} from '../../src/crash/subjects/directory/command-timeline.ts'
-import {endOf} from '../../src/crash/trace/timeline.ts'
+import {SecondCrashes} from '../../src/search/crash/check/second-crashes.ts'
+import type {Suspect} from '../../src/search/crash/finding/finding.ts'
+import {Budget} from '../../src/search/crash/scheduling/budget.ts'
+import {type CommandState, CommandTimeline} from '../../src/search/crash/subjects/directory/command-timeline.ts'
+import {endOf} from '../../src/search/crash/trace/timeline.ts'
 import {historyOf} from './trace.ts'
 
 function recoveryOf(text: string, script = 'main') {

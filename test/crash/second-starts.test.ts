@@ -1,7 +1,7 @@
 import {expect, it} from 'vitest'
-import {isWrite} from '../../src/crash/model/step.ts'
-import type {CheckOptions} from '../../src/crash/subject.ts'
-import {type CrashState, isCleanStop} from '../../src/crash/trace/timeline.ts'
+import {isWrite} from '../../src/disk/power-loss/states/step.ts'
+import type {CheckOptions} from '../../src/search/crash/subject.ts'
+import {type CrashState, isCleanStop} from '../../src/search/crash/trace/timeline.ts'
 import {type FakeProgram, FakeSubject, failedWith, resultOf, searchOn, store} from './fake-program.ts'
 
 /** The program loses its writes only at a second start from these states. */

@@ -1,11 +1,11 @@
 // A recovery is not planned if one of its shape has been, so two plans of one shape must require the same.
 import fc from 'fast-check'
 import {expect, it} from 'vitest'
-import {FILE_SYSTEM_MODELS, type FileSystemModel} from '../../src/contracts/power-loss.ts'
-import type {DiskHistory} from '../../src/crash/model/disk-history.ts'
-import {ADAPTER_PLAN} from '../../src/crash/plan/command-plan.ts'
-import {shapeOf} from '../../src/crash/plan/shape.ts'
-import {type CrashState, disksAfter, endOf, Timeline} from '../../src/crash/trace/timeline.ts'
+import {FILE_SYSTEM_MODELS, type FileSystemModel} from '../../src/base/contracts/power-loss.ts'
+import type {DiskHistory} from '../../src/disk/power-loss/states/disk-history.ts'
+import {ADAPTER_PLAN} from '../../src/search/crash/plan/command-plan.ts'
+import {shapeOf} from '../../src/search/crash/plan/shape.ts'
+import {type CrashState, disksAfter, endOf, Timeline} from '../../src/search/crash/trace/timeline.ts'
 import {sized} from '../helpers/sized.ts'
 import {durable, historyOf, plansOf} from './trace.ts'
 

@@ -1,5 +1,5 @@
 import {expect, it} from 'vitest'
-import {FailedByItself, mayTraceAgain, Untraceable} from '../../src/crash/subject.ts'
+import {FailedByItself, mayTraceAgain, Untraceable} from '../../src/search/crash/subject.ts'
 
 it.each([
   [new Untraceable('no leader in time'), true],

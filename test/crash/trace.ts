@@ -1,12 +1,12 @@
 // Builds the history of a disk from short commands, such as `write a 0 hello`.
 
-import {DiskHistory} from '../../src/crash/model/disk-history.ts'
-import {Image} from '../../src/crash/model/image.ts'
-import {SparseFile} from '../../src/crash/model/sparse-file.ts'
-import type {Planner} from '../../src/crash/plan/search-plan.ts'
-import {TimelinePlans} from '../../src/crash/plan/timeline-plans.ts'
-import {type PlanRequest, wholeSearch} from '../../src/crash/plan/whole-search.ts'
-import {type FileOperation, markerRecord, type OperationKind, parseRecords} from '../../src/crash/tracer/records.ts'
+import {DiskHistory} from '../../src/disk/power-loss/states/disk-history.ts'
+import {Image} from '../../src/disk/power-loss/states/image.ts'
+import {SparseFile} from '../../src/disk/power-loss/states/sparse-file.ts'
+import {type FileOperation, markerRecord, type OperationKind, parseRecords} from '../../src/disk/tracer/records.ts'
+import type {Planner} from '../../src/search/crash/plan/search-plan.ts'
+import {TimelinePlans} from '../../src/search/crash/plan/timeline-plans.ts'
+import {type PlanRequest, wholeSearch} from '../../src/search/crash/plan/whole-search.ts'
 
 /** A trailing `!` makes a call fail. A text such as `x*5000` is repeated. */
 function operationsOf(commands: readonly string[]): FileOperation[] {

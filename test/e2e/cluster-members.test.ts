@@ -1,9 +1,9 @@
 import {readdirSync, readFileSync, rmSync} from 'node:fs'
 import {join} from 'node:path'
 import {afterAll, beforeAll, describe, expect, it} from 'vitest'
-import {createNodeFolder} from '../../src/supervisor/files/plan.ts'
-import {portsOfNewNode} from '../../src/supervisor/files/ports.ts'
-import {type ClusterSpec, readSpec, writeSpec} from '../../src/supervisor/files/spec.ts'
+import {createNodeFolder} from '../../src/cluster/supervisor/files/plan.ts'
+import {portsOfNewNode} from '../../src/cluster/supervisor/files/ports.ts'
+import {type ClusterSpec, readSpec, writeSpec} from '../../src/cluster/supervisor/files/spec.ts'
 import {Home} from '../helpers/chronik.ts'
 
 interface Status {

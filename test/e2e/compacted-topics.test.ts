@@ -1,8 +1,8 @@
 import {type Consumer, Kafka, logLevel, Partitioners} from 'kafkajs'
 import {afterAll, beforeAll, describe, expect, it} from 'vitest'
-import {groupPlaces} from '../../src/inspect/node.ts'
-import {verifyGroup} from '../../src/inspect/verify.ts'
-import {nodeFiles} from '../../src/io/node/read-only-files.ts'
+import {nodeFiles} from '../../src/base/io/node/read-only-files.ts'
+import {groupPlaces} from '../../src/engines/wal/node.ts'
+import {verifyGroup} from '../../src/engines/wal/verify.ts'
 import {Nodes, until} from '../helpers/nodes.ts'
 
 const WITHIN_MS = 60_000

@@ -1,5 +1,5 @@
 import {afterAll, beforeAll, describe, expect, it} from 'vitest'
-import {TEST_CASES} from '../../src/workload/conformance/test-cases.ts'
+import {TEST_CASES} from '../../src/workloads/conformance/test-cases.ts'
 import {Home} from '../helpers/chronik.ts'
 
 describe('verify conformance', {timeout: 600_000}, () => {

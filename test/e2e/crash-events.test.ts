@@ -1,6 +1,6 @@
 // Each of Raft's events in the crash search finds a mistake that is planted in a small server, and passes without it.
 import {afterAll, describe, expect, it} from 'vitest'
-import {RAFT_EVENTS, type RaftEvent} from '../../src/contracts/crash-search.ts'
+import {RAFT_EVENTS, type RaftEvent} from '../../src/base/contracts/crash-search.ts'
 import {Home} from '../helpers/chronik.ts'
 import {verifyIn} from '../helpers/crash-points.ts'
 import {expectEventFails, fileOf, searchEvent} from '../helpers/planted/raft-server.ts'

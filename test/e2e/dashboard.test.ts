@@ -1,7 +1,7 @@
 import {readFileSync} from 'node:fs'
 import {join} from 'node:path'
 import {afterAll, beforeAll, describe, expect, it} from 'vitest'
-import type {JournalEvent} from '../../src/contracts/journal.ts'
+import type {JournalEvent} from '../../src/base/contracts/journal.ts'
 import {Home, projectRoot} from '../helpers/chronik.ts'
 import {until} from '../helpers/nodes.ts'
 import {hasPseudoTerminal, PseudoTerminal} from '../helpers/pseudo-terminal.ts'

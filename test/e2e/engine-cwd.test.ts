@@ -3,7 +3,7 @@ import {cpSync, readFileSync, writeFileSync} from 'node:fs'
 import {join} from 'node:path'
 import {afterEach, beforeEach, expect, it} from 'vitest'
 import {EXIT} from '../../src/base/errors.ts'
-import type {EngineCheckResult} from '../../src/runner/engine-check/check.ts'
+import type {EngineCheckResult} from '../../src/run/engine-check/check.ts'
 import {Home, projectRoot} from '../helpers/chronik.ts'
 import {verifyIn} from '../helpers/crash-points.ts'
 

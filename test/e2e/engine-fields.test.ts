@@ -2,7 +2,7 @@
 import {cpSync, readFileSync, writeFileSync} from 'node:fs'
 import {join} from 'node:path'
 import {afterEach, beforeEach, describe, expect, it} from 'vitest'
-import type {EngineCheckResult} from '../../src/runner/engine-check/check.ts'
+import type {EngineCheckResult} from '../../src/run/engine-check/check.ts'
 import {Home, projectRoot} from '../helpers/chronik.ts'
 import {sized} from '../helpers/sized.ts'
 

@@ -2,7 +2,7 @@ import {cpSync, existsSync, readFileSync, renameSync, writeFileSync} from 'node:
 import net from 'node:net'
 import {join} from 'node:path'
 import {afterEach, beforeEach, expect, it} from 'vitest'
-import {onPath} from '../../src/io/node/on-path.ts'
+import {onPath} from '../../src/base/io/node/on-path.ts'
 import {Home, projectRoot} from '../helpers/chronik.ts'
 import {parentOf} from '../helpers/processes.ts'
 

@@ -2,7 +2,7 @@
 import {join} from 'node:path'
 import {afterAll, expect, it} from 'vitest'
 import {type Report, verdictsOf} from '../../src/report/report.ts'
-import type {EngineCheckResult} from '../../src/runner/engine-check/check.ts'
+import type {EngineCheckResult} from '../../src/run/engine-check/check.ts'
 import {Home, projectRoot} from '../helpers/chronik.ts'
 
 const ENGINE = join(projectRoot, 'test/engines/raft-server/without-indexes.ts')

@@ -1,9 +1,9 @@
 import {existsSync, readdirSync, readFileSync, writeFileSync} from 'node:fs'
 import {join} from 'node:path'
 import {afterEach, beforeEach, describe, expect, it} from 'vitest'
-import {labSource} from '../../src/explore/lab-source.ts'
 import type {Incident} from '../../src/lab/schedule/model.ts'
 import type {Report} from '../../src/report/report.ts'
+import {labSource} from '../../src/run/explore/lab-source.ts'
 import {Home, outcome, projectRoot} from '../helpers/chronik.ts'
 
 const LONG = {tags: 'long', timeout: 1_200_000}

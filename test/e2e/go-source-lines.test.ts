@@ -1,8 +1,8 @@
 import {execFileSync, spawnSync} from 'node:child_process'
 import {join} from 'node:path'
 import {it, type TestContext} from 'vitest'
-import {onPath} from '../../src/io/node/on-path.ts'
-import {Elf, u64} from '../../src/source-lines/elf.ts'
+import {onPath} from '../../src/base/io/node/on-path.ts'
+import {Elf, u64} from '../../src/disk/source-lines/elf.ts'
 import {directoryWith, fixture, linesAt} from '../source-lines/binaries.ts'
 
 const AT_ENTRY = 9

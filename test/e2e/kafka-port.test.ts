@@ -1,7 +1,7 @@
 import net from 'node:net'
 import {Kafka, logLevel} from 'kafkajs'
 import {afterEach, describe, expect, it} from 'vitest'
-import {KafkaError} from '../../src/formats/kafka/errors.ts'
+import {KafkaError} from '../../src/protocol/kafka/errors.ts'
 import {
   type ApiName,
   decodeAnswer,

@@ -2,7 +2,7 @@ import {cpSync, existsSync, mkdirSync, readdirSync, readFileSync, utimesSync, wr
 import {join} from 'node:path'
 import {afterAll, afterEach, beforeAll, describe, expect, it} from 'vitest'
 import {SeededRandom} from '../../src/base/random.ts'
-import {readEvidence} from '../../src/evidence/stored-evidence.ts'
+import {readEvidence} from '../../src/lab/evidence/stored-evidence.ts'
 import {Home, outcome, withoutProgress} from '../helpers/chronik.ts'
 import {until} from '../helpers/nodes.ts'
 import {noneLeft, processesOf, suiteHostOf} from '../helpers/processes.ts'

@@ -2,8 +2,8 @@ import {randomBytes} from 'node:crypto'
 import {mkdirSync, readFileSync, writeFileSync} from 'node:fs'
 import {join} from 'node:path'
 import {afterEach, expect, test} from 'vitest'
-import type {MembersRequest} from '../../src/contracts/node-control.ts'
-import {freePorts} from '../../src/supervisor/files/ports.ts'
+import type {MembersRequest} from '../../src/base/contracts/node-control.ts'
+import {freePorts} from '../../src/cluster/supervisor/files/ports.ts'
 import {Nodes, until} from '../helpers/nodes.ts'
 
 let nodes: Nodes | undefined

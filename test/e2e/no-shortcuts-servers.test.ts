@@ -1,7 +1,7 @@
 // A speed-up never changes a verdict. With --no-shortcuts, the servers must meet the same assertions that
 // crash-bugs.test.ts and crash-events.test.ts make without it.
 import {afterAll, describe, expect, it} from 'vitest'
-import {RAFT_EVENTS} from '../../src/contracts/crash-search.ts'
+import {RAFT_EVENTS} from '../../src/base/contracts/crash-search.ts'
 import {canTrace} from '../crash/subjects/programs/search.ts'
 import {Home} from '../helpers/chronik.ts'
 import {STORE, verifyIn} from '../helpers/crash-points.ts'

@@ -2,8 +2,8 @@ import {dirname, join} from 'node:path'
 import {fileURLToPath} from 'node:url'
 import {Kafka, logLevel} from 'kafkajs'
 import {describe, expect, it} from 'vitest'
+import {nodeFiles} from '../../src/base/io/node/read-only-files.ts'
 import {readNode} from '../../src/engines/node-logs.ts'
-import {nodeFiles} from '../../src/io/node/read-only-files.ts'
 import {Nodes, until} from '../helpers/nodes.ts'
 
 const root = dirname(dirname(dirname(fileURLToPath(import.meta.url))))

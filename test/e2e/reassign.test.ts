@@ -2,9 +2,9 @@ import {readdirSync} from 'node:fs'
 import {join} from 'node:path'
 import {type Admin, type ITopicConfig, Kafka, logLevel} from 'kafkajs'
 import {afterAll, beforeAll, describe, expect, it} from 'vitest'
-import {reassign} from '../../src/client/admin.ts'
-import {KafkaCluster} from '../../src/client/metadata.ts'
-import {clientPorts} from '../../src/io/node/client-ports.ts'
+import {clientPorts} from '../../src/base/io/node/client-ports.ts'
+import {reassign} from '../../src/protocol/client/admin.ts'
+import {KafkaCluster} from '../../src/protocol/client/metadata.ts'
 import {Home} from '../helpers/chronik.ts'
 
 const LINES = Array.from({length: 50}, (_, n) => `line ${n}\n`).join('')

@@ -1,7 +1,7 @@
 import {appendFileSync, existsSync, mkdirSync, readdirSync, readFileSync, writeFileSync} from 'node:fs'
 import {join} from 'node:path'
 import {afterAll, beforeAll, describe, expect, it} from 'vitest'
-import {type LogCapture, readCaptures} from '../../src/evidence/log-captures/file.ts'
+import {type LogCapture, readCaptures} from '../../src/lab/evidence/log-captures/file.ts'
 import {Home} from '../helpers/chronik.ts'
 import {reportSchema} from '../report/report-schema.ts'
 

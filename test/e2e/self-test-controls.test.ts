@@ -1,7 +1,7 @@
 import {expect, it, onTestFinished} from 'vitest'
-import {CONTROLS} from '../../src/embedded/plants/controls.ts'
-import type {SelfTest} from '../../src/runner/self-test.ts'
-import {CONTROL, placesOf, SELF_TEST_CASES} from '../../src/runner/self-test-plan.ts'
+import {CONTROLS} from '../../src/broker/plants/controls.ts'
+import type {SelfTest} from '../../src/run/self-test.ts'
+import {CONTROL, placesOf, SELF_TEST_CASES} from '../../src/run/self-test-plan.ts'
 import {Home} from '../helpers/chronik.ts'
 
 it('verify self-test passes every control', {timeout: 40 * 60_000}, async () => {

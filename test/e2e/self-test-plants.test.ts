@@ -1,6 +1,6 @@
 import {expect, it, onTestFinished} from 'vitest'
-import type {SelfTest} from '../../src/runner/self-test.ts'
-import {SELF_TEST_CASES} from '../../src/runner/self-test-plan.ts'
+import type {SelfTest} from '../../src/run/self-test.ts'
+import {SELF_TEST_CASES} from '../../src/run/self-test-plan.ts'
 import {Home} from '../helpers/chronik.ts'
 
 it('verify self-test catches every planted bug', {timeout: 40 * 60_000}, async () => {

@@ -2,8 +2,8 @@ import {execFileSync} from 'node:child_process'
 import {existsSync, readdirSync, writeFileSync} from 'node:fs'
 import {delimiter, join} from 'node:path'
 import {afterAll, describe, expect, it} from 'vitest'
-import {generate} from '../../src/embedded/sim/generate.ts'
-import {runTask} from '../../src/embedded/sim/task.ts'
+import {generate} from '../../src/broker/sim/generate.ts'
+import {runTask} from '../../src/broker/sim/task.ts'
 import {Home} from '../helpers/chronik.ts'
 
 const home = new Home()

@@ -1,7 +1,7 @@
 import {Admin, Consumer, Producer, stringDeserializers, stringSerializers} from '@platformatic/kafka'
 import {Kafka, logLevel, Partitioners, type Transaction} from 'kafkajs'
 import {afterAll, beforeAll, describe, expect, it} from 'vitest'
-import {partitionOf} from '../../src/embedded/broker/kafka/coordinator/shards.ts'
+import {partitionOf} from '../../src/broker/server/kafka/coordinator/shards.ts'
 import {Nodes, until} from '../helpers/nodes.ts'
 
 const WITHIN_MS = 60_000

@@ -2,7 +2,7 @@ import {existsSync, mkdirSync, readdirSync, readFileSync, writeFileSync} from 'n
 import {join} from 'node:path'
 import {afterAll, beforeAll, describe, expect, it} from 'vitest'
 import type {Report} from '../../src/report/report.ts'
-import {SUITES} from '../../src/runner/suites.ts'
+import {SUITES} from '../../src/run/suites.ts'
 import {Home, outcome, withoutProgress} from '../helpers/chronik.ts'
 
 const SEED = '7f3a91'

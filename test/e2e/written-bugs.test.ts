@@ -23,7 +23,7 @@ describe('verify', () => {
   afterAll(() => trials.close())
 
   it('fails a leader that keeps the new start of its log to itself', async () => {
-    const bug = changed('src/embedded/broker/partition/partition.ts', {
+    const bug = changed('src/broker/server/partition/partition.ts', {
       'return this.#applied.logStartOffset': 'return Math.max(this.#applied.logStartOffset, this.ownStart ?? 0)',
       'encodeLogStart(to)': 'encodeLogStart(0 * (this.ownStart = to))',
     })
@@ -31,14 +31,14 @@ describe('verify', () => {
   })
 
   it('fails a broker that acknowledges a new partition and does not create it', async () => {
-    const bug = changed('src/embedded/broker/metadata/image.ts', {
+    const bug = changed('src/broker/server/metadata/image.ts', {
       'const added = command.replicas.map(nodes => this.#staying(nodes))': 'const added = []',
     })
     expect(await trials.of(bug, ['replication'])).toEqual({end: 'caught', by: 'L9a', suite: 'replication'})
   })
 
   it('fails a broker that refuses a new member', async () => {
-    const bug = changed('src/embedded/broker/metadata/image.ts', {
+    const bug = changed('src/broker/server/metadata/image.ts', {
       'if (present !== undefined && present !== directoryId) return': 'if (present !== directoryId) return',
     })
     expect(await trials.of(bug, ['metadata'])).toEqual({end: 'caught', by: 'E', suite: 'metadata'})

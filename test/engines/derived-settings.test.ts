@@ -1,5 +1,5 @@
 import {expect, it} from 'vitest'
-import {DEFAULT_SETTINGS} from '../../src/contracts/node-config.ts'
+import {DEFAULT_SETTINGS} from '../../src/base/contracts/node-config.ts'
 import type {EngineNode} from '../../src/engines/api.ts'
 import {derivedSettings} from '../../src/engines/defined/derived-settings.ts'
 

@@ -4,7 +4,7 @@ import {tmpdir} from 'node:os'
 import {join} from 'node:path'
 import {Readable} from 'node:stream'
 import {afterEach, beforeEach, expect, it} from 'vitest'
-import type {NodeLive} from '../../src/contracts/node-state.ts'
+import type {NodeLive} from '../../src/base/contracts/node-state.ts'
 import {embedded} from '../../src/engines/embedded.ts'
 import {scriptedConfig} from '../helpers/scripted-node.ts'
 

@@ -4,7 +4,7 @@ import {join} from 'node:path'
 import {afterEach, beforeEach, describe, expect, it} from 'vitest'
 import {diskReaderOf} from '../../src/engines/disk-reader.ts'
 import {chooseEngine, contractOf, resolveEngine} from '../../src/engines/index.ts'
-import {lackedForSync} from '../../src/runner/promise.ts'
+import {lackedForSync} from '../../src/run/promise.ts'
 import {scriptedConfig} from '../helpers/scripted-node.ts'
 
 let dir: string

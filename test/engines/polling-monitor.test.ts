@@ -1,10 +1,10 @@
 import {afterEach, expect, it, vi} from 'vitest'
-import {reportedIndexes} from '../../src/contracts/reported-indexes.ts'
+import {reportedIndexes} from '../../src/base/contracts/reported-indexes.ts'
+import {commitNeverFalls, termNeverFalls} from '../../src/checks/definitions/live.ts'
 import type {EngineNode, NodeProcess, RaftState} from '../../src/engines/api.ts'
 import {LeaderReports} from '../../src/engines/defined/leader-reports.ts'
 import {PollingMonitor} from '../../src/engines/defined/polling-monitor.ts'
 import type {Incarnation} from '../../src/engines/engine.ts'
-import {commitNeverFalls, termNeverFalls} from '../../src/judge/checks/live.ts'
 import {about, change, evidence} from '../judge/evidence.ts'
 
 const members = [1, 2, 3].map(number => ({number, id: number, roles: ['broker', 'controller']}))

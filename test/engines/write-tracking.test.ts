@@ -1,11 +1,11 @@
 import {afterEach, beforeEach, expect, it, vi} from 'vitest'
-import {chooseMechanism, powerLossSupport} from '../../src/crash/tracer/mechanism.ts'
-import {type Program, programAt} from '../../src/crash/tracer/program.ts'
-import {tracerPath, whyNoTracing} from '../../src/crash/tracer/tracer.ts'
+import {WRITE_TRACKING} from '../../src/disk/power-loss/undo/mechanism.ts'
+import {chooseMechanism, powerLossSupport} from '../../src/disk/tracer/mechanism.ts'
+import {type Program, programAt} from '../../src/disk/tracer/program.ts'
+import {tracerPath, whyNoTracing} from '../../src/disk/tracer/tracer.ts'
 import {lossyProgram} from '../../src/engines/attached/command.ts'
-import {WRITE_TRACKING} from '../../src/io/node/undo-journal/mechanism.ts'
 
-vi.mock('../../src/crash/tracer/tracer.ts', {spy: true})
+vi.mock('../../src/disk/tracer/tracer.ts', {spy: true})
 
 beforeEach(({skip}) => {
   skip(process.platform !== 'linux', 'Linux only')

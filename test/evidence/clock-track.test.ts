@@ -1,5 +1,5 @@
 import {describe, expect, it} from 'vitest'
-import {type ClockPoint, ClockTrack, wallAt} from '../../src/evidence/clock-track.ts'
+import {type ClockPoint, ClockTrack, wallAt} from '../../src/lab/evidence/clock-track.ts'
 
 /** Both clocks every 100 ms on the wall; `given` says how much of those the run's clock went. */
 function track(given: readonly number[]): ClockTrack {

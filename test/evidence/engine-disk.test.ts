@@ -1,9 +1,9 @@
 import {expect, it} from 'vitest'
+import {runCheck} from '../../src/checks/check.ts'
+import {CHECKS} from '../../src/checks/definitions/index.ts'
+import type {EvidenceSet, GroupReading} from '../../src/checks/evidence.ts'
 import {nats} from '../../src/engines/built-in.ts'
-import {ownReadings} from '../../src/evidence/engine-disk.ts'
-import {runCheck} from '../../src/judge/check.ts'
-import {CHECKS} from '../../src/judge/checks/index.ts'
-import type {EvidenceSet, GroupReading} from '../../src/judge/evidence.ts'
+import {ownReadings} from '../../src/lab/evidence/engine-disk.ts'
 import {about, disk, evidence, group, METADATA, reading, start} from '../judge/evidence.ts'
 
 type State = {term: number; vote: number; commit?: number}

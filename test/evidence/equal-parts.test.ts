@@ -1,6 +1,6 @@
 import {describe, expect, it} from 'vitest'
-import type {NodeLive} from '../../src/contracts/node-state.ts'
-import {EqualParts} from '../../src/evidence/equal-parts.ts'
+import type {NodeLive} from '../../src/base/contracts/node-state.ts'
+import {EqualParts} from '../../src/lab/evidence/equal-parts.ts'
 import {group, reading} from '../judge/evidence.ts'
 
 describe('answers of a node that repeat themselves', () => {

@@ -1,10 +1,10 @@
 import {describe, expect, it} from 'vitest'
-import type {ActionResult} from '../../src/contracts/action.ts'
-import type {ClusterSnapshot} from '../../src/contracts/supervisor-protocol.ts'
-import {EvidenceBook} from '../../src/evidence/evidence-book.ts'
-import type {Action} from '../../src/faults/catalogue.ts'
-import {runCheck} from '../../src/judge/check.ts'
-import {CHECKS} from '../../src/judge/checks/index.ts'
+import type {ActionResult} from '../../src/base/contracts/action.ts'
+import type {ClusterSnapshot} from '../../src/base/contracts/supervisor-protocol.ts'
+import {runCheck} from '../../src/checks/check.ts'
+import {CHECKS} from '../../src/checks/definitions/index.ts'
+import type {Action} from '../../src/cluster/faults/catalogue.ts'
+import {EvidenceBook} from '../../src/lab/evidence/evidence-book.ts'
 import {about, Book} from '../judge/evidence.ts'
 
 /** Three nodes, of which these are dead. */

@@ -1,7 +1,7 @@
 import {describe, expect, it} from 'vitest'
-import {type Lacks, lacksOfSize, NEED_NAMES, unmetNeed} from '../../src/contracts/capabilities.ts'
-import type {ClusterSnapshot} from '../../src/contracts/supervisor-protocol.ts'
-import {lacksOfAttached} from '../../src/evidence/lacking.ts'
+import {type Lacks, lacksOfSize, NEED_NAMES, unmetNeed} from '../../src/base/contracts/capabilities.ts'
+import type {ClusterSnapshot} from '../../src/base/contracts/supervisor-protocol.ts'
+import {lacksOfAttached} from '../../src/lab/evidence/lacking.ts'
 
 const unmet = (lacks: Lacks) => NEED_NAMES.filter(need => unmetNeed(lacks, [need]))
 

@@ -2,8 +2,8 @@ import {appendFileSync, mkdtempSync, readFileSync, rmSync, writeFileSync} from '
 import {tmpdir} from 'node:os'
 import {join} from 'node:path'
 import {afterEach, beforeEach, describe, expect, it} from 'vitest'
-import {HistoryDamaged, readHistoryFile} from '../../src/evidence/read-history.ts'
-import {HistoryFile} from '../../src/workload/history-file.ts'
+import {HistoryDamaged, readHistoryFile} from '../../src/lab/evidence/read-history.ts'
+import {HistoryFile} from '../../src/workloads/history-file.ts'
 
 let dir: string
 let file: string

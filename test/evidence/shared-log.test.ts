@@ -1,6 +1,6 @@
 import {describe, expect, it} from 'vitest'
-import type {GroupState} from '../../src/contracts/node-state.ts'
-import {type DiskLogs, SharedLogs} from '../../src/evidence/shared-log.ts'
+import type {GroupState} from '../../src/base/contracts/node-state.ts'
+import {type DiskLogs, SharedLogs} from '../../src/lab/evidence/shared-log.ts'
 import {group} from '../judge/evidence.ts'
 
 const LOG = 'orders/0'

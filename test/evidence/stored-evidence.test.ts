@@ -3,7 +3,10 @@ import {tmpdir} from 'node:os'
 import {join} from 'node:path'
 import {gzipSync} from 'node:zlib'
 import {afterEach, beforeEach, describe, expect, it} from 'vitest'
-import type {JournalEvent} from '../../src/contracts/journal.ts'
+import type {JournalEvent} from '../../src/base/contracts/journal.ts'
+import {runCheck} from '../../src/checks/check.ts'
+import {CHECKS} from '../../src/checks/definitions/index.ts'
+import type {Verdict} from '../../src/checks/verdict.ts'
 import {
   asJudged,
   countsOfKinds,
@@ -11,13 +14,10 @@ import {
   EvidenceWriter,
   type Judged,
   readEvidence,
-} from '../../src/evidence/stored-evidence.ts'
-import {runCheck} from '../../src/judge/check.ts'
-import {CHECKS} from '../../src/judge/checks/index.ts'
-import type {Verdict} from '../../src/judge/verdict.ts'
+} from '../../src/lab/evidence/stored-evidence.ts'
+import type {NumberedVerdict} from '../../src/lab/results.ts'
 import type {Report} from '../../src/report/report.ts'
-import type {NumberedVerdict} from '../../src/report/results.ts'
-import {recheck} from '../../src/runner/recheck.ts'
+import {recheck} from '../../src/run/recheck.ts'
 import {about, Book, disk, evidence, reading, start} from '../judge/evidence.ts'
 import {sample} from '../report/sample-report.ts'
 

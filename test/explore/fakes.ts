@@ -1,8 +1,8 @@
-import type {Runner, RunResult} from '../../src/explore/runner.ts'
-import {symptomsOf} from '../../src/explore/symptoms.ts'
-import type {TestCase} from '../../src/explore/test-case.ts'
+import type {NumberedVerdict} from '../../src/lab/results.ts'
 import type {Report} from '../../src/report/report.ts'
-import type {NumberedVerdict} from '../../src/report/results.ts'
+import type {Runner, RunResult} from '../../src/run/explore/runner.ts'
+import {symptomsOf} from '../../src/run/explore/symptoms.ts'
+import type {TestCase} from '../../src/run/explore/test-case.ts'
 
 export const WHO = {name: 'test', pid: 1}
 export const LOST: Partial<NumberedVerdict> = {check: 'H1', loss: {permitted: false, summary: 'LOST 3 of 9'}}

@@ -1,7 +1,7 @@
 import {describe, expect, it} from 'vitest'
-import {recordedIncidents} from '../../src/explore/recorded.ts'
-import type {ActionRecord} from '../../src/faults/action-record.ts'
-import type {Action} from '../../src/faults/catalogue.ts'
+import type {ActionRecord} from '../../src/cluster/faults/action-record.ts'
+import type {Action} from '../../src/cluster/faults/catalogue.ts'
+import {recordedIncidents} from '../../src/run/explore/recorded.ts'
 
 const ALL = [1, 2, 3]
 

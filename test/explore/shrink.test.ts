@@ -1,8 +1,8 @@
 import {setImmediate} from 'node:timers/promises'
 import {describe, expect, it} from 'vitest'
-import {asExecuted, shrink} from '../../src/explore/shrink.ts'
-import type {TestCase} from '../../src/explore/test-case.ts'
 import {scheduleError} from '../../src/lab/schedule/validate.ts'
+import {asExecuted, shrink} from '../../src/run/explore/shrink.ts'
+import type {TestCase} from '../../src/run/explore/test-case.ts'
 
 const ORIGINAL: TestCase = {
   cluster: {settings: {'segment.bytes': 4_096, 'snapshot.interval.entries': 5}},

@@ -1,7 +1,7 @@
 import {expect, it} from 'vitest'
 import {EXIT} from '../../src/base/errors.ts'
-import {faultKinds} from '../../src/embedded/sim/aimed-scenarios.ts'
-import {ACTIONS, FAULTS, parseFaults} from '../../src/faults/catalogue.ts'
+import {faultKinds} from '../../src/broker/sim/aimed-scenarios.ts'
+import {ACTIONS, FAULTS, parseFaults} from '../../src/cluster/faults/catalogue.ts'
 
 it('names and aliases are unique', () => {
   for (const names of [ACTIONS.map(a => a.name), FAULTS.flatMap(f => [f.name, ...(f.aliases ?? [])])])

@@ -1,13 +1,13 @@
 import {expect, it} from 'vitest'
+import {kafkaApi} from '../../src/base/contracts/kafka-apis.ts'
 import {UsageError} from '../../src/base/errors.ts'
-import {kafkaApi} from '../../src/contracts/kafka-apis.ts'
-import {kafkaError} from '../../src/faults/errors/error-names.ts'
-import {errorRule, type RequestFailure} from '../../src/faults/errors/error-rule.ts'
-import {layoutOf} from '../../src/faults/errors/layouts.ts'
-import {topicNamesRule} from '../../src/faults/errors/topic-names.ts'
-import {Interceptor} from '../../src/faults/interceptor.ts'
-import {API_VERSIONS, decodeFrame, encodeFrame, type Struct} from '../../src/formats/kafka/frames.ts'
-import {API_CODECS} from '../../src/formats/kafka/generated/apis.ts'
+import {kafkaError} from '../../src/cluster/faults/errors/error-names.ts'
+import {errorRule, type RequestFailure} from '../../src/cluster/faults/errors/error-rule.ts'
+import {layoutOf} from '../../src/cluster/faults/errors/layouts.ts'
+import {topicNamesRule} from '../../src/cluster/faults/errors/topic-names.ts'
+import {Interceptor} from '../../src/cluster/faults/interceptor.ts'
+import {API_VERSIONS, decodeFrame, encodeFrame, type Struct} from '../../src/protocol/kafka/frames.ts'
+import {API_CODECS} from '../../src/protocol/kafka/generated/apis.ts'
 
 const [PRODUCE, FETCH, METADATA] = [0, 1, 3]
 const ORDERS = {name: 'orders', topic: 'orders', topicId: 'ab'.repeat(16)}

@@ -1,12 +1,12 @@
 import {expect, it} from 'vitest'
 import {SeededRandom} from '../../src/base/random.ts'
-import {drawTestCase} from '../../src/explore/generate.ts'
-import {labOptions} from '../../src/explore/lab-source.ts'
-import {searchSpace} from '../../src/explore/space.ts'
-import {actionToCommand} from '../../src/faults/catalogue.ts'
-import {parseFilePoint} from '../../src/faults/file-point.ts'
-import {drawNemesis} from '../../src/faults/nemesis.ts'
+import {actionToCommand} from '../../src/cluster/faults/catalogue.ts'
+import {parseFilePoint} from '../../src/cluster/faults/file-point.ts'
+import {drawNemesis} from '../../src/cluster/faults/nemesis.ts'
 import {scheduleError} from '../../src/lab/schedule/validate.ts'
+import {drawTestCase} from '../../src/run/explore/generate.ts'
+import {labOptions} from '../../src/run/explore/lab-source.ts'
+import {searchSpace} from '../../src/run/explore/space.ts'
 
 it.for([
   ['after:write', {when: 'after', kinds: ['write'], pattern: undefined, nth: 1}],

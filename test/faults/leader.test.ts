@@ -1,5 +1,5 @@
 import {expect, it} from 'vitest'
-import {findLeader, type LeaderRule, type NodeReport} from '../../src/faults/leader.ts'
+import {findLeader, type LeaderRule, type NodeReport} from '../../src/cluster/faults/leader.ts'
 
 const raft = (node: number, term: number, serving: boolean, role = 'leader') =>
   ({node, live: {partitions: [], groups: [{group: 't/0', role, term, serving}]}}) as unknown as NodeReport

@@ -1,11 +1,11 @@
 import fc from 'fast-check'
 import {describe, expect, it} from 'vitest'
+import type {NodeOutcome} from '../../src/base/contracts/action.ts'
+import type {Lacks} from '../../src/base/contracts/capabilities.ts'
 import {ChronikError, EXIT} from '../../src/base/errors.ts'
-import type {NodeOutcome} from '../../src/contracts/action.ts'
-import type {Lacks} from '../../src/contracts/capabilities.ts'
-import {type Action, changesNodes, FAULT_NAMES, type FaultName} from '../../src/faults/catalogue.ts'
-import {CHAOS_FAULTS, drawNemesis, nemesis, nemesisFaults} from '../../src/faults/nemesis.ts'
-import {requestOf} from '../../src/supervisor/request.ts'
+import {type Action, changesNodes, FAULT_NAMES, type FaultName} from '../../src/cluster/faults/catalogue.ts'
+import {CHAOS_FAULTS, drawNemesis, nemesis, nemesisFaults} from '../../src/cluster/faults/nemesis.ts'
+import {requestOf} from '../../src/cluster/supervisor/request.ts'
 
 const NODES = [1, 2, 3]
 const drawn = (faults: readonly FaultName[], lacks: Lacks = {}) =>

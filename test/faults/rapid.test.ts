@@ -1,13 +1,13 @@
 import {describe, expect, it} from 'vitest'
 import * as z from 'zod/mini'
 import {SeededRandom} from '../../src/base/random.ts'
-import {definitionOf} from '../../src/faults/catalogue.ts'
-import {shapeOf} from '../../src/faults/fields.ts'
-import {bridges} from '../../src/faults/rapid/bridge.ts'
-import {isolationsUnderLoad, isolationsWithoutCommits} from '../../src/faults/rapid/isolations.ts'
-import {mixedFaults} from '../../src/faults/rapid/mixed.ts'
-import {drawRound} from '../../src/faults/rapid/round.ts'
-import type {Pattern, RapidSituation} from '../../src/faults/rapid/step.ts'
+import {definitionOf} from '../../src/cluster/faults/catalogue.ts'
+import {shapeOf} from '../../src/cluster/faults/fields.ts'
+import {bridges} from '../../src/cluster/faults/rapid/bridge.ts'
+import {isolationsUnderLoad, isolationsWithoutCommits} from '../../src/cluster/faults/rapid/isolations.ts'
+import {mixedFaults} from '../../src/cluster/faults/rapid/mixed.ts'
+import {drawRound} from '../../src/cluster/faults/rapid/round.ts'
+import type {Pattern, RapidSituation} from '../../src/cluster/faults/rapid/step.ts'
 
 const USUAL = {nodes: [1, 2, 3], leader: 2, electionMs: 100}
 

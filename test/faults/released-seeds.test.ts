@@ -2,13 +2,13 @@
 import {createHash} from 'node:crypto'
 import {describe, expect, it} from 'vitest'
 import {SeededRandom} from '../../src/base/random.ts'
-import {describeSchedule} from '../../src/explore/describe.ts'
-import {drawTestCase} from '../../src/explore/generate.ts'
-import type {Subject} from '../../src/explore/runner.ts'
-import {searchSpace} from '../../src/explore/space.ts'
-import type {FaultName} from '../../src/faults/catalogue.ts'
-import {actionToCommand} from '../../src/faults/catalogue.ts'
-import {CHAOS_FAULTS as CHAOS, drawNemesis} from '../../src/faults/nemesis.ts'
+import type {FaultName} from '../../src/cluster/faults/catalogue.ts'
+import {actionToCommand} from '../../src/cluster/faults/catalogue.ts'
+import {CHAOS_FAULTS as CHAOS, drawNemesis} from '../../src/cluster/faults/nemesis.ts'
+import {describeSchedule} from '../../src/run/explore/describe.ts'
+import {drawTestCase} from '../../src/run/explore/generate.ts'
+import type {Subject} from '../../src/run/explore/runner.ts'
+import {searchSpace} from '../../src/run/explore/space.ts'
 
 const USUAL: FaultName[] = ['kill', 'pause', 'partition', 'link']
 

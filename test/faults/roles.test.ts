@@ -1,6 +1,6 @@
 import {describe, expect, it} from 'vitest'
-import type {ClusterSnapshot} from '../../src/contracts/supervisor-protocol.ts'
-import {abstractState, groupView, nodesWithRole} from '../../src/faults/roles.ts'
+import type {ClusterSnapshot} from '../../src/base/contracts/supervisor-protocol.ts'
+import {abstractState, groupView, nodesWithRole} from '../../src/cluster/faults/roles.ts'
 import type {LabContext} from '../../src/lab/api.ts'
 import type {Trigger} from '../../src/lab/schedule/model.ts'
 import {isImpossible, triggerCondition} from '../../src/lab/schedule/triggers.ts'

@@ -1,10 +1,10 @@
 // Traces a program, and asks the model of crash states whether it allows a directory tree.
 import {isDeepStrictEqual} from 'node:util'
-import type {FileSystemModel} from '../../src/contracts/power-loss.ts'
-import {DiskHistory} from '../../src/crash/model/disk-history.ts'
-import {readFile} from '../../src/crash/model/file-contents.ts'
-import {type Image, isSpecial} from '../../src/crash/model/image.ts'
-import {readImage} from '../../src/crash/model/image-files.ts'
+import type {FileSystemModel} from '../../src/base/contracts/power-loss.ts'
+import {DiskHistory} from '../../src/disk/power-loss/states/disk-history.ts'
+import {readFile} from '../../src/disk/power-loss/states/file-contents.ts'
+import {type Image, isSpecial} from '../../src/disk/power-loss/states/image.ts'
+import {readImage} from '../../src/disk/power-loss/states/image-files.ts'
 import {
   allowedLoss,
   losableSteps,
@@ -12,14 +12,14 @@ import {
   ONLY_LAST_BLOCK,
   ONLY_LENGTH,
   type Remainder,
-} from '../../src/crash/model/loss.ts'
-import {imageAfter} from '../../src/crash/model/power-loss.ts'
-import {PAGE_BYTES, SECTOR_BYTES, SparseFile} from '../../src/crash/model/sparse-file.ts'
-import {grows, isWrite, type Step, truncatesIntoBlock} from '../../src/crash/model/step.ts'
-import {TraceControl} from '../../src/crash/tracer/control.ts'
-import type {FileOperation} from '../../src/crash/tracer/records.ts'
-import {idAt} from '../../src/io/node/undo-journal/file-id.ts'
-import type {Mechanism} from '../../src/io/node/undo-journal/mechanism.ts'
+} from '../../src/disk/power-loss/states/loss.ts'
+import {imageAfter} from '../../src/disk/power-loss/states/power-loss.ts'
+import {PAGE_BYTES, SECTOR_BYTES, SparseFile} from '../../src/disk/power-loss/states/sparse-file.ts'
+import {grows, isWrite, type Step, truncatesIntoBlock} from '../../src/disk/power-loss/states/step.ts'
+import {idAt} from '../../src/disk/power-loss/undo/file-id.ts'
+import type {Mechanism} from '../../src/disk/power-loss/undo/mechanism.ts'
+import {TraceControl} from '../../src/disk/tracer/control.ts'
+import type {FileOperation} from '../../src/disk/tracer/records.ts'
 import {Machine, runs, type Tree} from '../io/node/undo-journal/machine.ts'
 import {INITIAL} from './programs.ts'
 

@@ -1,8 +1,8 @@
 // A live power loss undoes changes, and a crash state replays them. Both must apply the same rules.
 import {expect, it} from 'vitest'
-import {FILE_SYSTEM_MODELS} from '../../src/contracts/power-loss.ts'
-import type {Step} from '../../src/crash/model/disk-history.ts'
-import {imageAfter, lossOf} from '../../src/crash/model/power-loss.ts'
+import {FILE_SYSTEM_MODELS} from '../../src/base/contracts/power-loss.ts'
+import type {Step} from '../../src/disk/power-loss/states/disk-history.ts'
+import {imageAfter, lossOf} from '../../src/disk/power-loss/states/power-loss.ts'
 import {sized} from '../helpers/sized.ts'
 import {UNAVAILABLE} from '../io/node/undo-journal/machine.ts'
 import {allows, summary, traced, treeOf} from './model.ts'

@@ -9,7 +9,7 @@ import {
   PATTERN_TYPE,
   PERMISSION,
   RESOURCE_TYPE,
-} from '../../src/formats/acl.ts'
+} from '../../src/protocol/kafka/acl.ts'
 
 const allow = (operation: number, more: Partial<Acl> = {}): Acl => ({
   resourceType: RESOURCE_TYPE.TOPIC,

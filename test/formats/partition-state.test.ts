@@ -1,7 +1,11 @@
 import {describe, expect, it} from 'vitest'
 import {toHex, utf8} from '../../src/base/bytes.ts'
-import {decodePartitionState, encodePartitionState, type PartitionState} from '../../src/formats/partition-state.ts'
-import {ProtobufError} from '../../src/formats/protobuf.ts'
+import {ProtobufError} from '../../src/protocol/protobuf.ts'
+import {
+  decodePartitionState,
+  encodePartitionState,
+  type PartitionState,
+} from '../../src/protocol/wal/partition-state.ts'
 
 const STATE: PartitionState = {
   logStart: 3,

@@ -1,7 +1,7 @@
 import {describe, expect, it} from 'vitest'
 import {readInt64, writeInt64} from '../../src/base/bytes.ts'
 import {crc32c} from '../../src/base/crc32c.ts'
-import {KafkaError} from '../../src/formats/kafka/errors.ts'
+import {KafkaError} from '../../src/protocol/kafka/errors.ts'
 import {
   BATCH_HEADER_BYTES,
   batchCrcOk,
@@ -10,7 +10,7 @@ import {
   iterateRecords,
   readBatchHeader,
   stampBatch,
-} from '../../src/formats/record-batch.ts'
+} from '../../src/protocol/kafka/record-batch.ts'
 
 const text = (value: string): Uint8Array => new TextEncoder().encode(value)
 

@@ -1,7 +1,7 @@
 import {createHash, createHmac, pbkdf2Sync} from 'node:crypto'
 import {describe, expect, it} from 'vitest'
 import {utf8} from '../../src/base/bytes.ts'
-import {credentialOf, isPasswordOf, readClientFirst, ScramExchange} from '../../src/formats/scram.ts'
+import {credentialOf, isPasswordOf, readClientFirst, ScramExchange} from '../../src/protocol/kafka/scram.ts'
 
 /** RFC 7677, section 3. */
 const RFC = {

@@ -1,6 +1,6 @@
 import {describe, expect, it} from 'vitest'
 import {fromHex, toHex, utf8} from '../../src/base/bytes.ts'
-import {NO_CONF_STATE} from '../../src/formats/eraftpb.ts'
+import {NO_CONF_STATE} from '../../src/protocol/wal/eraftpb.ts'
 import {
   type BatchTable,
   decodeSidecar,
@@ -8,7 +8,7 @@ import {
   encodeBatchTable,
   encodeEntryTable,
   encodeSidecar,
-} from '../../src/formats/sidecar.ts'
+} from '../../src/protocol/wal/sidecar.ts'
 
 const ENTRIES: EntryTable = {first: 300, terms: [2, 2, 7], ats: [512, 612, 1024], lengths: [100, 90, 300]}
 const BATCHES: BatchTable = {indexes: [300, 302], baseOffsets: [40, 1_000], maxTimestampsMs: [1_700_000_000_000, -1]}

@@ -1,6 +1,6 @@
 import {viewOf} from '../../src/base/bytes.ts'
 import type {SeededRandom} from '../../src/base/random.ts'
-import {HEADER_BYTES, WAL_MAGIC, walRecordCrc} from '../../src/formats/wal-record.ts'
+import {HEADER_BYTES, WAL_MAGIC, walRecordCrc} from '../../src/protocol/wal/wal-record.ts'
 import {sized} from '../helpers/sized.ts'
 
 /** Executions of all fuzzers of one run of the tests together; a long run asks for more. Each takes its share. */

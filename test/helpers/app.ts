@@ -1,9 +1,9 @@
-import {accountsOf} from '../../src/judge/app/account.ts'
-import type {AppCase} from '../../src/judge/app/app-case.ts'
-import {appChecks} from '../../src/judge/app/checks.ts'
-import {type AppEvidence, emptyAppEvidence, type Input, type Output, type Write} from '../../src/judge/app/evidence.ts'
-import {WRITER_CHECKS} from '../../src/judge/app/writer-checks.ts'
-import type {Judgement} from '../../src/judge/verdict.ts'
+import {accountsOf} from '../../src/app/checks/account.ts'
+import type {AppCase} from '../../src/app/checks/app-case.ts'
+import {appChecks} from '../../src/app/checks/checks.ts'
+import {type AppEvidence, emptyAppEvidence, type Input, type Output, type Write} from '../../src/app/checks/evidence.ts'
+import {WRITER_CHECKS} from '../../src/app/checks/writer-checks.ts'
+import type {Judgement} from '../../src/checks/verdict.ts'
 
 /** Evidence for a service that writes one invoice per order, before anything has happened. */
 export function relayEvidence(): AppEvidence {

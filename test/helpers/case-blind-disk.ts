@@ -1,4 +1,4 @@
-import type {Disk} from '../../src/io/ports.ts'
+import type {Disk} from '../../src/base/io/ports.ts'
 import type {MemoryDisk} from './memory-disk.ts'
 
 /** A disk that ignores case, as those of macOS do: a name finds whatever is there under any spelling. */

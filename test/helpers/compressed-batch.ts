@@ -4,8 +4,8 @@ import {compressFrameSync} from 'lz4-napi'
 import {compressSync} from 'snappy'
 import {utf8} from '../../src/base/bytes.ts'
 import {crc32c} from '../../src/base/crc32c.ts'
-import {allCodecs} from '../../src/formats/kafka/codecs.ts'
-import {BATCH_HEADER_BYTES, encodeBatch} from '../../src/formats/record-batch.ts'
+import {allCodecs} from '../../src/protocol/kafka/codecs.ts'
+import {BATCH_HEADER_BYTES, encodeBatch} from '../../src/protocol/kafka/record-batch.ts'
 
 // The package of zstd packs only once it was loaded as one that unpacks.
 await allCodecs()

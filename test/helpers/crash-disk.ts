@@ -1,5 +1,5 @@
+import type {Disk, DiskFile} from '../../src/base/io/ports.ts'
 import type {Random} from '../../src/base/random.ts'
-import type {Disk, DiskFile} from '../../src/io/ports.ts'
 import {MemoryDisk} from './memory-disk.ts'
 
 const SECTOR = 512

@@ -5,7 +5,7 @@ import type {Command, Interfaces} from '@oclif/core'
 import {messageOf} from '../../src/base/errors.ts'
 import {HELP_PAGES} from '../../src/cli/help/pages.ts'
 import {requireSuitesFor} from '../../src/cli/verify/flags.ts'
-import {findRuns, isLabFile} from '../../src/runner/suites.ts'
+import {findRuns, isLabFile} from '../../src/run/suites.ts'
 import {projectRoot} from './chronik.ts'
 
 export interface DocumentedCommand {

@@ -1,6 +1,8 @@
+import {DEFAULT_SETTINGS, type NodeSettings} from '../../src/base/contracts/node-config.ts'
 import type {NodeId, Offset, Term} from '../../src/base/ids.ts'
 import {SeededRandom} from '../../src/base/random.ts'
-import {DEFAULT_SETTINGS, type NodeSettings} from '../../src/contracts/node-config.ts'
+import {compress} from '../../src/broker/programs/compress.ts'
+import {decompressor} from '../../src/broker/programs/decompress.ts'
 import type {
   AclChange,
   AppendOptions,
@@ -21,21 +23,19 @@ import type {
   Refusal,
   TopicView,
   UserCredentials,
-} from '../../src/embedded/broker/backend.ts'
-import {AclList} from '../../src/embedded/broker/metadata/acl-list.ts'
-import {DynamicConfigs} from '../../src/embedded/broker/metadata/dynamic-configs.ts'
-import {QuotaList} from '../../src/embedded/broker/metadata/quota-list.ts'
-import {DecidedRecords} from '../../src/embedded/broker/partition/decided-records.ts'
-import {type Permit, type PermitRequest, Producers} from '../../src/embedded/broker/partition/producers.ts'
-import {Transactions} from '../../src/embedded/broker/partition/transactions.ts'
-import type {Acl} from '../../src/formats/acl.ts'
-import {KafkaError} from '../../src/formats/kafka/errors.ts'
-import type {Configurable} from '../../src/formats/metadata-command.ts'
-import type {Quota, QuotaChange} from '../../src/formats/quota.ts'
-import {type BatchRefusal, checkBatch, readBatchHeader, stampBatch} from '../../src/formats/record-batch.ts'
-import {readMarker} from '../../src/formats/transaction-marker.ts'
-import {compress} from '../../src/programs/shared/compress.ts'
-import {decompressor} from '../../src/programs/shared/decompress.ts'
+} from '../../src/broker/server/backend.ts'
+import {AclList} from '../../src/broker/server/metadata/acl-list.ts'
+import {DynamicConfigs} from '../../src/broker/server/metadata/dynamic-configs.ts'
+import {QuotaList} from '../../src/broker/server/metadata/quota-list.ts'
+import {DecidedRecords} from '../../src/broker/server/partition/decided-records.ts'
+import {type Permit, type PermitRequest, Producers} from '../../src/broker/server/partition/producers.ts'
+import {Transactions} from '../../src/broker/server/partition/transactions.ts'
+import type {Acl} from '../../src/protocol/kafka/acl.ts'
+import {KafkaError} from '../../src/protocol/kafka/errors.ts'
+import type {Quota, QuotaChange} from '../../src/protocol/kafka/quota.ts'
+import {type BatchRefusal, checkBatch, readBatchHeader, stampBatch} from '../../src/protocol/kafka/record-batch.ts'
+import {readMarker} from '../../src/protocol/kafka/transaction-marker.ts'
+import type {Configurable} from '../../src/protocol/wal/metadata-command.ts'
 import {FakeClock} from './fake-clock.ts'
 import {FakeNetwork} from './fake-network.ts'
 

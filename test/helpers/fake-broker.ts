@@ -1,8 +1,8 @@
 import net from 'node:net'
 import {viewOf} from '../../src/base/bytes.ts'
-import {writeApiVersionsResponse} from '../../src/formats/kafka/generated/api-versions-response.ts'
-import {WireReader, WireWriter} from '../../src/formats/kafka/wire.ts'
-import type {Address} from '../../src/io/ports.ts'
+import type {Address} from '../../src/base/io/ports.ts'
+import {writeApiVersionsResponse} from '../../src/protocol/kafka/generated/api-versions-response.ts'
+import {WireReader, WireWriter} from '../../src/protocol/kafka/wire.ts'
 import {APIS, type ApiName} from './kafka-apis.ts'
 
 type Init<N extends ApiName> = Parameters<(typeof APIS)[N]['writeResponse']>[1]

@@ -1,4 +1,4 @@
-import type {Cancellable, Clock} from '../../src/io/ports.ts'
+import type {Cancellable, Clock} from '../../src/base/io/ports.ts'
 
 /** A clock that stands until a test moves it. */
 export class FakeClock implements Clock {

@@ -1,5 +1,5 @@
 import {concat} from '../../src/base/bytes.ts'
-import type {Address, Connection, ConnectionHandlers, Listener, Network} from '../../src/io/ports.ts'
+import type {Address, Connection, ConnectionHandlers, Listener, Network} from '../../src/base/io/ports.ts'
 
 /** A network in memory: listeners, and connections whose other end a test holds. */
 export class FakeNetwork implements Network {

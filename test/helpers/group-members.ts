@@ -1,6 +1,6 @@
 import {AssignerProtocol} from 'kafkajs'
-import {KafkaError as E} from '../../src/formats/kafka/errors.ts'
-import {WireWriter} from '../../src/formats/kafka/wire.ts'
+import {KafkaError as E} from '../../src/protocol/kafka/errors.ts'
+import {WireWriter} from '../../src/protocol/kafka/wire.ts'
 import type {RequestOf, ResponseOf} from './kafka-apis.ts'
 import type {KafkaClient} from './kafka-client.ts'
 

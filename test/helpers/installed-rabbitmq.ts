@@ -3,9 +3,9 @@ import {existsSync, mkdirSync} from 'node:fs'
 import {join} from 'node:path'
 import {setTimeout} from 'node:timers/promises'
 import {execa} from 'execa'
+import {onPath} from '../../src/base/io/node/on-path.ts'
+import {freeLock, takeLock} from '../../src/cluster/supervisor/files/lock.ts'
 import {cacheDir} from '../../src/engines/api.ts'
-import {onPath} from '../../src/io/node/on-path.ts'
-import {freeLock, takeLock} from '../../src/supervisor/files/lock.ts'
 
 const RELEASE = '4.2.5'
 const POLL_MS = 500

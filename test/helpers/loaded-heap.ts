@@ -2,7 +2,7 @@
 // die. It ends after eight collections of the old generation, and prints the most memory that buffers have taken.
 import {constants, PerformanceObserver} from 'node:perf_hooks'
 import {tuneNodeHeap} from '../../src/base/tuning/node-heap.ts'
-import {checkBatch, encodeBatch} from '../../src/formats/record-batch.ts'
+import {checkBatch, encodeBatch} from '../../src/protocol/kafka/record-batch.ts'
 
 const batch = encodeBatch({records: Array.from({length: 100}, () => ({value: new Uint8Array(100), timestamp: 0}))})
 const waiting: Uint8Array[] = []

@@ -1,5 +1,5 @@
+import type {Cancellable, Clock, Disk, DiskFile} from '../../src/base/io/ports.ts'
 import type {Random} from '../../src/base/random.ts'
-import type {Cancellable, Clock, Disk, DiskFile} from '../../src/io/ports.ts'
 
 const SECTOR = 512
 

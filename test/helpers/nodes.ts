@@ -5,9 +5,14 @@ import net from 'node:net'
 import {tmpdir} from 'node:os'
 import {dirname, join} from 'node:path'
 import {fileURLToPath} from 'node:url'
-import {DEFAULT_SETTINGS, type NodeConfig, type NodeSettings, type ReadyLine} from '../../src/contracts/node-config.ts'
-import type {GroupState, NodeLive} from '../../src/contracts/node-state.ts'
-import {takeAny} from '../../src/supervisor/files/ports.ts'
+import {
+  DEFAULT_SETTINGS,
+  type NodeConfig,
+  type NodeSettings,
+  type ReadyLine,
+} from '../../src/base/contracts/node-config.ts'
+import type {GroupState, NodeLive} from '../../src/base/contracts/node-state.ts'
+import {takeAny} from '../../src/cluster/supervisor/files/ports.ts'
 
 const root = dirname(dirname(dirname(fileURLToPath(import.meta.url))))
 

@@ -1,4 +1,4 @@
-import type {PartitionHost} from '../../src/embedded/broker/partition/partition.ts'
+import type {PartitionHost} from '../../src/broker/server/partition/partition.ts'
 
 /** A node with room on its disk, whose clock stands still. */
 export const IDLE_HOST: PartitionHost = {

@@ -1,8 +1,8 @@
 import {EMPTY, utf8} from '../../src/base/bytes.ts'
 import type {Index, NodeId} from '../../src/base/ids.ts'
 import {SeededRandom} from '../../src/base/random.ts'
-import {createRawNode} from '../../src/embedded/raft/raw-node.ts'
-import type {Message, RaftOptions, RawNode, ReadState} from '../../src/embedded/raft/types.ts'
+import {createRawNode} from '../../src/broker/raft/raw-node.ts'
+import type {Message, RaftOptions, RawNode, ReadState} from '../../src/broker/raft/types.ts'
 import {
   type ConfState,
   decodeConfChange,
@@ -12,7 +12,7 @@ import {
   entrySize,
   NO_CONF_STATE,
   type Snapshot,
-} from '../../src/formats/eraftpb.ts'
+} from '../../src/protocol/wal/eraftpb.ts'
 import {MemoryLog} from '../embedded/raft/conformance/storage.ts'
 
 /** A core in synchronous mode over a log in memory, whose state machine keeps the texts that it applied. */

@@ -1,8 +1,8 @@
 import type {Index, NodeId, Term} from '../../src/base/ids.ts'
 import {SeededRandom} from '../../src/base/random.ts'
-import {createRawNode} from '../../src/embedded/raft/raw-node.ts'
-import type {EntriesWanted, Message, RaftOptions, RaftStorage, RawNode, Ready} from '../../src/embedded/raft/types.ts'
-import type {Entry, HardState} from '../../src/formats/eraftpb.ts'
+import {createRawNode} from '../../src/broker/raft/raw-node.ts'
+import type {EntriesWanted, Message, RaftOptions, RaftStorage, RawNode, Ready} from '../../src/broker/raft/types.ts'
+import type {Entry, HardState} from '../../src/protocol/wal/eraftpb.ts'
 
 type Unit = NonNullable<Ready['append']>
 

@@ -2,7 +2,7 @@ import {mkdirSync, readFileSync, writeFileSync} from 'node:fs'
 import {dirname, join} from 'node:path'
 import {gunzipSync} from 'node:zlib'
 import {extract} from 'tar-stream'
-import {freePorts} from '../../src/supervisor/files/ports.ts'
+import {freePorts} from '../../src/cluster/supervisor/files/ports.ts'
 import {projectRoot} from './chronik.ts'
 
 /** A folder a released version: what its users have. */

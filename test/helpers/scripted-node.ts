@@ -1,10 +1,10 @@
 import {writeFileSync} from 'node:fs'
 import {join} from 'node:path'
-import {DEFAULT_SETTINGS, type NodeConfig} from '../../src/contracts/node-config.ts'
+import {DEFAULT_SETTINGS, type NodeConfig} from '../../src/base/contracts/node-config.ts'
+import {ProcessHandle} from '../../src/cluster/supervisor/processes/process-handle.ts'
+import {ProcessList} from '../../src/cluster/supervisor/processes/process-list.ts'
 import {embedded} from '../../src/engines/embedded.ts'
 import type {Engine} from '../../src/engines/engine.ts'
-import {ProcessHandle} from '../../src/supervisor/processes/process-handle.ts'
-import {ProcessList} from '../../src/supervisor/processes/process-list.ts'
 
 /** What a scripted node prints where a broker says that it is ready. */
 export const READY = `fs.writeSync(3, JSON.stringify({ready: {pid: process.pid, incarnation: 'i', kafkaPort: 1, raftPort: 2, controlPath: 'c'}}) + '\\n')`

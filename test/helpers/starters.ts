@@ -1,6 +1,6 @@
 import {execa} from 'execa'
 import {expect} from 'vitest'
-import type {StoreKind} from '../../src/crash/subjects/adapter/protocol.ts'
+import type {StoreKind} from '../../src/search/crash/subjects/adapter/protocol.ts'
 
 /** Requests and their responses. `open` gets its directory when it is sent. */
 const DIALOGUES: Record<StoreKind, ReadonlyArray<[string, string]>> = {

@@ -1,8 +1,8 @@
 import {cpSync} from 'node:fs'
 import {join} from 'node:path'
+import {freePorts} from '../../src/cluster/supervisor/files/ports.ts'
 import {DEFAULT_SETTINGS, type EngineNode} from '../../src/engines/api.ts'
 import {kafkaDefaults} from '../../src/engines/kafka/find.ts'
-import {freePorts} from '../../src/supervisor/files/ports.ts'
 
 /** The Kafka node of `fixtures/kafka-volume`, with a copy of that in `dir`. */
 export async function volumeNode(dir: string, properties: Record<string, string> = {}): Promise<EngineNode> {

@@ -3,15 +3,15 @@ import {tmpdir} from 'node:os'
 import {dirname, join} from 'node:path'
 import {hex32, toHex, utf8} from '../../src/base/bytes.ts'
 import {crc32} from '../../src/base/crc32.ts'
-import {encodeBatchMark} from '../../src/formats/batch-mark.ts'
+import {encodeBatchMark} from '../../src/protocol/wal/batch-mark.ts'
 import {
   encodeConfState,
   encodeEntry,
   encodeHardState,
   encodeSnapshotMetadata,
   type HardState,
-} from '../../src/formats/eraftpb.ts'
-import {type WalKind as Kind, WalKind, walRecordSize, writeWalRecord} from '../../src/formats/wal-record.ts'
+} from '../../src/protocol/wal/eraftpb.ts'
+import {type WalKind as Kind, WalKind, walRecordSize, writeWalRecord} from '../../src/protocol/wal/wal-record.ts'
 
 const LOG_ID = Uint8Array.of(1, 2, 3, 4, 5, 6, 7, 8)
 

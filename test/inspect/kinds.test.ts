@@ -1,10 +1,10 @@
 import {afterEach, beforeEach, describe, expect, it} from 'vitest'
-import {encodeHardState} from '../../src/formats/eraftpb.ts'
-import {WalKind} from '../../src/formats/wal-record.ts'
-import {FileWindow} from '../../src/inspect/file-window.ts'
-import {alsoReadsAs} from '../../src/inspect/kinds.ts'
-import {walk} from '../../src/inspect/walk.ts'
-import {nodeFiles} from '../../src/io/node/read-only-files.ts'
+import {nodeFiles} from '../../src/base/io/node/read-only-files.ts'
+import {FileWindow} from '../../src/engines/wal/file-window.ts'
+import {alsoReadsAs} from '../../src/engines/wal/kinds.ts'
+import {walk} from '../../src/engines/wal/walk.ts'
+import {encodeHardState} from '../../src/protocol/wal/eraftpb.ts'
+import {WalKind} from '../../src/protocol/wal/wal-record.ts'
 import {entry, Folder, hardState, record} from './fixtures.ts'
 
 let folder: Folder

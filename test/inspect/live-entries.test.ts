@@ -1,8 +1,8 @@
 import {afterEach, beforeEach, describe, expect, it} from 'vitest'
 import {utf8} from '../../src/base/bytes.ts'
-import {encodeBatch} from '../../src/formats/record-batch.ts'
-import {readWalNodeAndRecords, walRecordsByLog} from '../../src/inspect/client-records.ts'
-import {nodeFiles} from '../../src/io/node/read-only-files.ts'
+import {nodeFiles} from '../../src/base/io/node/read-only-files.ts'
+import {readWalNodeAndRecords, walRecordsByLog} from '../../src/engines/wal/client-records.ts'
+import {encodeBatch} from '../../src/protocol/kafka/record-batch.ts'
 import {entry, Folder, hardState, SegmentBuilder} from './fixtures.ts'
 
 let folder: Folder

@@ -1,10 +1,10 @@
 import {mkdirSync} from 'node:fs'
 import {afterEach, beforeEach, describe, expect, it} from 'vitest'
 import {utf8} from '../../src/base/bytes.ts'
-import {encodeBatch} from '../../src/formats/record-batch.ts'
-import {readWalNodeAndRecords} from '../../src/inspect/client-records.ts'
-import {readWalNode} from '../../src/inspect/node.ts'
-import {nodeFiles} from '../../src/io/node/read-only-files.ts'
+import {nodeFiles} from '../../src/base/io/node/read-only-files.ts'
+import {readWalNodeAndRecords} from '../../src/engines/wal/client-records.ts'
+import {readWalNode} from '../../src/engines/wal/node.ts'
+import {encodeBatch} from '../../src/protocol/kafka/record-batch.ts'
 import {entry, Folder, hardState, listing, SegmentBuilder} from './fixtures.ts'
 
 let folder: Folder

@@ -1,17 +1,17 @@
 import {beforeAll, describe, expect, it} from 'vitest'
-import type {Entry} from '../../src/formats/eraftpb.ts'
-import {encodePartitionState} from '../../src/formats/partition-state.ts'
-import {encodeBatch, stampBatch} from '../../src/formats/record-batch.ts'
+import {segmentFiles} from '../../src/engines/wal/segments.ts'
+import type {SidecarCheck} from '../../src/engines/wal/sidecar.ts'
+import {verifyGroup} from '../../src/engines/wal/verify.ts'
+import {encodeBatch, stampBatch} from '../../src/protocol/kafka/record-batch.ts'
+import type {Entry} from '../../src/protocol/wal/eraftpb.ts'
+import {encodePartitionState} from '../../src/protocol/wal/partition-state.ts'
 import {
   decodeSidecar,
   encodeBatchTable,
   encodeEntryTable,
   encodeSidecar,
   type Sidecar,
-} from '../../src/formats/sidecar.ts'
-import {segmentFiles} from '../../src/inspect/segments.ts'
-import type {SidecarCheck} from '../../src/inspect/sidecar.ts'
-import {verifyGroup} from '../../src/inspect/verify.ts'
+} from '../../src/protocol/wal/sidecar.ts'
 import {viewOf} from '../embedded/wal/group-images.ts'
 import {DIR, LOG_ID, LogLab, unit} from '../embedded/wal/log-lab.ts'
 import type {MemoryDisk} from '../helpers/memory-disk.ts'

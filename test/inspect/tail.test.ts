@@ -1,9 +1,9 @@
 import {describe, expect, it} from 'vitest'
 import {concat} from '../../src/base/bytes.ts'
+import type {ReadOnlyFiles} from '../../src/base/io/ports.ts'
 import {type KafkaSeen, walkKafka} from '../../src/engines/kafka/disk/segment.ts'
-import {encodeBatch, stampBatch} from '../../src/formats/record-batch.ts'
-import {readTail} from '../../src/inspect/tail.ts'
-import type {ReadOnlyFiles} from '../../src/io/ports.ts'
+import {readTail} from '../../src/engines/wal/tail.ts'
+import {encodeBatch, stampBatch} from '../../src/protocol/kafka/record-batch.ts'
 
 /** Batches of one record each, from this offset on. */
 function segment(first: number, count: number, value: Uint8Array = new Uint8Array(100_000).fill(7)): Uint8Array {

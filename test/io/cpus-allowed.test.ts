@@ -1,6 +1,6 @@
 import {availableParallelism} from 'node:os'
 import {expect, it} from 'vitest'
-import {cpusAllowed} from '../../src/io/node/cpus-allowed.ts'
+import {cpusAllowed} from '../../src/base/io/node/cpus-allowed.ts'
 
 const ALL = availableParallelism()
 const quota = (us: number) => ({'cpu/job/cpu.cfs_quota_us': `${us}\n`, 'cpu/job/cpu.cfs_period_us': '100000\n'})

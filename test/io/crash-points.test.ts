@@ -1,6 +1,6 @@
 import {beforeEach, describe, expect, it} from 'vitest'
-import {CRASH_POINTS, CrashPoints} from '../../src/io/crash-points.ts'
-import type {Connection, ConnectionHandlers, Disk, Network} from '../../src/io/ports.ts'
+import {CRASH_POINTS, CrashPoints} from '../../src/base/io/crash-points.ts'
+import type {Connection, ConnectionHandlers, Disk, Network} from '../../src/base/io/ports.ts'
 
 class Died extends Error {}
 

@@ -1,7 +1,7 @@
 import {describe, expect, it} from 'vitest'
 import {SeededRandom} from '../../src/base/random.ts'
-import {SimDisk} from '../../src/embedded/sim/disk.ts'
-import {DurableImage, SECTOR} from '../../src/io/durable-image.ts'
+import {SimDisk} from '../../src/broker/sim/disk.ts'
+import {DurableImage, SECTOR} from '../../src/disk/power-loss/lossy/durable-image.ts'
 
 const filled = (bytes: number, value: number): Uint8Array => new Uint8Array(bytes).fill(value)
 

@@ -1,8 +1,8 @@
 import {spawn} from 'node:child_process'
 import {afterEach, describe, expect, it, vi} from 'vitest'
-import {nodeClock} from '../../src/io/node/clock.ts'
-import {type CpuTime, cpuTimeOf} from '../../src/io/node/cpu-time.ts'
-import {TimeoutClock} from '../../src/io/node/timeout-clock.ts'
+import {nodeClock} from '../../src/base/io/node/clock.ts'
+import {type CpuTime, cpuTimeOf} from '../../src/base/io/node/cpu-time.ts'
+import {TimeoutClock} from '../../src/base/io/node/timeout-clock.ts'
 
 const clocks: TimeoutClock[] = []
 afterEach(() => {

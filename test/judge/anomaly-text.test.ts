@@ -1,6 +1,6 @@
 import {expect, it} from 'vitest'
-import type {AnomalyKind} from '../../src/judge/history/anomaly.ts'
-import {anomalyText} from '../../src/judge/history/anomaly-text.ts'
+import type {AnomalyKind} from '../../src/checks/history/anomaly.ts'
+import {anomalyText} from '../../src/checks/history/anomaly-text.ts'
 
 const textOf = (kind: AnomalyKind) =>
   anomalyText({kind, key: 't/0', value: 'v7', text: 'as found', operations: []}, {offsets: 'it is a store'})

@@ -1,8 +1,8 @@
 import {describe, expect, it} from 'vitest'
-import {describeBaseline, learnBaseline} from '../../src/judge/app/baseline.ts'
-import type {AppEvidence, Baseline} from '../../src/judge/app/evidence.ts'
-import {finalValuesMatch} from '../../src/judge/app/final-values.ts'
-import {blindSpotsOf} from '../../src/judge/app/notes.ts'
+import {describeBaseline, learnBaseline} from '../../src/app/checks/baseline.ts'
+import type {AppEvidence, Baseline} from '../../src/app/checks/evidence.ts'
+import {finalValuesMatch} from '../../src/app/checks/final-values.ts'
+import {blindSpotsOf} from '../../src/app/checks/notes.ts'
 import {anOutput, causeIn, faultFree, judged, notPassed} from '../helpers/app.ts'
 
 function learn(seen: AppEvidence): Baseline | string {

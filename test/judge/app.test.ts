@@ -1,7 +1,7 @@
 import {describe, expect, it} from 'vitest'
-import type {AppEvidence} from '../../src/judge/app/evidence.ts'
-import {longestPauseMs} from '../../src/judge/app/longest-pause.ts'
-import {risksOf} from '../../src/judge/app/notes.ts'
+import type {AppEvidence} from '../../src/app/checks/evidence.ts'
+import {longestPauseMs} from '../../src/app/checks/longest-pause.ts'
+import {risksOf} from '../../src/app/checks/notes.ts'
 import {anOutput, aWrite, causeIn, faultFree, judged, notPassed} from '../helpers/app.ts'
 
 const MISSING = 'every input has its output'

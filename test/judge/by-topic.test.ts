@@ -1,6 +1,6 @@
 import {describe, expect, it} from 'vitest'
-import {byTopic} from '../../src/judge/by-topic.ts'
-import {type EvidenceSet, emptyEvidence, type PushedChange} from '../../src/judge/evidence.ts'
+import {byTopic} from '../../src/checks/by-topic.ts'
+import {type EvidenceSet, emptyEvidence, type PushedChange} from '../../src/checks/evidence.ts'
 
 const OLD = '0'.repeat(32)
 const NEW = 'f'.repeat(32)

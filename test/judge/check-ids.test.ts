@@ -1,5 +1,5 @@
 import {describe, expect, it} from 'vitest'
-import {CHECK_IDS, CHECKS, findCheck} from '../../src/judge/checks/index.ts'
+import {CHECK_IDS, CHECKS, findCheck} from '../../src/checks/definitions/index.ts'
 
 describe('names of checks', () => {
   it('each is found by its name and by its id, which labs of 0e96de8 use', () => {

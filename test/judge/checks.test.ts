@@ -1,9 +1,9 @@
 import {describe, expect, it} from 'vitest'
-import type {LoggedState} from '../../src/contracts/node-state.ts'
-import {runCheck} from '../../src/judge/check.ts'
-import {CHECKS} from '../../src/judge/checks/index.ts'
-import type {ReplicaDifference, ReplicaReading} from '../../src/judge/evidence.ts'
-import {type EvidenceSet, emptyEvidence, type Operation, type TopicOrder} from '../../src/judge/evidence.ts'
+import type {LoggedState} from '../../src/base/contracts/node-state.ts'
+import {runCheck} from '../../src/checks/check.ts'
+import {CHECKS} from '../../src/checks/definitions/index.ts'
+import type {ReplicaDifference, ReplicaReading} from '../../src/checks/evidence.ts'
+import {type EvidenceSet, emptyEvidence, type Operation, type TopicOrder} from '../../src/checks/evidence.ts'
 import {
   about,
   Book,

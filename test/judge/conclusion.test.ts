@@ -1,9 +1,9 @@
 import fc from 'fast-check'
 import {describe, expect, it} from 'vitest'
-import {OPEN_REASONS, type OpenReason, type WorkItem} from '../../src/contracts/work.ts'
-import {type Circumstances, conclude} from '../../src/judge/conclusion.ts'
-import type {Result} from '../../src/judge/verdict.ts'
-import {workOf} from '../../src/judge/work-of-verdicts.ts'
+import {OPEN_REASONS, type OpenReason, type WorkItem} from '../../src/base/contracts/work.ts'
+import {type Circumstances, conclude} from '../../src/checks/conclusion.ts'
+import type {Result} from '../../src/checks/verdict.ts'
+import {workOf} from '../../src/checks/work-of-verdicts.ts'
 
 const PASSED: WorkItem = {kind: 'state', name: 'a', result: 'pass'}
 const FAILED: WorkItem = {...PASSED, result: 'fail'}

@@ -1,7 +1,7 @@
 import {describe, expect, it} from 'vitest'
-import {runCheck} from '../../src/judge/check.ts'
-import {findCheck} from '../../src/judge/checks/index.ts'
-import {lastingDamage} from '../../src/judge/damage.ts'
+import {runCheck} from '../../src/checks/check.ts'
+import {lastingDamage} from '../../src/checks/damage.ts'
+import {findCheck} from '../../src/checks/definitions/index.ts'
 import {about, Book, change, disk, evidence, exit, fault, onDisk, reading, start} from './evidence.ts'
 
 const judged = (id: string, parts: object, cluster = about) => runCheck(findCheck(id)!, evidence(parts), cluster, '')

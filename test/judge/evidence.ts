@@ -1,5 +1,5 @@
-import type {GroupState, NodeLive, RecoveryReport} from '../../src/contracts/node-state.ts'
-import type {NodeReading} from '../../src/contracts/supervisor-protocol.ts'
+import type {GroupState, NodeLive, RecoveryReport} from '../../src/base/contracts/node-state.ts'
+import type {NodeReading} from '../../src/base/contracts/supervisor-protocol.ts'
 import {
   type About,
   type DiskReading,
@@ -13,7 +13,7 @@ import {
   type PushedChange,
   type StartRecord,
   type WindowRecord,
-} from '../../src/judge/evidence.ts'
+} from '../../src/checks/evidence.ts'
 
 export const METADATA = '__raft_metadata/0'
 

@@ -1,7 +1,7 @@
 import fc from 'fast-check'
 import {describe, expect, it} from 'vitest'
-import type {Operation} from '../../src/judge/evidence.ts'
-import {readHistory} from '../../src/judge/history.ts'
+import type {Operation} from '../../src/checks/evidence.ts'
+import {readHistory} from '../../src/checks/history.ts'
 
 interface Written {
   partition: number

@@ -1,7 +1,7 @@
+import {runCheck} from '../../src/checks/check.ts'
+import {findCheck} from '../../src/checks/definitions/index.ts'
+import type {About, FaultRecord, Operation} from '../../src/checks/evidence.ts'
 import {kafka} from '../../src/engines/built-in.ts'
-import {runCheck} from '../../src/judge/check.ts'
-import {findCheck} from '../../src/judge/checks/index.ts'
-import type {About, FaultRecord, Operation} from '../../src/judge/evidence.ts'
 import {about, evidence, reading} from './evidence.ts'
 
 /** Apache Kafka with its defaults and min.insync.replicas=2. */

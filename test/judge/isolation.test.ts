@@ -1,6 +1,6 @@
 import {describe, expect, it} from 'vitest'
-import {runCheck} from '../../src/judge/check.ts'
-import {CHECKS} from '../../src/judge/checks/index.ts'
+import {runCheck} from '../../src/checks/check.ts'
+import {CHECKS} from '../../src/checks/definitions/index.ts'
 import {about, Book, evidence} from './evidence.ts'
 
 const READ_COMMITTED = {lastStable: 4, next: 4, highWatermark: 4}

@@ -1,7 +1,7 @@
 import {describe, expect, it} from 'vitest'
-import {runCheck} from '../../src/judge/check.ts'
-import {CHECKS} from '../../src/judge/checks/index.ts'
-import type {EvidenceSet} from '../../src/judge/evidence.ts'
+import {runCheck} from '../../src/checks/check.ts'
+import {CHECKS} from '../../src/checks/definitions/index.ts'
+import type {EvidenceSet} from '../../src/checks/evidence.ts'
 import {about, change, evidence, exit, group, reading, start} from './evidence.ts'
 
 // Of a cluster that the lab did not start less is seen: what could not be seen accuses nobody, and says what it would

@@ -1,8 +1,8 @@
 import {describe, expect, it} from 'vitest'
-import {runCheck} from '../../src/judge/check.ts'
-import {CHECKS} from '../../src/judge/checks/index.ts'
-import type {About, EvidenceSet} from '../../src/judge/evidence.ts'
-import {replicasOf} from '../../src/judge/replicas.ts'
+import {runCheck} from '../../src/checks/check.ts'
+import {CHECKS} from '../../src/checks/definitions/index.ts'
+import type {About, EvidenceSet} from '../../src/checks/evidence.ts'
+import {replicasOf} from '../../src/checks/replicas.ts'
 import {about, Book, change, disk, evidence, fault, group, METADATA, onDisk, reading, start} from './evidence.ts'
 
 // Five nodes, and a topic whose only partition is on three of them: what holds of "all nodes" holds of no group but the

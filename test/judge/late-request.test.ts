@@ -1,5 +1,5 @@
 import {expect, it} from 'vitest'
-import {judgeLateRequest, type LateRequestHistory, type ScriptedTransaction} from '../../src/judge/late-request.ts'
+import {judgeLateRequest, type LateRequestHistory, type ScriptedTransaction} from '../../src/checks/late-request.ts'
 
 const ended = (commit: boolean, values: string[], acknowledged = true): ScriptedTransaction => ({
   writes: values.map(value => ({value, acknowledged: true})),

@@ -1,9 +1,9 @@
 // Leader completeness on an engine whose state is polled.
 import {expect, it} from 'vitest'
+import {runCheck} from '../../src/checks/check.ts'
+import {leaderComplete} from '../../src/checks/definitions/leader-completeness.ts'
+import type {PushedChange} from '../../src/checks/evidence.ts'
 import {contractOf} from '../../src/engines/index.ts'
-import {runCheck} from '../../src/judge/check.ts'
-import {leaderComplete} from '../../src/judge/checks/leader-completeness.ts'
-import type {PushedChange} from '../../src/judge/evidence.ts'
 import {about, change, evidence, fault, METADATA} from './evidence.ts'
 
 const POLLED = {

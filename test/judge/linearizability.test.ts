@@ -1,6 +1,6 @@
 import {describe, expect, it} from 'vitest'
 import {oneOf, SeededRandom} from '../../src/base/random.ts'
-import {counterexample, isLinearizable, type RegisterOperation, type Value} from '../../src/judge/linearizability.ts'
+import {counterexample, isLinearizable, type RegisterOperation, type Value} from '../../src/checks/linearizability.ts'
 
 const budget = () => ({states: 100_000})
 const op = (startMs: number, endMs: number, effect: Partial<RegisterOperation>) => ({startMs, endMs, ...effect})

@@ -1,7 +1,7 @@
 import {describe, expect, it} from 'vitest'
-import {runCheck} from '../../src/judge/check.ts'
-import {CHECKS} from '../../src/judge/checks/index.ts'
-import type {DiskReading, EvidenceSet} from '../../src/judge/evidence.ts'
+import {runCheck} from '../../src/checks/check.ts'
+import {CHECKS} from '../../src/checks/definitions/index.ts'
+import type {DiskReading, EvidenceSet} from '../../src/checks/evidence.ts'
 import {about, Book, disk, evidence, group, onDisk, reading, start, window} from './evidence.ts'
 import {KAFKA} from './incident.ts'
 

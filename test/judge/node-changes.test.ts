@@ -1,7 +1,7 @@
 import {describe, expect, it} from 'vitest'
-import {runCheck} from '../../src/judge/check.ts'
-import {findCheck} from '../../src/judge/checks/index.ts'
-import {outcomeOf} from '../../src/judge/verdict.ts'
+import {runCheck} from '../../src/checks/check.ts'
+import {findCheck} from '../../src/checks/definitions/index.ts'
+import {outcomeOf} from '../../src/checks/verdict.ts'
 import {about, change, evidence, fault, METADATA} from './evidence.ts'
 import {Incident} from './incident.ts'
 

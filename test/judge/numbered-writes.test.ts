@@ -1,5 +1,5 @@
 import {expect, it} from 'vitest'
-import {countWrites} from '../../src/judge/numbered-writes.ts'
+import {countWrites} from '../../src/checks/numbered-writes.ts'
 
 const NONE = {deleted: 0, lost: [], twice: 0, misplaced: 0}
 const upTo = (length: number): number[] => Array.from({length}, (_, n) => n)

@@ -1,11 +1,11 @@
 import {describe, expect, it} from 'vitest'
-import type {ClusterSnapshot, NodeView} from '../../src/contracts/supervisor-protocol.ts'
+import type {ClusterSnapshot, NodeView} from '../../src/base/contracts/supervisor-protocol.ts'
+import {oneVoteATerm} from '../../src/checks/definitions/disk.ts'
+import {commitNeverFalls} from '../../src/checks/definitions/live.ts'
+import {nobodyDiedAlone} from '../../src/checks/definitions/process.ts'
+import type {PushedChange} from '../../src/checks/evidence.ts'
 import {DEFAULT_RULES} from '../../src/engines/defined/contract.ts'
-import {unrequestedExit} from '../../src/evidence/unrequested-exit.ts'
-import {oneVoteATerm} from '../../src/judge/checks/disk.ts'
-import {commitNeverFalls} from '../../src/judge/checks/live.ts'
-import {nobodyDiedAlone} from '../../src/judge/checks/process.ts'
-import type {PushedChange} from '../../src/judge/evidence.ts'
+import {unrequestedExit} from '../../src/lab/evidence/unrequested-exit.ts'
 import {about, change, disk, evidence, exit, METADATA, onDisk} from './evidence.ts'
 
 describe('followerCommitMayFall', () => {

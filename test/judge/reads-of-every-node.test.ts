@@ -1,6 +1,6 @@
 import {describe, expect, it} from 'vitest'
-import type {EngineRules} from '../../src/contracts/engine.ts'
-import type {About} from '../../src/judge/evidence.ts'
+import type {EngineRules} from '../../src/base/contracts/engine.ts'
+import type {About} from '../../src/checks/evidence.ts'
 import {about as EMBEDDED} from './evidence.ts'
 import {Incident, KAFKA} from './incident.ts'
 

@@ -1,6 +1,6 @@
 import {expect, it} from 'vitest'
-import {runCheck} from '../../src/judge/check.ts'
-import {findCheck} from '../../src/judge/checks/index.ts'
+import {runCheck} from '../../src/checks/check.ts'
+import {findCheck} from '../../src/checks/definitions/index.ts'
 import {about, Book, disk, evidence, group, onDisk, reading, report, start} from './evidence.ts'
 
 const resultOf = (name: string, parts: Parameters<typeof evidence>[0]) =>

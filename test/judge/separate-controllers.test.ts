@@ -1,7 +1,7 @@
 import {describe, expect, it} from 'vitest'
-import {runCheck} from '../../src/judge/check.ts'
-import {CHECKS} from '../../src/judge/checks/index.ts'
-import type {EvidenceSet} from '../../src/judge/evidence.ts'
+import {runCheck} from '../../src/checks/check.ts'
+import {CHECKS} from '../../src/checks/definitions/index.ts'
+import type {EvidenceSet} from '../../src/checks/evidence.ts'
 import {about, change, disk, evidence, fault, onDisk, start, topics} from './evidence.ts'
 
 function result(id: string, parts: Partial<EvidenceSet>): string {

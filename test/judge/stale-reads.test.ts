@@ -1,8 +1,8 @@
 import {expect, it} from 'vitest'
+import {runCheck} from '../../src/checks/check.ts'
+import {findCheck} from '../../src/checks/definitions/index.ts'
+import {recordCounts} from '../../src/checks/record-counts.ts'
 import {contractOf} from '../../src/engines/index.ts'
-import {runCheck} from '../../src/judge/check.ts'
-import {findCheck} from '../../src/judge/checks/index.ts'
-import {recordCounts} from '../../src/judge/record-counts.ts'
 import {about, Book, evidence} from './evidence.ts'
 
 const historyWith = (highWatermark: number) =>

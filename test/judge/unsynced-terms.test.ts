@@ -1,9 +1,9 @@
 import {describe, expect, it} from 'vitest'
+import {runCheck} from '../../src/checks/check.ts'
+import {oneLeaderATerm, termNeverFalls} from '../../src/checks/definitions/live.ts'
+import {voteKept} from '../../src/checks/definitions/votes.ts'
+import type {About} from '../../src/checks/evidence.ts'
 import {contractOf} from '../../src/engines/index.ts'
-import {runCheck} from '../../src/judge/check.ts'
-import {oneLeaderATerm, termNeverFalls} from '../../src/judge/checks/live.ts'
-import {voteKept} from '../../src/judge/checks/votes.ts'
-import type {About} from '../../src/judge/evidence.ts'
 import {about, change, evidence, fault, METADATA} from './evidence.ts'
 
 const UNSYNCED = {setting: 'sync_interval=always', exceptTopics: []}

@@ -1,8 +1,8 @@
 import {describe, expect, it} from 'vitest'
+import {runCheck} from '../../src/checks/check.ts'
+import {voteKept} from '../../src/checks/definitions/votes.ts'
+import type {PushedChange} from '../../src/checks/evidence.ts'
 import {contractOf} from '../../src/engines/index.ts'
-import {runCheck} from '../../src/judge/check.ts'
-import {voteKept} from '../../src/judge/checks/votes.ts'
-import type {PushedChange} from '../../src/judge/evidence.ts'
 import {about, change, evidence, fault, METADATA} from './evidence.ts'
 
 const engineWith = (rules = {}) => ({metadataGroup: METADATA, rules: {...contractOf({engine: 'etcd'}).rules, ...rules}})

@@ -1,11 +1,11 @@
 import {describe, expect, it} from 'vitest'
-import type {ClusterSnapshot, NodeStateWord} from '../../src/contracts/supervisor-protocol.ts'
-import {EvidenceBook} from '../../src/evidence/evidence-book.ts'
+import type {ClusterSnapshot, NodeStateWord} from '../../src/base/contracts/supervisor-protocol.ts'
 import type {App, Cluster, ConformanceClient, LabContext, Load, NodeHandle, Topics} from '../../src/lab/api.ts'
 import {ApiGuard} from '../../src/lab/api-guard.ts'
+import {EvidenceBook} from '../../src/lab/evidence/evidence-book.ts'
 import {LabRun} from '../../src/lab/lab-run.ts'
 import {LoadNotStarted} from '../../src/lab/load.ts'
-import type {NumberedVerdict} from '../../src/report/results.ts'
+import type {NumberedVerdict} from '../../src/lab/results.ts'
 import {about} from '../judge/evidence.ts'
 
 /** A node whose orders are done at once. */

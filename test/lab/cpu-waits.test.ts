@@ -1,7 +1,7 @@
 // Times that leave out waits for a CPU are marked.
 import {afterEach, expect, it, vi} from 'vitest'
-import {EvidenceBook} from '../../src/evidence/evidence-book.ts'
-import {pass} from '../../src/judge/verdict.ts'
+import {pass} from '../../src/checks/verdict.ts'
+import {EvidenceBook} from '../../src/lab/evidence/evidence-book.ts'
 import {sideBySide} from '../../src/report/side-by-side.ts'
 import {stepLines} from '../../src/report/tty.ts'
 import {sample} from '../report/sample-report.ts'

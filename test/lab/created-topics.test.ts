@@ -3,7 +3,7 @@ import {tmpdir} from 'node:os'
 import {join} from 'node:path'
 import {afterEach, beforeEach, describe, expect, it} from 'vitest'
 import {CreatedTopics} from '../../src/lab/created-topics.ts'
-import type {KafkaClients} from '../../src/workload/clients/kafkajs.ts'
+import type {KafkaClients} from '../../src/workloads/clients/kafkajs.ts'
 
 const SEEDS = ['7f3a91', '1x2y3z']
 

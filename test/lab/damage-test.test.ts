@@ -3,10 +3,10 @@ import {tmpdir} from 'node:os'
 import {dirname, join} from 'node:path'
 import {describe, expect, it, onTestFinished} from 'vitest'
 import {kafka} from '../../src/engines/built-in.ts'
-import {DeadNodeFiles} from '../../src/evidence/node-files.ts'
 import type {ClusterState, Condition, History, LabContext} from '../../src/lab/api.ts'
 import {type Damage, DamageTest} from '../../src/lab/damage/damage-test.ts'
 import {patternTarget, recordTarget} from '../../src/lab/damage/target.ts'
+import {DeadNodeFiles} from '../../src/lab/evidence/node-files.ts'
 
 function directory(contents: Record<string, string>, patterns?: readonly string[]) {
   const dir = mkdtempSync(join(tmpdir(), 'chronik-damage-'))

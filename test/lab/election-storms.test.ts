@@ -1,10 +1,10 @@
 import {expect, it} from 'vitest'
-import type {ClusterSnapshot} from '../../src/contracts/supervisor-protocol.ts'
-import {emptyEvidence} from '../../src/judge/evidence.ts'
-import {fail, type Verdict} from '../../src/judge/verdict.ts'
+import type {ClusterSnapshot} from '../../src/base/contracts/supervisor-protocol.ts'
+import {emptyEvidence} from '../../src/checks/evidence.ts'
+import {fail, type Verdict} from '../../src/checks/verdict.ts'
 import {StormWatch} from '../../src/lab/elections/storm-watch.ts'
 import {WaitLimits} from '../../src/lab/wait-limits.ts'
-import {Throttle} from '../../src/workload/throttle.ts'
+import {Throttle} from '../../src/workloads/throttle.ts'
 
 const failed = (check: string): Verdict => ({check, title: '', again: '', ...fail({expected: '', seen: ''})})
 const never = new AbortController().signal

@@ -1,4 +1,4 @@
-import {EvidenceBook} from '../../src/evidence/evidence-book.ts'
+import {EvidenceBook} from '../../src/lab/evidence/evidence-book.ts'
 import {LabRun} from '../../src/lab/lab-run.ts'
 import {about} from '../judge/evidence.ts'
 

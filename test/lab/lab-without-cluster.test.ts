@@ -3,8 +3,8 @@ import {EXIT} from '../../src/base/errors.ts'
 import type {LabContext} from '../../src/lab/api.ts'
 import {ApiGuard} from '../../src/lab/api-guard.ts'
 import {LabWithoutCluster} from '../../src/lab/lab-without-cluster.ts'
+import type {StepReport} from '../../src/lab/results.ts'
 import {LabStopped} from '../../src/lab/step-recorder.ts'
-import type {StepReport} from '../../src/report/results.ts'
 
 function newLab({failFast = false} = {}): {context: LabContext; run: LabWithoutCluster; steps: StepReport[]} {
   const steps: StepReport[] = []

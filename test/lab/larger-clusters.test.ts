@@ -1,9 +1,9 @@
 import {describe, expect, it} from 'vitest'
-import type {GroupState} from '../../src/contracts/node-state.ts'
-import type {ClusterSnapshot, NodeReading} from '../../src/contracts/supervisor-protocol.ts'
-import {EvidenceBook} from '../../src/evidence/evidence-book.ts'
+import type {GroupState} from '../../src/base/contracts/node-state.ts'
+import type {ClusterSnapshot, NodeReading} from '../../src/base/contracts/supervisor-protocol.ts'
+import type {SupervisorClient} from '../../src/cluster/supervisor/client.ts'
 import {LabCluster} from '../../src/lab/cluster.ts'
-import type {SupervisorClient} from '../../src/supervisor/client.ts'
+import {EvidenceBook} from '../../src/lab/evidence/evidence-book.ts'
 import {disk, group, METADATA, onDisk, reading} from '../judge/evidence.ts'
 
 const NODES = [1, 2, 3, 4, 5]

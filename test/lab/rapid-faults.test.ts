@@ -1,14 +1,14 @@
 import {once} from 'node:events'
 import {describe, expect, it} from 'vitest'
 import {ChronikError, EXIT} from '../../src/base/errors.ts'
-import type {RapidStep} from '../../src/faults/rapid/step.ts'
+import type {RapidStep} from '../../src/cluster/faults/rapid/step.ts'
 import {RapidInjector} from '../../src/lab/rapid/injector.ts'
 import {type LeaderSource, LeaderWatch} from '../../src/lab/rapid/leader-watch.ts'
 import {Pace} from '../../src/lab/rapid/pace.ts'
 import {RapidRequests} from '../../src/lab/rapid/requests.ts'
 import {Timeline} from '../../src/lab/rapid/timeline.ts'
-import type {EveryNode} from '../../src/workload/every-node/pace.ts'
-import {Throttle} from '../../src/workload/throttle.ts'
+import type {EveryNode} from '../../src/workloads/every-node/pace.ts'
+import {Throttle} from '../../src/workloads/throttle.ts'
 
 function watchOf(source: LeaderSource | undefined) {
   const cluster = {group: 'g/0', changes: [] as object[], nodes: [] as object[], nowMs: 1}

@@ -1,7 +1,7 @@
 import {expect, it} from 'vitest'
-import {emptyEvidence} from '../../src/judge/evidence.ts'
+import {emptyEvidence} from '../../src/checks/evidence.ts'
 import {RapidFaults} from '../../src/lab/rapid/rapid-faults.ts'
-import {Throttle} from '../../src/workload/throttle.ts'
+import {Throttle} from '../../src/workloads/throttle.ts'
 
 it('an election storm does not complete the work of rapid faults with a single fault', async () => {
   const evidence = emptyEvidence()

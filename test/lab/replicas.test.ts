@@ -1,6 +1,6 @@
 import {describe, expect, it} from 'vitest'
-import {runCheck} from '../../src/judge/check.ts'
-import {replicasAgree} from '../../src/judge/checks/replicas.ts'
+import {runCheck} from '../../src/checks/check.ts'
+import {replicasAgree} from '../../src/checks/definitions/replicas.ts'
 import {ReplicaComparison} from '../../src/lab/replicas/comparison.ts'
 import {about, Book, evidence, fault} from '../judge/evidence.ts'
 

@@ -1,6 +1,6 @@
 // What a run judges when it ends, or when it is interrupted.
 import {expect, it} from 'vitest'
-import {EvidenceBook} from '../../src/evidence/evidence-book.ts'
+import {EvidenceBook} from '../../src/lab/evidence/evidence-book.ts'
 import {about, change, fault, window} from '../judge/evidence.ts'
 import {fakeRun} from './fake-run.ts'
 

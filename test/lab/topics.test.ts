@@ -1,8 +1,8 @@
 import {afterEach, describe, expect, it} from 'vitest'
-import {KafkaError} from '../../src/formats/kafka/errors.ts'
-import type {TopicOrder} from '../../src/judge/evidence.ts'
+import type {TopicOrder} from '../../src/checks/evidence.ts'
 import type {NodeHandle} from '../../src/lab/api.ts'
 import {LabTopics} from '../../src/lab/topics.ts'
+import {KafkaError} from '../../src/protocol/kafka/errors.ts'
 import {type Answers, type FakeBroker, fakeBroker} from '../helpers/fake-broker.ts'
 
 const node = (id: number): NodeHandle => ({id}) as NodeHandle

@@ -1,5 +1,5 @@
 import {afterEach, describe, expect, it, vi} from 'vitest'
-import {timeoutClock} from '../../src/io/node/timeout-clock.ts'
+import {timeoutClock} from '../../src/base/io/node/timeout-clock.ts'
 import {awaitedBy, SlowCalls} from '../../src/lab/slow-calls.ts'
 import {WaitLimits} from '../../src/lab/wait-limits.ts'
 

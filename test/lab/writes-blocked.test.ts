@@ -1,5 +1,5 @@
 import {expect, it} from 'vitest'
-import type {Operation} from '../../src/judge/evidence.ts'
+import type {Operation} from '../../src/checks/evidence.ts'
 import {writesBlockedMs} from '../../src/lab/writes-blocked.ts'
 
 const kill = {what: 'kill', nodes: [1], atMs: 100, landed: true, landedAtMs: 110}

@@ -8,7 +8,7 @@ import {SoundRuns} from '../../scripts/mutants/sound.ts'
 import {listedIn, type Mutant, mutantsOf} from '../../scripts/mutants/spots.ts'
 import {Trials} from '../../scripts/mutants/trial.ts'
 import {Types} from '../../scripts/mutants/types.ts'
-import {runTask} from '../../src/embedded/sim/task.ts'
+import {runTask} from '../../src/broker/sim/task.ts'
 
 const root = join(import.meta.dirname, '../..')
 // Bundles look for packages from where they lie.
@@ -22,7 +22,7 @@ afterAll(() => {
 
 /** Simulated time a seed, ms. */
 const forMs = 1_000
-const file = 'src/embedded/raft/parts.ts'
+const file = 'src/broker/raft/parts.ts'
 const source = readFileSync(join(root, file), 'utf8')
 const [first] = mutantsOf(file, source)
 

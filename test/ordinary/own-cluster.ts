@@ -1,7 +1,7 @@
 import {execFileSync} from 'node:child_process'
 import {mkdirSync, readFileSync, writeFileSync} from 'node:fs'
 import {join} from 'node:path'
-import {freePorts} from '../../src/supervisor/files/ports.ts'
+import {freePorts} from '../../src/cluster/supervisor/files/ports.ts'
 import {type Home, projectRoot} from '../helpers/chronik.ts'
 import {settingsFor, type Use} from './uses.ts'
 

@@ -1,6 +1,6 @@
 import {SeededRandom} from '../../src/base/random.ts'
 import {contractOf} from '../../src/engines/index.ts'
-import {SCENARIOS, SUITES, UPGRADE, whyNotFor} from '../../src/runner/suites.ts'
+import {SCENARIOS, SUITES, UPGRADE, whyNotFor} from '../../src/run/suites.ts'
 
 /** One ordinary use of chronik: what is run, and on which cluster. */
 export interface Use {

@@ -1,10 +1,10 @@
 import fc from 'fast-check'
 import {describe, expect, it} from 'vitest'
 import {includes, termAt} from '../../src/base/term-runs.ts'
-import {compareReplicas, referenceOf, removedTail} from '../../src/replica-logs/compare.ts'
-import {diagramOf} from '../../src/replica-logs/diagram.ts'
-import {lastIndexOf} from '../../src/replica-logs/model.ts'
-import {drawLogs} from '../../src/replica-logs/text.ts'
+import {compareReplicas, referenceOf, removedTail} from '../../src/cluster/replica-logs/compare.ts'
+import {diagramOf} from '../../src/cluster/replica-logs/diagram.ts'
+import {lastIndexOf} from '../../src/cluster/replica-logs/model.ts'
+import {drawLogs} from '../../src/cluster/replica-logs/text.ts'
 import {logsOf, replicaOf} from './sample.ts'
 
 const notesOf = (...logs: string[]) => compareReplicas(logsOf(...logs)).map(({notes}) => notes)

@@ -2,8 +2,8 @@
 import {basename, join} from 'node:path'
 import {afterAll, expect, it} from 'vitest'
 import {lengthOf, termAt} from '../../src/base/term-runs.ts'
+import {ClusterLogs, whyNoLogs} from '../../src/cluster/replica-logs/read/cluster-logs.ts'
 import {ownDiskReader} from '../../src/engines/index.ts'
-import {ClusterLogs, whyNoLogs} from '../../src/replica-logs/read/cluster-logs.ts'
 import {Home, projectRoot} from '../helpers/chronik.ts'
 import {killedNode, snapshot} from '../tui/sample.ts'
 

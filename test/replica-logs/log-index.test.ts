@@ -12,8 +12,8 @@ import {
 import {tmpdir} from 'node:os'
 import {join} from 'node:path'
 import {afterEach, beforeEach, expect, it} from 'vitest'
-import {LogIndex} from '../../src/replica-logs/read/log-index.ts'
-import {type LogSource, startsIn} from '../../src/replica-logs/read/source.ts'
+import {LogIndex} from '../../src/cluster/replica-logs/read/log-index.ts'
+import {type LogSource, startsIn} from '../../src/cluster/replica-logs/read/source.ts'
 import {replicaOf} from './sample.ts'
 
 const BYTES = 10

@@ -1,6 +1,6 @@
 import {expect, it} from 'vitest'
-import type {NodeReading} from '../../src/contracts/supervisor-protocol.ts'
-import {reportedSync, withNewerReadings, withNodeState} from '../../src/replica-logs/node-state.ts'
+import type {NodeReading} from '../../src/base/contracts/supervisor-protocol.ts'
+import {reportedSync, withNewerReadings, withNodeState} from '../../src/cluster/replica-logs/node-state.ts'
 import {killedNode, NOW, snapshot, upNode} from '../tui/sample.ts'
 import {replicaOf} from './sample.ts'
 

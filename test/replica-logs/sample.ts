@@ -1,5 +1,5 @@
 import {appendRun} from '../../src/base/term-runs.ts'
-import type {GroupLogs, ReplicaLog} from '../../src/replica-logs/model.ts'
+import type {GroupLogs, ReplicaLog} from '../../src/cluster/replica-logs/model.ts'
 
 /** `S9 4x3 | 5 ~ 5`: a snapshot up to index 9, three entries of term 4, the commit index, and the fsynced end. */
 export function replicaOf(text: string, name = 'n1'): ReplicaLog {

@@ -1,6 +1,6 @@
 import {expect, it} from 'vitest'
-import {judgeAgain, recheckedLines} from '../../src/commands/report/check.ts'
-import type {Limit} from '../../src/contracts/limits.ts'
+import type {Limit} from '../../src/base/contracts/limits.ts'
+import {judgeAgain, recheckedLines} from '../../src/cli/commands/report/check.ts'
 import {claimRows} from '../../src/report/claims.ts'
 import {junitReport} from '../../src/report/junit.ts'
 import {limitsOfRun} from '../../src/report/limits.ts'

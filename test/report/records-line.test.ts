@@ -1,5 +1,5 @@
 import {expect, it} from 'vitest'
-import {recordCountsLine} from '../../src/judge/record-counts.ts'
+import {recordCountsLine} from '../../src/checks/record-counts.ts'
 import {recordsLine} from '../../src/report/records-line.ts'
 
 const NONE_LOST = {acknowledged: 5, lost: 0, unread: 0, duplicated: 0, reordered: 0, examples: []}

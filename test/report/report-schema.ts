@@ -1,9 +1,9 @@
 import {z} from 'zod'
-import {CRASH_FAULTS, HARMS} from '../../src/contracts/crash-search.ts'
-import {FILE_SYSTEM_MODELS} from '../../src/contracts/power-loss.ts'
-import {RESTARTS} from '../../src/contracts/restart-case.ts'
-import {OPEN_REASONS} from '../../src/contracts/work.ts'
-import {crashSignatureSchema} from '../../src/crash/finding/signature-schema.ts'
+import {CRASH_FAULTS, HARMS} from '../../src/base/contracts/crash-search.ts'
+import {FILE_SYSTEM_MODELS} from '../../src/base/contracts/power-loss.ts'
+import {RESTARTS} from '../../src/base/contracts/restart-case.ts'
+import {OPEN_REASONS} from '../../src/base/contracts/work.ts'
+import {crashSignatureSchema} from '../../src/search/crash/finding/signature-schema.ts'
 
 // `report.json`, schema 1, field by field. docs/report.schema.json is made from this; strict, so that a field that is
 // not described fails.

@@ -1,6 +1,6 @@
 import {execFileSync} from 'node:child_process'
 import {expect, it} from 'vitest'
-import {rerunCommand} from '../../src/report/request.ts'
+import {rerunCommand} from '../../src/lab/request.ts'
 
 it('keeps a command of several lines on one, which a shell reads back', () => {
   const run = 'echo \'a\\n\'\necho "$b"'

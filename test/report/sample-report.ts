@@ -1,6 +1,6 @@
-import type {Verdict} from '../../src/judge/verdict.ts'
+import type {Verdict} from '../../src/checks/verdict.ts'
+import type {NumberedVerdict} from '../../src/lab/results.ts'
 import {countsOf, type Report} from '../../src/report/report.ts'
-import type {NumberedVerdict} from '../../src/report/results.ts'
 
 function verdict(
   number: string,

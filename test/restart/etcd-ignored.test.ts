@@ -1,8 +1,8 @@
 // The rule of etcd: what it ignores, and a loss right next to that.
 import {expect, it} from 'vitest'
-import type {Json} from '../../src/contracts/generated-calls.ts'
+import type {Json} from '../../src/base/contracts/generated-calls.ts'
 import {IGNORED} from '../../src/engines/etcd/calls/ignored.ts'
-import {compare, flatten} from '../../src/restart/differences.ts'
+import {compare, flatten} from '../../src/search/restart/differences.ts'
 
 const LEASE = {TTL: '3000', grantedTTL: '3600', keys: ['q1z/a']}
 

@@ -1,9 +1,9 @@
 // Each rule of Kafka: what it ignores, and a loss right next to that.
 import {describe, expect, it} from 'vitest'
-import type {Json, Transition} from '../../src/contracts/generated-calls.ts'
+import type {Json, Transition} from '../../src/base/contracts/generated-calls.ts'
 import {IGNORED} from '../../src/engines/kafka/calls/ignored.ts'
 import {RECOVERS_SEGMENT} from '../../src/engines/kafka/calls/index.ts'
-import {compare, flatten} from '../../src/restart/differences.ts'
+import {compare, flatten} from '../../src/search/restart/differences.ts'
 
 type Fields = Record<string, Json | undefined>
 

@@ -1,8 +1,8 @@
 // Each rule of NATS: what it ignores, and a loss right next to that.
 import {expect, it} from 'vitest'
-import type {FlatState, Json} from '../../src/contracts/generated-calls.ts'
+import type {FlatState, Json} from '../../src/base/contracts/generated-calls.ts'
 import {IGNORED} from '../../src/engines/nats/calls/ignored.ts'
-import {compare, flatten} from '../../src/restart/differences.ts'
+import {compare, flatten} from '../../src/search/restart/differences.ts'
 import {type CopyState, MESSAGE_BYTES, stateOf} from './nats-states.ts'
 
 const SECOND = 1e9

@@ -1,10 +1,10 @@
 import {describe, expect, it} from 'vitest'
-import type {AcceptedFinding} from '../../src/contracts/accepted-findings.ts'
-import type {CrashCoverage} from '../../src/contracts/crash-search.ts'
-import type {Judgement} from '../../src/judge/verdict.ts'
+import type {AcceptedFinding} from '../../src/base/contracts/accepted-findings.ts'
+import type {CrashCoverage} from '../../src/base/contracts/crash-search.ts'
+import type {Judgement} from '../../src/checks/verdict.ts'
 import {mergeAccepted} from '../../src/report/accepted-findings.ts'
 import {junitReport} from '../../src/report/junit.ts'
-import {withAcceptedFindings} from '../../src/runner/accepted-run.ts'
+import {withAcceptedFindings} from '../../src/run/accepted-run.ts'
 import {FINDING, partialSearch, RECOVERED, searchReport} from '../report/sample-search.ts'
 
 const SIGNATURE = {cause: 'not-synced', call: 'write', file: 'log', fault: 'power-loss', harm: 'loss'} as const

@@ -1,11 +1,11 @@
 import {expect, it} from 'vitest'
 import {kafka} from '../../src/engines/built-in.ts'
 import {INCIDENTS, type IncidentName} from '../../src/lab/incidents.ts'
+import type {StepReport} from '../../src/lab/results.ts'
 import {adviceInstructions, incidentRows} from '../../src/report/durability-table.ts'
-import type {StepReport} from '../../src/report/results.ts'
 import {afterSteps} from '../../src/report/tty.ts'
-import {addAdvice} from '../../src/runner/durability/advice.ts'
-import {engineRemedies} from '../../src/runner/durability/changed-run.ts'
+import {addAdvice} from '../../src/run/durability/advice.ts'
+import {engineRemedies} from '../../src/run/durability/changed-run.ts'
 import {sample} from '../report/sample-report.ts'
 
 const step = (name: IncidentName, lost: number | undefined): StepReport => ({

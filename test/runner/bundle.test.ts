@@ -16,7 +16,7 @@ import {pipeline} from 'node:stream/promises'
 import {createGunzip, createGzip, gunzipSync, gzipSync} from 'node:zlib'
 import tar from 'tar-stream'
 import {afterEach, beforeEach, describe, expect, it} from 'vitest'
-import {createBundle, extractBundle, scrubbed} from '../../src/runner/bundle.ts'
+import {createBundle, extractBundle, scrubbed} from '../../src/run/bundle.ts'
 
 let dir: string
 beforeEach(() => {

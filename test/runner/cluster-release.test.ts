@@ -1,10 +1,10 @@
 import {describe, expect, it, vi} from 'vitest'
-import type {ClusterSnapshot} from '../../src/contracts/supervisor-protocol.ts'
-import {awaitRelease} from '../../src/runner/cluster-release.ts'
-import type {ClusterPlace} from '../../src/supervisor/registry.ts'
+import type {ClusterSnapshot} from '../../src/base/contracts/supervisor-protocol.ts'
+import type {ClusterPlace} from '../../src/cluster/supervisor/registry.ts'
+import {awaitRelease} from '../../src/run/cluster-release.ts'
 
 const held: Array<string | undefined> = []
-vi.mock('../../src/supervisor/registry.ts', () => ({
+vi.mock('../../src/cluster/supervisor/registry.ts', () => ({
   connect: async () => ({
     snapshot: async () =>
       ({cluster: 'mine', nodes: [{id: 1, state: 'up'}], heldBy: held.length > 1 ? held.shift() : held[0]}) as unknown as

@@ -1,6 +1,6 @@
 import {expect, it} from 'vitest'
 import {ChronikError, EXIT} from '../../src/base/errors.ts'
-import {withDisks} from '../../src/runner/disks.ts'
+import {withDisks} from '../../src/run/disks.ts'
 
 const OPTIONAL = {cluster: {disk: 'lossy', powerLossOptional: true}} as const
 const start = async (powerLoss: boolean) => powerLoss

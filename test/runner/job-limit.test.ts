@@ -1,5 +1,5 @@
 import {describe, expect, it} from 'vitest'
-import {JobLimit} from '../../src/runner/batch/job-limit.ts'
+import {JobLimit} from '../../src/run/batch/job-limit.ts'
 
 describe('JobLimit', () => {
   it('adds one run at a time while the CPUs have room, up to the maximum', () => {

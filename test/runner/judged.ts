@@ -1,6 +1,6 @@
 import {join} from 'node:path'
 import {type Report, verdictsOf} from '../../src/report/report.ts'
-import {checkImportedRun} from '../../src/runner/imported-run.ts'
+import {checkImportedRun} from '../../src/run/imported-run.ts'
 
 /** The report on directories and logs (by node) of a run made elsewhere; its run folder is `run` in `dir`. */
 export function judged(dir: string, o: {before: string; after: string; logs: Array<[number, string]>}): Report {

@@ -1,7 +1,7 @@
 import {mkdirSync, symlinkSync, writeFileSync} from 'node:fs'
 import {dirname, join, relative} from 'node:path'
 import {expect, it} from 'vitest'
-import {findRuns} from '../../src/runner/suites.ts'
+import {findRuns} from '../../src/run/suites.ts'
 import {temporaryFolder} from '../crash/subjects/programs/search.ts'
 
 it('a folder of tests has those of its subfolders, but no helpers', () => {

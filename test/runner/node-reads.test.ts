@@ -1,6 +1,6 @@
 import {expect, it} from 'vitest'
-import {failedNodeReads} from '../../src/runner/engine-check/node-reads.ts'
-import type {KvClient} from '../../src/workload/kv/client.ts'
+import {failedNodeReads} from '../../src/run/engine-check/node-reads.ts'
+import type {KvClient} from '../../src/workloads/kv/client.ts'
 
 const brokers = [1, 2, 3].map(id => ({id, host: '127.0.0.1', port: 0}))
 const throws = () => Promise.reject(new Error('HTTP 500'))

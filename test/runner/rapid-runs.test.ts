@@ -1,6 +1,6 @@
 import {describe, expect, it} from 'vitest'
 import type {Report} from '../../src/report/report.ts'
-import {RapidRuns, REQUIRED_LEADER_CHANGES} from '../../src/runner/batch/rapid-runs.ts'
+import {RapidRuns, REQUIRED_LEADER_CHANGES} from '../../src/run/batch/rapid-runs.ts'
 
 const report = (leaderChanges: number, more = {}) =>
   ({

@@ -3,16 +3,7 @@ import {tmpdir} from 'node:os'
 import {basename, join} from 'node:path'
 import {afterEach, beforeEach, describe, expect, it} from 'vitest'
 import {writeReports, writeSummary} from '../../src/report/json.ts'
-import {
-  findRun,
-  listRuns,
-  makeRunDir,
-  pointLatest,
-  prune,
-  readReport,
-  readSummary,
-  trim,
-} from '../../src/runner/runs.ts'
+import {findRun, listRuns, makeRunDir, pointLatest, prune, readReport, readSummary, trim} from '../../src/run/runs.ts'
 import {sample} from '../report/sample-report.ts'
 
 let root: string

@@ -3,13 +3,13 @@ import {tmpdir} from 'node:os'
 import {basename, join} from 'node:path'
 import {setImmediate} from 'node:timers/promises'
 import {expect, it, onTestFinished, vi} from 'vitest'
-import {startSuite} from '../../src/runner/run.ts'
-import {type SelfTest, type SelfTestHalf, selfTest, selfTestFailed} from '../../src/runner/self-test.ts'
-import {SELF_TEST_CASES} from '../../src/runner/self-test-plan.ts'
+import {startSuite} from '../../src/run/run.ts'
+import {type SelfTest, type SelfTestHalf, selfTest, selfTestFailed} from '../../src/run/self-test.ts'
+import {SELF_TEST_CASES} from '../../src/run/self-test-plan.ts'
 
-vi.mock('../../src/runner/run.ts', () => ({startSuite: vi.fn(), drawSeed: () => '1'}))
-vi.mock('../../src/runner/suites.ts', () => ({findLab: () => ({})}))
-vi.mock('../../src/runner/plants.ts', () => ({
+vi.mock('../../src/run/run.ts', () => ({startSuite: vi.fn(), drawSeed: () => '1'}))
+vi.mock('../../src/run/suites.ts', () => ({findLab: () => ({})}))
+vi.mock('../../src/run/plants.ts', () => ({
   listChanges: async () => [{name: 'synced-twice', change: 'every file is synced twice', harmless: true}],
 }))
 

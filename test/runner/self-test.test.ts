@@ -1,12 +1,12 @@
 import {readdirSync, readFileSync} from 'node:fs'
 import {describe, expect, it} from 'vitest'
+import {CONTROLS} from '../../src/broker/plants/controls.ts'
+import {PLANTS} from '../../src/broker/plants/index.ts'
+import {DISK_CHECKS, HISTORY_CHECKS, TRANSACTION_CHECKS} from '../../src/checks/check-groups.ts'
+import {CHECKS, findCheck} from '../../src/checks/definitions/index.ts'
 import {interruptedText, selfTestText} from '../../src/cli/render/self-test.ts'
-import {CONTROLS} from '../../src/embedded/plants/controls.ts'
-import {PLANTS} from '../../src/embedded/plants/index.ts'
-import {DISK_CHECKS, HISTORY_CHECKS, TRANSACTION_CHECKS} from '../../src/judge/check-groups.ts'
-import {CHECKS, findCheck} from '../../src/judge/checks/index.ts'
-import {type SelfTest, selfTestFailed} from '../../src/runner/self-test.ts'
-import {CONTROL, placesOf, SELF_TEST_CASES} from '../../src/runner/self-test-plan.ts'
+import {type SelfTest, selfTestFailed} from '../../src/run/self-test.ts'
+import {CONTROL, placesOf, SELF_TEST_CASES} from '../../src/run/self-test-plan.ts'
 
 /** The checks that a lab makes, or one step of it. */
 function made(lab: string, step: string | undefined): string[] {

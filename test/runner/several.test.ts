@@ -1,5 +1,5 @@
 import {describe, expect, it} from 'vitest'
-import {several} from '../../src/runner/several.ts'
+import {several} from '../../src/run/several.ts'
 
 /** Tasks that end when they are told to. */
 function tasks(names: string[], width: number, stop = () => false) {

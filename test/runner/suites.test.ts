@@ -2,7 +2,7 @@ import {readdirSync, readFileSync} from 'node:fs'
 import {describe, expect, it} from 'vitest'
 import {PURPOSES, suiteList} from '../../src/cli/verify/suite-list.ts'
 import {contractOf} from '../../src/engines/index.ts'
-import {findLab, findRuns, SUITES, whyNotFor} from '../../src/runner/suites.ts'
+import {findLab, findRuns, SUITES, whyNotFor} from '../../src/run/suites.ts'
 
 describe('a suite', () => {
   it('is run on every broker of which it says something', () => {

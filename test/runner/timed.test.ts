@@ -1,9 +1,9 @@
 import {describe, expect, it} from 'vitest'
-import type {CrashCoverage} from '../../src/contracts/crash-search.ts'
+import type {CrashCoverage} from '../../src/base/contracts/crash-search.ts'
 import {Deadline} from '../../src/lab/deadline.ts'
 import {reachLines} from '../../src/report/reach.ts'
-import {reachOf, type TimedRuns} from '../../src/runner/batch/reach.ts'
-import {runTimed} from '../../src/runner/batch/timed.ts'
+import {reachOf, type TimedRuns} from '../../src/run/batch/reach.ts'
+import {runTimed} from '../../src/run/batch/timed.ts'
 
 const task = (name: string, label = name) => ({lab: {name}, label})
 const TASKS = {

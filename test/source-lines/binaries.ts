@@ -3,9 +3,9 @@ import {tmpdir} from 'node:os'
 import {dirname, join} from 'node:path'
 import {fileURLToPath} from 'node:url'
 import {onTestFinished} from 'vitest'
-import type {SourceLines} from '../../src/contracts/source-lines.ts'
-import {Elf} from '../../src/source-lines/elf.ts'
-import {linesOf} from '../../src/source-lines/lookup.ts'
+import type {SourceLines} from '../../src/base/contracts/source-lines.ts'
+import {Elf} from '../../src/disk/source-lines/elf.ts'
+import {linesOf} from '../../src/disk/source-lines/lookup.ts'
 
 export const fixture = (name: string): string =>
   fileURLToPath(new URL(`../fixtures/source-lines/${name}`, import.meta.url))

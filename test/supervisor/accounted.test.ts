@@ -1,7 +1,7 @@
 import {describe, expect, it} from 'vitest'
 import {ChronikError, EXIT} from '../../src/base/errors.ts'
-import {timeoutClock} from '../../src/io/node/timeout-clock.ts'
-import {accounted} from '../../src/supervisor/accounted.ts'
+import {timeoutClock} from '../../src/base/io/node/timeout-clock.ts'
+import {accounted} from '../../src/cluster/supervisor/accounted.ts'
 
 /** No timer and no answer is heard meanwhile, as on a machine that gives no time. */
 function standStill(ms: number): void {

@@ -1,6 +1,6 @@
 import {expect, test} from 'vitest'
-import {ElectionJournal} from '../../src/supervisor/election-journal.ts'
-import type {Journal} from '../../src/supervisor/journal.ts'
+import {ElectionJournal} from '../../src/cluster/supervisor/election-journal.ts'
+import type {Journal} from '../../src/cluster/supervisor/journal.ts'
 
 test('journal: who stands and who leads is said once, however often nodes tell it; again when it is another term, or another role', () => {
   const lines: string[] = []

@@ -12,7 +12,7 @@ import {
 import {tmpdir} from 'node:os'
 import {join} from 'node:path'
 import {afterEach, beforeEach, expect, it} from 'vitest'
-import {Journal} from '../../src/supervisor/journal.ts'
+import {Journal} from '../../src/cluster/supervisor/journal.ts'
 
 let dir: string
 beforeEach(() => {

@@ -1,8 +1,8 @@
 import {describe, expect, it, vi} from 'vitest'
-import {describeLoss} from '../../src/contracts/describe-facts.ts'
-import type {NodeConfig} from '../../src/contracts/node-config.ts'
-import type {GroupState, LoggedState} from '../../src/contracts/node-state.ts'
-import {Losses} from '../../src/supervisor/losses.ts'
+import {describeLoss} from '../../src/base/contracts/describe-facts.ts'
+import type {NodeConfig} from '../../src/base/contracts/node-config.ts'
+import type {GroupState, LoggedState} from '../../src/base/contracts/node-state.ts'
+import {Losses} from '../../src/cluster/supervisor/losses.ts'
 
 /** n2 dies with term 3, a vote for n1 and commit 40, and comes back with this. */
 function restarted(

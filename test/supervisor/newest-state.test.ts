@@ -1,6 +1,6 @@
 import {afterEach, expect, it, vi} from 'vitest'
-import type {ClusterSnapshot} from '../../src/contracts/supervisor-protocol.ts'
-import {newestState} from '../../src/supervisor/newest-state.ts'
+import type {ClusterSnapshot} from '../../src/base/contracts/supervisor-protocol.ts'
+import {newestState} from '../../src/cluster/supervisor/newest-state.ts'
 
 afterEach(() => vi.useRealTimers())
 

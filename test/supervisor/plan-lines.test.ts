@@ -1,6 +1,6 @@
 import {expect, it} from 'vitest'
-import {newSpec} from '../../src/supervisor/files/plan.ts'
-import {planLines} from '../../src/supervisor/plan-lines.ts'
+import {newSpec} from '../../src/cluster/supervisor/files/plan.ts'
+import {planLines} from '../../src/cluster/supervisor/plan-lines.ts'
 
 async function plan(engine: string, properties: Record<string, string>) {
   const {spec} = await newSpec({name: 'x', engine, engineOptions: {properties}, newPorts: true})

@@ -2,8 +2,8 @@ import {closeSync, mkdtempSync, openSync, readFileSync, rmSync} from 'node:fs'
 import {tmpdir} from 'node:os'
 import {join} from 'node:path'
 import {expect, it} from 'vitest'
-import {folderId} from '../../src/supervisor/files/folder-id.ts'
-import {readSupervisor, recordSupervisor} from '../../src/supervisor/registry.ts'
+import {folderId} from '../../src/cluster/supervisor/files/folder-id.ts'
+import {readSupervisor, recordSupervisor} from '../../src/cluster/supervisor/registry.ts'
 
 it('who reads of a supervisor while it writes of itself anew has all of what stood there', () => {
   const dir = mkdtempSync(join(tmpdir(), 'chronik-registry-'))

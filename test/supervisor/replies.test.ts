@@ -1,6 +1,6 @@
 import {beforeEach, describe, expect, it} from 'vitest'
-import type {SupervisorReply} from '../../src/contracts/supervisor-protocol.ts'
-import {PROGRESS_WAITS_MS, Replies} from '../../src/supervisor/replies.ts'
+import type {SupervisorReply} from '../../src/base/contracts/supervisor-protocol.ts'
+import {PROGRESS_WAITS_MS, Replies} from '../../src/cluster/supervisor/replies.ts'
 import {drained, ManualClock} from '../helpers/memory-disk.ts'
 
 const FOLLOWER = {

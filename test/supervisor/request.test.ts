@@ -1,7 +1,7 @@
 import fc from 'fast-check'
 import {describe, expect, it} from 'vitest'
-import type {Action} from '../../src/faults/catalogue.ts'
-import {requestOf} from '../../src/supervisor/request.ts'
+import type {Action} from '../../src/cluster/faults/catalogue.ts'
+import {requestOf} from '../../src/cluster/supervisor/request.ts'
 
 const said = (value: unknown) => requestOf(JSON.stringify(value))
 

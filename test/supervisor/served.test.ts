@@ -1,7 +1,7 @@
 import {describe, expect, it} from 'vitest'
-import type {GroupState, RefusedGroup} from '../../src/contracts/node-state.ts'
-import type {NodeHandle} from '../../src/supervisor/processes/node-handle.ts'
-import {getsLeader, unserved} from '../../src/supervisor/served.ts'
+import type {GroupState, RefusedGroup} from '../../src/base/contracts/node-state.ts'
+import type {NodeHandle} from '../../src/cluster/supervisor/processes/node-handle.ts'
+import {getsLeader, unserved} from '../../src/cluster/supervisor/served.ts'
 
 const METADATA = '__raft_metadata/0'
 

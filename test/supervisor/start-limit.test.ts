@@ -1,5 +1,5 @@
 import {describe, expect, it} from 'vitest'
-import {startLimitMs} from '../../src/supervisor/start-limit.ts'
+import {startLimitMs} from '../../src/cluster/supervisor/start-limit.ts'
 
 describe('how long the cluster of a suite may take to start', () => {
   it('is 90 s for every three nodes of another engine', () => {

@@ -1,6 +1,6 @@
 import {afterEach, expect, it, vi} from 'vitest'
-import type {Fact} from '../../src/contracts/fact.ts'
-import {Waits} from '../../src/supervisor/waits.ts'
+import type {Fact} from '../../src/base/contracts/fact.ts'
+import {Waits} from '../../src/cluster/supervisor/waits.ts'
 
 afterEach(() => void vi.useRealTimers())
 

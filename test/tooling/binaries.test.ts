@@ -4,7 +4,7 @@ import {join} from 'node:path'
 import {execa} from 'execa'
 import {beforeEach, expect, it, onTestFinished} from 'vitest'
 import {BUILDS, rebuild} from '../../scripts/binaries/builds.ts'
-import {onPath} from '../../src/io/node/on-path.ts'
+import {onPath} from '../../src/base/io/node/on-path.ts'
 import {projectRoot} from '../helpers/chronik.ts'
 
 const INSTALLERS = ['python3', 'micromamba', 'java', 'mvn']

@@ -3,7 +3,7 @@ import {join} from 'node:path'
 import {execa} from 'execa'
 import {expect, it} from 'vitest'
 import {actionlint} from '../../scripts/toolchains.ts'
-import {onPath} from '../../src/io/node/on-path.ts'
+import {onPath} from '../../src/base/io/node/on-path.ts'
 import {projectRoot} from '../helpers/chronik.ts'
 
 it.for(['.github/workflows', 'examples/ci'])('actionlint accepts the workflows in %s', async (folder, {skip}) => {

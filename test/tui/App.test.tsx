@@ -1,7 +1,7 @@
 import {cleanup, render} from 'ink-testing-library'
 import {afterEach, describe, expect, it} from 'vitest'
-import {App} from '../../src/tui/App.tsx'
-import {frame} from '../../src/tui/frame.ts'
+import {App} from '../../src/cli/tui/App.tsx'
+import {frame} from '../../src/cli/tui/frame.ts'
 import {drawn, killedLeader} from './sample.ts'
 
 const MIDDLE = {columns: 100, rows: 30}

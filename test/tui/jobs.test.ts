@@ -1,8 +1,8 @@
 import {expect, it, vi} from 'vitest'
-import type {JournalEvent} from '../../src/contracts/journal.ts'
-import type {Connection} from '../../src/tui/connection.ts'
-import type {Host} from '../../src/tui/host.ts'
-import {Jobs} from '../../src/tui/jobs.ts'
+import type {JournalEvent} from '../../src/base/contracts/journal.ts'
+import type {Connection} from '../../src/cli/tui/connection.ts'
+import type {Host} from '../../src/cli/tui/host.ts'
+import {Jobs} from '../../src/cli/tui/jobs.ts'
 
 /** Each child has the pid 7, and runs until `exit` is called. */
 function dashboard() {

@@ -1,10 +1,10 @@
 import {describe, expect, it} from 'vitest'
-import type {Action} from '../../src/faults/catalogue.ts'
-import type {Effect} from '../../src/tui/effects.ts'
-import {pressed} from '../../src/tui/keys.ts'
-import type {Model} from '../../src/tui/model.ts'
-import {shownRows} from '../../src/tui/pane-state.ts'
-import {splitArguments} from '../../src/tui/split-arguments.ts'
+import type {Effect} from '../../src/cli/tui/effects.ts'
+import {pressed} from '../../src/cli/tui/keys.ts'
+import type {Model} from '../../src/cli/tui/model.ts'
+import {shownRows} from '../../src/cli/tui/pane-state.ts'
+import {splitArguments} from '../../src/cli/tui/split-arguments.ts'
+import type {Action} from '../../src/cluster/faults/catalogue.ts'
 import {drawn, empty, figure, killedLeader, NOW, snapshot, told, upNode} from './sample.ts'
 
 function press(model: Model, ...keys: string[]): {model: Model; effects: Effect[]} {

@@ -1,6 +1,6 @@
 import fc from 'fast-check'
 import {expect, it} from 'vitest'
-import {abridged, cells, cut, cutMiddle, fitted, plainText, span} from '../../src/tui/lines.ts'
+import {abridged, cells, cut, cutMiddle, fitted, plainText, span} from '../../src/cli/tui/lines.ts'
 import {sized} from '../helpers/sized.ts'
 
 it('truncated text is never wider than the limit', () => {

@@ -1,17 +1,17 @@
 import {readFileSync} from 'node:fs'
 import {Config, type Interfaces} from '@oclif/core'
 import {describe, expect, it, vi} from 'vitest'
+import type {ClusterSnapshot} from '../../src/base/contracts/supervisor-protocol.ts'
 import {packageRoot} from '../../src/base/package-root.ts'
 import {faultMenu} from '../../src/cli/dashboard/fault-menu.ts'
 import {lacksOfCluster} from '../../src/cli/dashboard/lacks.ts'
 import {suiteMenu} from '../../src/cli/dashboard/suite-menu.ts'
-import type {ClusterSnapshot} from '../../src/contracts/supervisor-protocol.ts'
-import {type Action, presetsFor} from '../../src/faults/catalogue.ts'
-import type {Pressed} from '../../src/tui/effects.ts'
-import {pressed} from '../../src/tui/keys.ts'
-import {commandOf, type MenuItem} from '../../src/tui/menu.ts'
-import type {Model} from '../../src/tui/model.ts'
-import {splitArguments} from '../../src/tui/split-arguments.ts'
+import type {Pressed} from '../../src/cli/tui/effects.ts'
+import {pressed} from '../../src/cli/tui/keys.ts'
+import {commandOf, type MenuItem} from '../../src/cli/tui/menu.ts'
+import type {Model} from '../../src/cli/tui/model.ts'
+import {splitArguments} from '../../src/cli/tui/split-arguments.ts'
+import {type Action, presetsFor} from '../../src/cluster/faults/catalogue.ts'
 import {drawn, killedLeader, killedNode, snapshot, told, upNode} from './sample.ts'
 
 const manifest: Interfaces.Manifest = JSON.parse(readFileSync(`${packageRoot()}/oclif.manifest.json`, 'utf8'))
@@ -33,7 +33,7 @@ const press = (model: Model, ...keys: string[]): Pressed =>
 /** Runs the item's command up to the request to the supervisor. */
 async function actionOf(item: MenuItem): Promise<Action> {
   const name = item.command.split(' ')
-  const {default: Command} = await import(`${packageRoot()}/src/commands/${name.slice(1).join('/')}.ts`)
+  const {default: Command} = await import(`${packageRoot()}/src/cli/commands/${name.slice(1).join('/')}.ts`)
   const command = new Command(splitArguments(commandOf(item))?.slice(name.length), config)
   command.perform = vi.fn()
   const signalHandlers = vi.spyOn(process, 'on').mockReturnThis()

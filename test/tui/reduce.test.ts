@@ -1,10 +1,10 @@
 import {describe, expect, it} from 'vitest'
-import {describeFact, summariseFacts} from '../../src/contracts/describe-facts.ts'
-import type {Fact} from '../../src/contracts/fact.ts'
-import type {NumberedVerdict} from '../../src/report/results.ts'
-import type {HostLine} from '../../src/report/run-events.ts'
-import {pressed} from '../../src/tui/keys.ts'
-import type {Model} from '../../src/tui/model.ts'
+import {describeFact, summariseFacts} from '../../src/base/contracts/describe-facts.ts'
+import type {Fact} from '../../src/base/contracts/fact.ts'
+import {pressed} from '../../src/cli/tui/keys.ts'
+import type {Model} from '../../src/cli/tui/model.ts'
+import type {NumberedVerdict} from '../../src/lab/results.ts'
+import type {HostLine} from '../../src/lab/run-events.ts'
 import {drawn, empty, event, figure, killedLeader, killedNode, NOW, snapshot, told, upNode} from './sample.ts'
 
 const SMALL = {columns: 80, rows: 24}

@@ -1,7 +1,7 @@
 import {PassThrough} from 'node:stream'
 import {expect, it, onTestFinished} from 'vitest'
-import {span} from '../../src/tui/lines.ts'
-import {Renderer} from '../../src/tui/renderer.ts'
+import {span} from '../../src/cli/tui/lines.ts'
+import {Renderer} from '../../src/cli/tui/renderer.ts'
 
 it('keeps known, new, repeated and empty rows in their places, also after a resize', () => {
   const stdin = Object.assign(new PassThrough(), {isTTY: true, setRawMode() {}, ref() {}, unref() {}})

@@ -1,9 +1,9 @@
-import type {GroupState, NodeLive, RoleWord} from '../../src/contracts/node-state.ts'
-import type {ClusterSnapshot, NodeView} from '../../src/contracts/supervisor-protocol.ts'
-import {frame} from '../../src/tui/frame.ts'
-import {plainText, type Size} from '../../src/tui/lines.ts'
-import {initialModel, type Model} from '../../src/tui/model.ts'
-import {type Input, reduce} from '../../src/tui/reduce.ts'
+import type {GroupState, NodeLive, RoleWord} from '../../src/base/contracts/node-state.ts'
+import type {ClusterSnapshot, NodeView} from '../../src/base/contracts/supervisor-protocol.ts'
+import {frame} from '../../src/cli/tui/frame.ts'
+import {plainText, type Size} from '../../src/cli/tui/lines.ts'
+import {initialModel, type Model} from '../../src/cli/tui/model.ts'
+import {type Input, reduce} from '../../src/cli/tui/reduce.ts'
 
 /** 2026-03-14 12:41:07.000 UTC */
 export const NOW = Date.UTC(2026, 2, 14, 12, 41, 7)

@@ -1,6 +1,6 @@
 import {EventEmitter} from 'node:events'
 import {describe, expect, it} from 'vitest'
-import {Screen} from '../../src/tui/screen.ts'
+import {Screen} from '../../src/cli/tui/screen.ts'
 
 class Terminal extends EventEmitter {
   columns = 80

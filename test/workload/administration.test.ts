@@ -1,8 +1,8 @@
 import {expect, it} from 'vitest'
-import type {Call} from '../../src/judge/evidence.ts'
-import type {AdministrationClient, TopicDescription} from '../../src/workload/administration/client.ts'
-import {administration} from '../../src/workload/administration/index.ts'
-import {type Change, expectedAfter, problemOf} from '../../src/workload/administration/model.ts'
+import type {Call} from '../../src/checks/evidence.ts'
+import type {AdministrationClient, TopicDescription} from '../../src/workloads/administration/client.ts'
+import {administration} from '../../src/workloads/administration/index.ts'
+import {type Change, expectedAfter, problemOf} from '../../src/workloads/administration/model.ts'
 import {runWorkload} from './calls/run-workload.ts'
 
 type Topic = TopicDescription & {records: string[]}

@@ -1,5 +1,5 @@
 import {describe, expect, it} from 'vitest'
-import {classifyFailure} from '../../src/workload/clients/classify.ts'
+import {classifyFailure} from '../../src/workloads/clients/classify.ts'
 
 const response = (code: number, type: string) =>
   Object.assign(new Error(type), {name: 'KafkaJSProtocolError', type, code})

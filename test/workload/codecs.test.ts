@@ -1,5 +1,5 @@
 import {describe, expect, it} from 'vitest'
-import {KafkaClients} from '../../src/workload/clients/kafkajs.ts'
+import {KafkaClients} from '../../src/workloads/clients/kafkajs.ts'
 import {batchHolding, PACK, type Packer, packedBatch} from '../helpers/compressed-batch.ts'
 import {type Answers, fakeBroker} from '../helpers/fake-broker.ts'
 

@@ -1,7 +1,7 @@
 import {describe, expect, it} from 'vitest'
-import {KafkaError} from '../../src/formats/kafka/errors.ts'
-import {judgeConformanceRuns, unplannedElection} from '../../src/judge/conformance.ts'
-import {Sessions} from '../../src/workload/conformance/sessions.ts'
+import {judgeConformanceRuns, unplannedElection} from '../../src/checks/conformance.ts'
+import {KafkaError} from '../../src/protocol/kafka/errors.ts'
+import {Sessions} from '../../src/workloads/conformance/sessions.ts'
 import {change, fault} from '../judge/evidence.ts'
 
 const visit = (wrong?: string, explained?: string) => ({right: 7, wrong, explained})

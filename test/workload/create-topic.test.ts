@@ -1,7 +1,7 @@
 import {type Admin, Kafka, logLevel} from 'kafkajs'
 import {afterEach, beforeEach, describe, expect, it} from 'vitest'
-import {KafkaError} from '../../src/formats/kafka/errors.ts'
-import {createTopic} from '../../src/workload/clients/create-topic.ts'
+import {KafkaError} from '../../src/protocol/kafka/errors.ts'
+import {createTopic} from '../../src/workloads/clients/create-topic.ts'
 import {type FakeBroker, fakeBroker} from '../helpers/fake-broker.ts'
 
 const {LEADER_NOT_AVAILABLE, NONE, TOPIC_ALREADY_EXISTS, UNKNOWN_TOPIC_OR_PARTITION} = KafkaError

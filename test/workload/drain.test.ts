@@ -2,11 +2,11 @@ import {mkdtempSync, rmSync} from 'node:fs'
 import {tmpdir} from 'node:os'
 import {join} from 'node:path'
 import {describe, expect, it} from 'vitest'
-import {readHistoryFile} from '../../src/evidence/read-history.ts'
-import {recordCounts} from '../../src/judge/record-counts.ts'
-import {drain} from '../../src/workload/drain.ts'
-import {HistoryFile} from '../../src/workload/history-file.ts'
-import {Recorder} from '../../src/workload/recorder.ts'
+import {recordCounts} from '../../src/checks/record-counts.ts'
+import {readHistoryFile} from '../../src/lab/evidence/read-history.ts'
+import {drain} from '../../src/workloads/drain.ts'
+import {HistoryFile} from '../../src/workloads/history-file.ts'
+import {Recorder} from '../../src/workloads/recorder.ts'
 
 const refuse = (type: string) => () => Promise.reject({type})
 const EMPTY = {records: [], highWatermark: 0, next: 0}

@@ -1,8 +1,8 @@
 import {once} from 'node:events'
 import {describe, expect, it} from 'vitest'
-import {EveryNodeLog} from '../../src/workload/every-node/log.ts'
-import {type EveryNode, NodeClients, sendToEveryNode} from '../../src/workload/every-node/pace.ts'
-import {Recorder} from '../../src/workload/recorder.ts'
+import {EveryNodeLog} from '../../src/workloads/every-node/log.ts'
+import {type EveryNode, NodeClients, sendToEveryNode} from '../../src/workloads/every-node/pace.ts'
+import {Recorder} from '../../src/workloads/recorder.ts'
 
 const TARGET: EveryNode = {
   nodes: () => [1, 2],

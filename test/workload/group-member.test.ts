@@ -1,9 +1,9 @@
 import {EventEmitter} from 'node:events'
 import type {ConsumerConfig, Kafka} from 'kafkajs'
 import {expect, it, vi} from 'vitest'
-import {GroupOffsets} from '../../src/client/group-offsets.ts'
-import type {KafkaCluster} from '../../src/client/metadata.ts'
-import {GroupMember} from '../../src/workload/clients/group-member.ts'
+import {GroupOffsets} from '../../src/protocol/client/group-offsets.ts'
+import type {KafkaCluster} from '../../src/protocol/client/metadata.ts'
+import {GroupMember} from '../../src/workloads/clients/group-member.ts'
 
 /** Starts a member whose clients join at once. `crash` makes the newest one crash as kafkajs does. */
 function started() {

@@ -2,8 +2,8 @@ import {mkdtempSync, readFileSync, rmSync} from 'node:fs'
 import {tmpdir} from 'node:os'
 import {join} from 'node:path'
 import {afterEach, beforeEach, describe, expect, it} from 'vitest'
-import {readHistoryFile} from '../../src/evidence/read-history.ts'
-import {HistoryFile} from '../../src/workload/history-file.ts'
+import {readHistoryFile} from '../../src/lab/evidence/read-history.ts'
+import {HistoryFile} from '../../src/workloads/history-file.ts'
 
 let dir: string
 beforeEach(() => {

@@ -1,6 +1,6 @@
 import {afterEach, describe, expect, it} from 'vitest'
-import {KafkaError} from '../../src/formats/kafka/errors.ts'
-import {KafkaClients} from '../../src/workload/clients/kafkajs.ts'
+import {KafkaError} from '../../src/protocol/kafka/errors.ts'
+import {KafkaClients} from '../../src/workloads/clients/kafkajs.ts'
 import {type FakeBroker, fakeBroker} from '../helpers/fake-broker.ts'
 
 describe('the clients of a load', {timeout: 60_000}, () => {

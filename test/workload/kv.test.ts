@@ -1,8 +1,8 @@
 import {describe, expect, it} from 'vitest'
-import type {Broker} from '../../src/contracts/log-client.ts'
-import type {Call} from '../../src/judge/evidence.ts'
-import type {KvClient} from '../../src/workload/kv/client.ts'
-import {kv} from '../../src/workload/kv/index.ts'
+import type {Broker} from '../../src/base/contracts/log-client.ts'
+import type {Call} from '../../src/checks/evidence.ts'
+import type {KvClient} from '../../src/workloads/kv/client.ts'
+import {kv} from '../../src/workloads/kv/index.ts'
 import {runWorkload} from './calls/run-workload.ts'
 
 /** Three copies, which each write changes at once. */

@@ -1,8 +1,8 @@
 import {performance} from 'node:perf_hooks'
 import {afterEach, expect, it, vi} from 'vitest'
-import {LEFT_OPEN_MS} from '../../src/judge/transactions.ts'
+import {LEFT_OPEN_MS} from '../../src/checks/transactions.ts'
 import {WaitLimits} from '../../src/lab/wait-limits.ts'
-import {type TransactionsContext, TransactionWorkload} from '../../src/workload/transactions/transactions.ts'
+import {type TransactionsContext, TransactionWorkload} from '../../src/workloads/transactions/transactions.ts'
 
 afterEach(() => {
   vi.useRealTimers()

@@ -1,12 +1,12 @@
 import {describe, expect, it, vi} from 'vitest'
-import type {LogClient, LogClientFactory} from '../../src/contracts/log-client.ts'
-import {recordCounts} from '../../src/judge/record-counts.ts'
-import {BasicWorkload} from '../../src/workload/basic.ts'
-import {LogClientSource} from '../../src/workload/clients/checked-client.ts'
-import {LogClientDriver} from '../../src/workload/clients/log-client-driver.ts'
-import {Recorder} from '../../src/workload/recorder.ts'
-import {Throttle} from '../../src/workload/throttle.ts'
-import {Workloads} from '../../src/workload/workload.ts'
+import type {LogClient, LogClientFactory} from '../../src/base/contracts/log-client.ts'
+import {recordCounts} from '../../src/checks/record-counts.ts'
+import {BasicWorkload} from '../../src/workloads/basic.ts'
+import {LogClientSource} from '../../src/workloads/clients/checked-client.ts'
+import {LogClientDriver} from '../../src/workloads/clients/log-client-driver.ts'
+import {Recorder} from '../../src/workloads/recorder.ts'
+import {Throttle} from '../../src/workloads/throttle.ts'
+import {Workloads} from '../../src/workloads/workload.ts'
 
 const LOG = {topic: 't', partition: 0}
 const BROKERS = [1, 2].map(id => ({id, host: '127.0.0.1', port: 0}))

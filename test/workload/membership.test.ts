@@ -1,8 +1,8 @@
 import {describe, expect, it} from 'vitest'
-import type {Call} from '../../src/judge/evidence.ts'
-import type {MembershipClient, ReplicaSet} from '../../src/workload/membership/client.ts'
-import {prematureCompletions} from '../../src/workload/membership/completion.ts'
-import {membership} from '../../src/workload/membership/index.ts'
+import type {Call} from '../../src/checks/evidence.ts'
+import type {MembershipClient, ReplicaSet} from '../../src/workloads/membership/client.ts'
+import {prematureCompletions} from '../../src/workloads/membership/completion.ts'
+import {membership} from '../../src/workloads/membership/index.ts'
 import {runWorkload, verdictOf} from './calls/run-workload.ts'
 
 function broker(behaviour?: string): () => MembershipClient {

@@ -1,8 +1,8 @@
 import {describe, expect, it} from 'vitest'
-import type {Call} from '../../src/judge/evidence.ts'
-import type {Delivery, QueueClient, QueueGuarantees} from '../../src/workload/queue/client.ts'
-import {queue} from '../../src/workload/queue/index.ts'
-import {checkQueues} from '../../src/workload/queue/model.ts'
+import type {Call} from '../../src/checks/evidence.ts'
+import type {Delivery, QueueClient, QueueGuarantees} from '../../src/workloads/queue/client.ts'
+import {queue} from '../../src/workloads/queue/index.ts'
+import {checkQueues} from '../../src/workloads/queue/model.ts'
 import {runWorkload, verdictOf} from './calls/run-workload.ts'
 
 /** As in AMQP: a receipt is valid only on its client, and closing the client requeues its deliveries. */

@@ -1,5 +1,5 @@
 import {expect, it} from 'vitest'
-import {ReconnectBackoff} from '../../src/workload/clients/reconnect-backoff.ts'
+import {ReconnectBackoff} from '../../src/workloads/clients/reconnect-backoff.ts'
 
 it('the interval between connections grows with the outage up to a limit, and ends with it', () => {
   const backoff = new ReconnectBackoff()

@@ -1,6 +1,6 @@
 import {afterEach, beforeEach, describe, expect, it, vi} from 'vitest'
-import {timeoutClock} from '../../src/io/node/timeout-clock.ts'
-import {rest} from '../../src/workload/rest.ts'
+import {timeoutClock} from '../../src/base/io/node/timeout-clock.ts'
+import {rest} from '../../src/workloads/rest.ts'
 
 /** How long a rest of 200 ms takes on the wall when the machine gives the run this share of its time. */
 async function tookMs(share: number, signal?: AbortSignal): Promise<number> {

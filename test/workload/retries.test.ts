@@ -1,6 +1,6 @@
 import {expect, it} from 'vitest'
-import type {RetriesClient} from '../../src/workload/retries/client.ts'
-import {retries} from '../../src/workload/retries/index.ts'
+import type {RetriesClient} from '../../src/workloads/retries/client.ts'
+import {retries} from '../../src/workloads/retries/index.ts'
 import {runWorkload} from './calls/run-workload.ts'
 
 /** Every third request times out, before or after its message is stored. */

@@ -1,5 +1,5 @@
 import {expect, it} from 'vitest'
-import {whyNoKip890} from '../../src/workload/transactions/scripted-producer.ts'
+import {whyNoKip890} from '../../src/workloads/transactions/scripted-producer.ts'
 
 it.each([
   [5, 2, undefined],

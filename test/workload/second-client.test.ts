@@ -1,7 +1,7 @@
 import {afterEach, describe, expect, it} from 'vitest'
-import {classifyFailure} from '../../src/workload/clients/classify.ts'
-import {KafkaClients} from '../../src/workload/clients/kafkajs.ts'
-import {secondClient} from '../../src/workload/clients/producers.ts'
+import {classifyFailure} from '../../src/workloads/clients/classify.ts'
+import {KafkaClients} from '../../src/workloads/clients/kafkajs.ts'
+import {secondClient} from '../../src/workloads/clients/producers.ts'
 import {type FakeBroker, fakeBroker} from '../helpers/fake-broker.ts'
 import {Nodes} from '../helpers/nodes.ts'
 

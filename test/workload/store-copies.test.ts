@@ -1,8 +1,8 @@
 import {expect, it} from 'vitest'
-import type {KvClient} from '../../src/workload/kv/client.ts'
-import {setsInStore} from '../../src/workload/set/in-store.ts'
-import {StoreCopies} from '../../src/workload/set/store-copies.ts'
-import {ValueSets} from '../../src/workload/set/value-set.ts'
+import type {KvClient} from '../../src/workloads/kv/client.ts'
+import {setsInStore} from '../../src/workloads/set/in-store.ts'
+import {StoreCopies} from '../../src/workloads/set/store-copies.ts'
+import {ValueSets} from '../../src/workloads/set/value-set.ts'
 
 const LOG = {topic: 't', partition: 0}
 

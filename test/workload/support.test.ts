@@ -1,11 +1,11 @@
 import {gzipSync} from 'node:zlib'
 import {describe, expect, it, onTestFinished} from 'vitest'
-import {BATCH_HEADER_BYTES, stampBatch} from '../../src/formats/record-batch.ts'
-import {clientPorts} from '../../src/io/node/client-ports.ts'
+import {clientPorts} from '../../src/base/io/node/client-ports.ts'
 import {MalformedResponses} from '../../src/lab/malformed-responses.ts'
-import {operationTypesOf} from '../../src/workload/background/background.ts'
-import {kafkaLogClient} from '../../src/workload/clients/kafka-log-client.ts'
-import {supportOf} from '../../src/workload/support.ts'
+import {BATCH_HEADER_BYTES, stampBatch} from '../../src/protocol/kafka/record-batch.ts'
+import {operationTypesOf} from '../../src/workloads/background/background.ts'
+import {kafkaLogClient} from '../../src/workloads/clients/kafka-log-client.ts'
+import {supportOf} from '../../src/workloads/support.ts'
 import {fakeBroker} from '../helpers/fake-broker.ts'
 
 const BASIC = [0, 1, 2, 3, 18, 19]

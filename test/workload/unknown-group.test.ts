@@ -1,8 +1,8 @@
 import {expect, it, onTestFinished} from 'vitest'
-import {GroupOffsets} from '../../src/client/group-offsets.ts'
-import {KafkaCluster} from '../../src/client/metadata.ts'
-import {KafkaError} from '../../src/formats/kafka/errors.ts'
-import {clientPorts} from '../../src/io/node/client-ports.ts'
+import {clientPorts} from '../../src/base/io/node/client-ports.ts'
+import {GroupOffsets} from '../../src/protocol/client/group-offsets.ts'
+import {KafkaCluster} from '../../src/protocol/client/metadata.ts'
+import {KafkaError} from '../../src/protocol/kafka/errors.ts'
 import {fakeBroker} from '../helpers/fake-broker.ts'
 
 it.each([

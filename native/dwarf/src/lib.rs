@@ -1,4 +1,4 @@
-//! Reads DWARF and demangles names for src/source-lines/reader.ts, which limits the time of each call.
+//! Reads DWARF and demangles names for src/disk/source-lines/reader.ts, which limits the time of each call.
 mod section;
 
 use addr2line::gimli::{Dwarf, Reader, Result};

@@ -1,7 +1,7 @@
 import {isUtf8} from 'node:buffer'
 import {utf8} from '../../base/bytes.ts'
 import {EXIT, messageOf} from '../../base/errors.ts'
-import type {KafkaRecord} from '../../formats/record-batch.ts'
+import type {KafkaRecord} from '../../protocol/kafka/record-batch.ts'
 import type {AppFunctions, AppInput} from '../config.ts'
 import {type AppSpec, cannotTest} from '../spec.ts'
 import {canonicalJson} from './json.ts'

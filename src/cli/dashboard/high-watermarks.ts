@@ -1,11 +1,12 @@
 // Kafka checkpoints a high watermark only every few seconds, so each replica is asked for the current one.
+
+import type {ClusterSnapshot, NodeView} from '../../base/contracts/supervisor-protocol.ts'
 import {type NodeId, splitGroupName} from '../../base/ids.ts'
-import {KafkaConnection} from '../../client/connection.ts'
-import {highWatermarkOf} from '../../client/consumer.ts'
-import type {ClusterSnapshot, NodeView} from '../../contracts/supervisor-protocol.ts'
-import {clientPorts} from '../../io/node/client-ports.ts'
-import {type GroupLogs, lastIndexOf, type ReplicaLog} from '../../replica-logs/model.ts'
-import {accessTo} from '../../supervisor/access.ts'
+import {clientPorts} from '../../base/io/node/client-ports.ts'
+import {type GroupLogs, lastIndexOf, type ReplicaLog} from '../../cluster/replica-logs/model.ts'
+import {accessTo} from '../../cluster/supervisor/access.ts'
+import {KafkaConnection} from '../../protocol/client/connection.ts'
+import {highWatermarkOf} from '../../protocol/client/consumer.ts'
 
 const RESPONSE_MS = 300
 

@@ -1,9 +1,9 @@
+import type {ClusterSnapshot, NodeView} from '../../base/contracts/supervisor-protocol.ts'
 import type {GroupName, Index} from '../../base/ids.ts'
-import type {ClusterSnapshot, NodeView} from '../../contracts/supervisor-protocol.ts'
+import type {DecodedEntry, GroupLogs} from '../../cluster/replica-logs/model.ts'
+import {ClusterLogs, whyNoLogs} from '../../cluster/replica-logs/read/cluster-logs.ts'
 import {ownDiskReader} from '../../engines/index.ts'
-import type {DecodedEntry, GroupLogs} from '../../replica-logs/model.ts'
-import {ClusterLogs, whyNoLogs} from '../../replica-logs/read/cluster-logs.ts'
-import type {ReplicaFeed} from '../../tui/host.ts'
+import type {ReplicaFeed} from '../tui/host.ts'
 import {HighWatermarks} from './high-watermarks.ts'
 
 const REFRESH_MS = 400

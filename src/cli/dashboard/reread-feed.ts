@@ -3,9 +3,9 @@ import {readdirSync, statSync} from 'node:fs'
 import {basename, join} from 'node:path'
 import {messageOf} from '../../base/errors.ts'
 import type {NodeId} from '../../base/ids.ts'
-import type {Feed} from '../../tui/host.ts'
-import {cutMiddle} from '../../tui/lines.ts'
-import type {RowContent} from '../../tui/model.ts'
+import type {Feed} from '../tui/host.ts'
+import {cutMiddle} from '../tui/lines.ts'
+import type {RowContent} from '../tui/model.ts'
 import {LastItems} from '../wal/last-items.ts'
 
 /** The most rows that one read of a node adds. */

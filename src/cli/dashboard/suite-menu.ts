@@ -1,8 +1,8 @@
-import {lacksOfSize, unmetNeed} from '../../contracts/capabilities.ts'
-import type {ClusterSnapshot} from '../../contracts/supervisor-protocol.ts'
+import {lacksOfSize, unmetNeed} from '../../base/contracts/capabilities.ts'
+import type {ClusterSnapshot} from '../../base/contracts/supervisor-protocol.ts'
 import {contractOf} from '../../engines/index.ts'
-import {SCENARIOS, SUITES, type Suite, tooFewNodes, UPGRADE, whyNotFor} from '../../runner/suites.ts'
-import type {MenuItem} from '../../tui/menu.ts'
+import {SCENARIOS, SUITES, type Suite, tooFewNodes, UPGRADE, whyNotFor} from '../../run/suites.ts'
+import type {MenuItem} from '../tui/menu.ts'
 import {lacksOfCluster} from './lacks.ts'
 
 /** Every suite. `temporaryCommand` gives the command for one that cannot run on an existing cluster. */

@@ -2,7 +2,7 @@ import type {Hook} from '@oclif/core'
 import {UsageError} from '../../base/errors.ts'
 import {nearest} from '../../base/nearest.ts'
 import {oneLine} from '../../base/one-line.ts'
-import {SUITES} from '../../runner/suites.ts'
+import {SUITES} from '../../run/suites.ts'
 
 /** What people type who know other tools. */
 const SYNONYMS: ReadonlyMap<string, string> = new Map([

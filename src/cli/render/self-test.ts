@@ -1,6 +1,6 @@
 import {oneLine} from '../../base/one-line.ts'
-import {type SelfTest, selfTestFailed} from '../../runner/self-test.ts'
-import type {Place} from '../../runner/self-test-plan.ts'
+import {type SelfTest, selfTestFailed} from '../../run/self-test.ts'
+import type {Place} from '../../run/self-test-plan.ts'
 import {columns, painted} from '../terminal.ts'
 
 /** The partial result of an interrupted self-test. Runs that were cut short are not counted. */

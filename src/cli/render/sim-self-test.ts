@@ -1,6 +1,6 @@
 import {oneLine} from '../../base/one-line.ts'
 import {formatCount} from '../../base/units.ts'
-import type {ControlRow, PlantRow, SelfTest} from '../../embedded/sim/self-test.ts'
+import type {ControlRow, PlantRow, SelfTest} from '../../broker/sim/self-test.ts'
 import {columns, painted} from '../terminal.ts'
 
 /** True for an undetected bug, a false positive, or a check that no bug made fail. */

@@ -1,6 +1,6 @@
 import {hex32} from '../../base/bytes.ts'
-import {ENTRY_TYPES, type RecordContent} from '../../inspect/kinds.ts'
-import type {Seen} from '../../inspect/walk.ts'
+import {ENTRY_TYPES, type RecordContent} from '../../engines/wal/kinds.ts'
+import type {Seen} from '../../engines/wal/walk.ts'
 import {sanitise, shortened} from './sanitise.ts'
 
 /** Short names for the KIND column, which is as wide as `HardState`. */

@@ -2,8 +2,8 @@
 import {ChronikError, EXIT} from '../../base/errors.ts'
 import {count} from '../../base/plural.ts'
 import {contractOf, DEFAULT_ENGINE} from '../../engines/index.ts'
-import {optionArguments, shellArgument} from '../../report/request.ts'
-import {whyNotFor} from '../../runner/suites.ts'
+import {optionArguments, shellArgument} from '../../lab/request.ts'
+import {whyNotFor} from '../../run/suites.ts'
 import type {PlannedRun} from './plan.ts'
 
 export interface ApplicableRuns {

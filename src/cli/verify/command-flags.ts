@@ -2,9 +2,9 @@
 import {UsageError} from '../../base/errors.ts'
 import {oneLine} from '../../base/one-line.ts'
 import {shellWord} from '../../base/shell-word.ts'
-import {withAbsolutePrograms} from '../../crash/subjects/directory/shell-programs.ts'
-import {COMMAND_PARTS} from '../../report/request.ts'
-import {CRASH_POINTS, isLabFile} from '../../runner/suites.ts'
+import {COMMAND_PARTS} from '../../lab/request.ts'
+import {CRASH_POINTS, isLabFile} from '../../run/suites.ts'
+import {withAbsolutePrograms} from '../../search/crash/subjects/directory/shell-programs.ts'
 import type {VerifyFlags} from './flags.ts'
 
 const EXAMPLE = 'chronik crash --run ./save.sh --check ./check.sh'

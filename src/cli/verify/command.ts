@@ -1,12 +1,12 @@
 import {ChronikError, EXIT, type ExitCode, UsageError} from '../../base/errors.ts'
+import {type ClusterPlace, notUp, readCluster} from '../../cluster/supervisor/registry.ts'
 import {fileSummary} from '../../engines/settings.ts'
 import {failureLines, repeatWords} from '../../report/distinct-failures.ts'
 import {reachLines} from '../../report/reach.ts'
 import type {SummaryReport} from '../../report/report.ts'
-import {totalsLine} from '../../runner/batch/summary.ts'
-import {isOfEngine} from '../../runner/promise.ts'
-import {type SelfTestHalf, selfTest, selfTestFailed} from '../../runner/self-test.ts'
-import {type ClusterPlace, notUp, readCluster} from '../../supervisor/registry.ts'
+import {totalsLine} from '../../run/batch/summary.ts'
+import {isOfEngine} from '../../run/promise.ts'
+import {type SelfTestHalf, selfTest, selfTestFailed} from '../../run/self-test.ts'
 import {LiveRun} from '../live-run.ts'
 import {clearLine, showRunEvent} from '../progress.ts'
 import {interruptedText, selfTestText} from '../render/self-test.ts'
@@ -125,7 +125,7 @@ export abstract class VerifyCommand extends RunCommand {
   protected async checkDirectories(before: string, after: string, flags: VerifyFlags): Promise<ExitCode> {
     if (this.placeTyped) throw new UsageError('--from only reads directories, so -c and --dir do not apply')
     // This module is imported lazily: for a lab, the suite host process reads the disks and runs the checks.
-    const {checkImportedRun, parseLog} = await import('../../runner/imported-run.ts')
+    const {checkImportedRun, parseLog} = await import('../../run/imported-run.ts')
     const logs = new Map((flags.log ?? []).map(parseLog))
     const {out} = flags
     const live = new LiveRun(this.screen, {suite: 'recovery', seed: '0', out}, {several: false, beside: false})

@@ -1,7 +1,7 @@
+import type {Continuation} from '../../base/contracts/crash-search.ts'
 import {UsageError} from '../../base/errors.ts'
-import type {Continuation} from '../../contracts/crash-search.ts'
-import {continuationOf} from '../../runner/continuation.ts'
-import {CRASH_POINTS} from '../../runner/suites.ts'
+import {continuationOf} from '../../run/continuation.ts'
+import {CRASH_POINTS} from '../../run/suites.ts'
 import type {VerifyFlags} from './flags.ts'
 
 /** The earlier runs that `--continue` names. Throws if the flag is given for anything but one crash search. */

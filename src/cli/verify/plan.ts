@@ -1,17 +1,17 @@
 // Turns the command line of `verify` into a list of runs, and that of `crash` into one.
 import {resolve} from 'node:path'
+import type {EngineOptions} from '../../base/contracts/engine.ts'
 import {ChronikError, EXIT, UsageError} from '../../base/errors.ts'
 import {oneLine} from '../../base/one-line.ts'
-import type {EngineOptions} from '../../contracts/engine.ts'
 import {chooseEngine, DEFAULT_ENGINE, engineWord, releaseOf} from '../../engines/index.ts'
 import {plannedSize} from '../../engines/layout.ts'
 import {isOlder} from '../../engines/releases.ts'
 import type {EngineChoice} from '../../engines/settings.ts'
 import {parseIncidents} from '../../lab/incidents.ts'
-import type {RunOptions} from '../../report/request.ts'
-import {plantNamed} from '../../runner/plants.ts'
-import {engineOptionsAsTyped, type ResolvedRun} from '../../runner/resolved-run.ts'
-import {CRASH_POINTS, currentName, findLab, findRuns, SCENARIOS, SUITES, UPGRADE} from '../../runner/suites.ts'
+import type {RunOptions} from '../../lab/request.ts'
+import {plantNamed} from '../../run/plants.ts'
+import {engineOptionsAsTyped, type ResolvedRun} from '../../run/resolved-run.ts'
+import {CRASH_POINTS, currentName, findLab, findRuns, SCENARIOS, SUITES, UPGRADE} from '../../run/suites.ts'
 import {chosenEngines} from '../engine-choice.ts'
 import {commandFlagsOf} from './command-flags.ts'
 import {flagsForSuite, runOptionsOf, type VerifyFlags} from './flags.ts'
@@ -155,7 +155,7 @@ async function acceptedOf(flags: VerifyFlags, engine?: EngineChoice['engine']): 
   if (file === undefined) return undefined
   if (file === '') throw new UsageError('The name of the file of accepted findings is empty.')
   // The module is imported lazily, because few runs need its schema.
-  const {acceptedList} = await import('../../runner/accepted-file.ts')
+  const {acceptedList} = await import('../../run/accepted-file.ts')
   return acceptedList(file, {engine, fileSystem: flags['file-system']}, flags['write-accepted'] !== undefined)
 }
 

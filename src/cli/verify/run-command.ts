@@ -1,9 +1,9 @@
 import {EXIT} from '../../base/errors.ts'
-import {hasCommand, type RunOptions} from '../../report/request.ts'
-import type {HostLine} from '../../report/run-events.ts'
-import type {FinishedRun} from '../../runner/batch/summary.ts'
-import type {ResolvedRun} from '../../runner/resolved-run.ts'
-import {drawSeed, type RunningSuite, startSuite} from '../../runner/run.ts'
+import {hasCommand, type RunOptions} from '../../lab/request.ts'
+import type {HostLine} from '../../lab/run-events.ts'
+import type {FinishedRun} from '../../run/batch/summary.ts'
+import type {ResolvedRun} from '../../run/resolved-run.ts'
+import {drawSeed, type RunningSuite, startSuite} from '../../run/run.ts'
 import {BaseCommand} from '../base.ts'
 import {LiveRun} from '../live-run.ts'
 import {clearLine} from '../progress.ts'
@@ -68,7 +68,7 @@ export abstract class RunCommand extends BaseCommand {
     if (stop?.aborted && report.interrupted && report.result !== 'fail') live.stopped(report)
     else live.end(report)
     if (run.accepted?.isWritten) {
-      const {addAccepted} = await import('../../runner/accepted-file.ts')
+      const {addAccepted} = await import('../../run/accepted-file.ts')
       this.inform([addAccepted(run.accepted.file, [report])])
     }
     return {dir: running.dir, report}

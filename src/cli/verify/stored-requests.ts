@@ -3,10 +3,10 @@ import {Parser} from '@oclif/core'
 import {EXIT, UsageError} from '../../base/errors.ts'
 import {oneLine} from '../../base/one-line.ts'
 import {REDACTED} from '../../base/secrets.ts'
+import {optionArguments} from '../../lab/request.ts'
 import type {Report} from '../../report/report.ts'
-import {optionArguments} from '../../report/request.ts'
-import {wasSkipped} from '../../runner/batch/summary.ts'
-import {listRuns} from '../../runner/runs.ts'
+import {wasSkipped} from '../../run/batch/summary.ts'
+import {listRuns} from '../../run/runs.ts'
 import {runFlags, type VerifyFlags} from './flags.ts'
 
 /** A suite or lab file, and the flags to run it with. */

@@ -1,5 +1,5 @@
 // The text of `verify ls`: the suites by purpose, each with what a user needs to choose it.
-import type {Suite} from '../../runner/suites.ts'
+import type {Suite} from '../../run/suites.ts'
 
 interface Purpose {
   heading: string

@@ -1,8 +1,8 @@
 // The diagram of `wal diff`.
 import {termAt} from '../../base/term-runs.ts'
-import type {Diagram} from '../../replica-logs/diagram.ts'
-import type {GroupLogs, Mark} from '../../replica-logs/model.ts'
-import {drawLogs, legendLines} from '../../replica-logs/text.ts'
+import type {Diagram} from '../../cluster/replica-logs/diagram.ts'
+import type {GroupLogs, Mark} from '../../cluster/replica-logs/model.ts'
+import {drawLogs, legendLines} from '../../cluster/replica-logs/text.ts'
 import {sanitise} from '../render/sanitise.ts'
 import {hasUnicode, painted, terminalColumns, WIDTH} from '../terminal.ts'
 import type {Comparison} from './inspector.ts'

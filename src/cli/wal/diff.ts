@@ -2,7 +2,7 @@
 import {EXIT, type ExitCode, UsageError} from '../../base/errors.ts'
 import {groupedBy} from '../../base/lists.ts'
 import {formatCount} from '../../base/units.ts'
-import {readSettled} from '../../inspect/reread.ts'
+import {readSettled} from '../../engines/wal/reread.ts'
 import {sanitise} from '../render/sanitise.ts'
 import {DiffDiagrams} from './diff-diagram.ts'
 import type {Absent, Comparison, Inspection, Inspector, Side, Source} from './inspector.ts'

@@ -1,8 +1,8 @@
 // `hardstate`.
 import {EXIT, type ExitCode} from '../../base/errors.ts'
 import type {GroupName, NodeId} from '../../base/ids.ts'
-import {readSettled} from '../../inspect/reread.ts'
-import {hardStateWords} from '../../judge/words.ts'
+import {hardStateWords} from '../../checks/words.ts'
+import {readSettled} from '../../engines/wal/reread.ts'
 import {Printer} from '../render/printer.ts'
 import {sanitise} from '../render/sanitise.ts'
 import {columns} from '../terminal.ts'

@@ -2,7 +2,7 @@ import type {ExitCode} from '../../base/errors.ts'
 import type {GroupName, Index, NodeId, Term} from '../../base/ids.ts'
 import type {TermRun} from '../../base/term-runs.ts'
 import type {NextStep} from '../../engines/api.ts'
-import type {DiffVerdict} from '../../inspect/diff.ts'
+import type {DiffVerdict} from '../../engines/wal/diff.ts'
 import type {DumpOutput} from './dump-output.ts'
 import type {Selection} from './selection.ts'
 

@@ -2,10 +2,10 @@
 import {existsSync} from 'node:fs'
 import {dirname, relative, resolve} from 'node:path'
 import type {NodeId} from '../../base/ids.ts'
+import type {FileTree} from '../../base/io/node/file-tree.ts'
 import {groupedBy} from '../../base/lists.ts'
 import {unfinishedSteps} from '../../engines/remedies/script.ts'
 import {makeReadable} from '../../engines/remedies/steps.ts'
-import type {FileTree} from '../../io/node/file-tree.ts'
 import type {Absent, CheckedFile, Verdict} from './inspector.ts'
 
 export const NOT_READ = 'chronik does not read it'

@@ -2,9 +2,9 @@
 import {readdirSync} from 'node:fs'
 import {join, relative} from 'node:path'
 import {systemCode} from '../../base/errors.ts'
-import {fileTreeOf} from '../../io/node/file-tree.ts'
-import {isWithin, withoutAliases} from '../../io/node/linked-files.ts'
-import {directoriesIn} from '../../io/node/live-files.ts'
+import {fileTreeOf} from '../../base/io/node/file-tree.ts'
+import {isWithin, withoutAliases} from '../../base/io/node/linked-files.ts'
+import {directoriesIn} from '../../base/io/node/live-files.ts'
 import type {Absent} from './inspector.ts'
 import type {Target} from './targets.ts'
 

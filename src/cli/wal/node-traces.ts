@@ -1,10 +1,10 @@
 import {ChronikError, EXIT, UsageError} from '../../base/errors.ts'
 import type {NodeId} from '../../base/ids.ts'
 import {nodeNames} from '../../base/node-names.ts'
-import {TraceControl} from '../../crash/tracer/control.ts'
+import type {ClusterSpec} from '../../cluster/supervisor/files/spec.ts'
+import {unsyncedDirOf} from '../../cluster/supervisor/files/spec.ts'
+import {TraceControl} from '../../disk/tracer/control.ts'
 import {ATTACHED, contractOf, lossyClusterCommand} from '../../engines/index.ts'
-import type {ClusterSpec} from '../../supervisor/files/spec.ts'
-import {unsyncedDirOf} from '../../supervisor/files/spec.ts'
 import {nodeOf} from '../nodes.ts'
 
 export interface NodeTrace {

@@ -1,8 +1,8 @@
 // The row of one Kafka record. The WAL of the embedded broker holds such records too.
 import {isUtf8} from 'node:buffer'
 import {fromUtf8, toHex} from '../../base/bytes.ts'
-import type {DecodedRecord} from '../../formats/kafka/decoded-records.ts'
-import {fieldsJson} from '../../formats/kafka/record-fields.ts'
+import type {DecodedRecord} from '../../protocol/kafka/decoded-records.ts'
+import {fieldsJson} from '../../protocol/kafka/record-fields.ts'
 import {sanitise, shortened} from '../render/sanitise.ts'
 
 const DATA_SHOWN_MAX = 200

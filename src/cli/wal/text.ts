@@ -1,6 +1,6 @@
 import {basename} from 'node:path'
 import {formatBytes} from '../../base/units.ts'
-import type {Tail} from '../../inspect/tail.ts'
+import type {Tail} from '../../engines/wal/tail.ts'
 import type {DumpOptions} from './inspector.ts'
 
 export function span(from: number | undefined, to: number | undefined): string {

@@ -1,9 +1,9 @@
 // Reads the trace of one node, and works out what has made each change durable.
 
 import type {NodeId} from '../../base/ids.ts'
-import {DiskHistory, isChange, type Step} from '../../crash/model/disk-history.ts'
-import {PAGE_BYTES} from '../../crash/model/sparse-file.ts'
-import {type FileOperation, monotonicMs} from '../../crash/tracer/records.ts'
+import {DiskHistory, isChange, type Step} from '../../disk/power-loss/states/disk-history.ts'
+import {PAGE_BYTES} from '../../disk/power-loss/states/sparse-file.ts'
+import {type FileOperation, monotonicMs} from '../../disk/tracer/records.ts'
 import type {NodeTrace} from './node-traces.ts'
 
 export interface TraceRow {

@@ -1,8 +1,8 @@
 // The output of `wal trace`.
 import {clockTime} from '../../base/units.ts'
 import {hanging} from '../../base/wrap.ts'
-import {describeOperation, errorName, shownPath, siteOf} from '../../crash/trace/sites.ts'
-import type {FileOperation} from '../../crash/tracer/records.ts'
+import type {FileOperation} from '../../disk/tracer/records.ts'
+import {describeOperation, errorName, shownPath, siteOf} from '../../disk/tracer/sites.ts'
 import {sanitise} from '../render/sanitise.ts'
 import {painted} from '../terminal.ts'
 import type {SyncStatus, TraceRow} from './trace-reader.ts'

@@ -1,8 +1,8 @@
 import {relative} from 'node:path'
 import {ChronikError, EXIT, UsageError} from '../../base/errors.ts'
-import {findOtherFormat} from '../../inspect/other-formats.ts'
-import {fileTreeOf} from '../../io/node/file-tree.ts'
-import {linkedFiles} from '../../io/node/linked-files.ts'
+import {fileTreeOf} from '../../base/io/node/file-tree.ts'
+import {linkedFiles} from '../../base/io/node/linked-files.ts'
+import {findOtherFormat} from '../../engines/wal/other-formats.ts'
 import {sanitise} from '../render/sanitise.ts'
 import type {Target} from './targets.ts'
 

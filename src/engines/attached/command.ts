@@ -1,8 +1,8 @@
+import {EXEC_VERBS, type ExecVerb} from '../../base/contracts/attached.ts'
 import {UsageError} from '../../base/errors.ts'
+import {signalTree} from '../../base/io/node/signal-tree.ts'
 import {oneLine} from '../../base/one-line.ts'
 import {shellWord} from '../../base/shell-word.ts'
-import {EXEC_VERBS, type ExecVerb} from '../../contracts/attached.ts'
-import {signalTree} from '../../io/node/signal-tree.ts'
 
 /** The values for the placeholders in a command. */
 export interface Target {

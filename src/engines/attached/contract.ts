@@ -1,4 +1,4 @@
-import type {EngineContract, EngineName} from '../../contracts/engine.ts'
+import type {EngineContract, EngineName} from '../../base/contracts/engine.ts'
 import {ENGINES, kafka} from '../built-in.ts'
 import {DEFAULT_RULES} from '../defined/contract.ts'
 

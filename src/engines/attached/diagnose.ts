@@ -1,8 +1,8 @@
 import type {Credentials} from '../../base/credentials.ts'
 import {messageOf} from '../../base/errors.ts'
-import {LOGIN_FAILED} from '../../client/connection.ts'
-import {speaksTls} from '../../io/node/tls.ts'
-import type {Address} from '../../io/ports.ts'
+import {speaksTls} from '../../base/io/node/tls.ts'
+import type {Address} from '../../base/io/ports.ts'
+import {LOGIN_FAILED} from '../../protocol/client/connection.ts'
 
 const HANDSHAKE_MS = 3_000
 const UNREACHABLE = /ECONNREFUSED|ENOTFOUND|EAI_AGAIN|E(HOST|NET)UNREACH|^$/

@@ -1,5 +1,5 @@
 // The environment of `--exec` commands.
-import type {AttachedOptions} from '../../contracts/attached.ts'
+import type {AttachedOptions} from '../../base/contracts/attached.ts'
 
 type Env = Readonly<Record<string, string | undefined>>
 

@@ -3,8 +3,8 @@ import {
   type DurabilityRules,
   type EngineContract,
   type EngineRules,
-} from '../../contracts/engine.ts'
-import {WORKLOAD_NAMES} from '../../contracts/workload-names.ts'
+} from '../../base/contracts/engine.ts'
+import {WORKLOAD_NAMES} from '../../base/contracts/workload-names.ts'
 import type {Durability} from '../api.ts'
 import {type Definition, hasOwnClient} from './definition.ts'
 import {DATA} from './node.ts'

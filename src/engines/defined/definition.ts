@@ -1,5 +1,5 @@
-import type {EngineContract, QuirkRules} from '../../contracts/engine.ts'
-import type {LoneRunner} from '../../contracts/lone-node.ts'
+import type {EngineContract, QuirkRules} from '../../base/contracts/engine.ts'
+import type {LoneRunner} from '../../base/contracts/lone-node.ts'
 import type {Durability, EngineDefinition, EngineNode} from '../api.ts'
 import type {DeprecatedFields} from '../deprecated-fields.ts'
 

@@ -1,6 +1,7 @@
 // Finds out what an engine makes of chronik's own settings, by comparing a node's configuration with and without them.
+
+import type {NodeSettings} from '../../base/contracts/node-config.ts'
 import {redactArguments, redacted, redactText} from '../../base/secrets.ts'
-import type {NodeSettings} from '../../contracts/node-config.ts'
 import type {EngineNode} from '../api.ts'
 import type {Definition} from './definition.ts'
 

@@ -1,8 +1,8 @@
 // Decides whether a node's connections to its peers are intercepted, and starts it accordingly.
-import type {NodeConfig} from '../../contracts/node-config.ts'
-import {builtLibrary} from '../../crash/tracer/library.ts'
-import {availableMechanism} from '../../crash/tracer/mechanism.ts'
-import {programAt} from '../../crash/tracer/program.ts'
+import type {NodeConfig} from '../../base/contracts/node-config.ts'
+import {builtLibrary} from '../../disk/tracer/library.ts'
+import {availableMechanism} from '../../disk/tracer/mechanism.ts'
+import {programAt} from '../../disk/tracer/program.ts'
 import type {EngineNode} from '../api.ts'
 import type {EngineCluster, NodeLaunch} from '../engine.ts'
 import {withWriteTracking} from '../write-tracking.ts'

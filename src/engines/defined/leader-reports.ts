@@ -1,5 +1,5 @@
+import type {PartitionState} from '../../base/contracts/node-state.ts'
 import {type GroupName, groupName, type NodeId, type Term} from '../../base/ids.ts'
-import type {PartitionState} from '../../contracts/node-state.ts'
 import type {EngineNode} from '../api.ts'
 
 type Reporter = Pick<EngineNode, 'clusterId' | 'number'>

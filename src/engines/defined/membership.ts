@@ -1,7 +1,8 @@
 // Implements the supervisor's `EngineMembership` for the `membership` of a definition.
+
+import type {NodeConfig} from '../../base/contracts/node-config.ts'
 import {type NodeId, splitGroupName} from '../../base/ids.ts'
-import type {NodeConfig} from '../../contracts/node-config.ts'
-import {within} from '../../io/node/within.ts'
+import {within} from '../../base/io/node/within.ts'
 import type {Member, Membership, MembershipCall} from '../api.ts'
 import type {EngineCluster, EngineMembership} from '../engine.ts'
 import type {Definition} from './definition.ts'

@@ -1,13 +1,13 @@
 import {appendFile} from 'node:fs/promises'
 import net from 'node:net'
 import {setTimeout as delay} from 'node:timers/promises'
+import type {PartitionState} from '../../base/contracts/node-state.ts'
 import {messageOf} from '../../base/errors.ts'
 import {type GroupName, groupName, type NodeId} from '../../base/ids.ts'
+import {timeoutClock} from '../../base/io/node/timeout-clock.ts'
+import {within} from '../../base/io/node/within.ts'
 import {sameJson} from '../../base/same-json.ts'
 import {sharedCall} from '../../base/shared-call.ts'
-import type {PartitionState} from '../../contracts/node-state.ts'
-import {timeoutClock} from '../../io/node/timeout-clock.ts'
-import {within} from '../../io/node/within.ts'
 import type {
   Address,
   BrokerId,

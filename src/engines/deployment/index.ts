@@ -1,9 +1,10 @@
 // Reads the file of `--config` for a built-in engine.
+
+import type {EngineOptions, EngineRules, FileOrigin} from '../../base/contracts/engine.ts'
+import {describeSize} from '../../base/contracts/layout.ts'
 import {UsageError} from '../../base/errors.ts'
 import {parseProperties} from '../../base/java-properties.ts'
 import {oneLine} from '../../base/one-line.ts'
-import type {EngineOptions, EngineRules, FileOrigin} from '../../contracts/engine.ts'
-import {describeSize} from '../../contracts/layout.ts'
 import {releaseInSeries} from '../kafka/find.ts'
 import {isOlder} from '../releases.ts'
 import {planKafka} from './kafka.ts'

@@ -1,5 +1,5 @@
-import {ALL_VOTE_MAX} from '../../contracts/first-members.ts'
-import type {ProcessRole} from '../../contracts/layout.ts'
+import {ALL_VOTE_MAX} from '../../base/contracts/first-members.ts'
+import type {ProcessRole} from '../../base/contracts/layout.ts'
 import type {Layout, NodeGroup, TestPlan} from './reader.ts'
 
 const USUAL_SIZE = 3

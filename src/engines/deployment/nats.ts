@@ -1,5 +1,5 @@
 // Derives the options that all tested servers get from the configuration of one NATS server.
-import {ALL_VOTE_MAX} from '../../contracts/first-members.ts'
+import {ALL_VOTE_MAX} from '../../base/contracts/first-members.ts'
 import {fullName} from '../nats/config.ts'
 import {REPLICAS} from './kafka-names.ts'
 import {FileProblem, requireValues} from './problem.ts'

@@ -1,7 +1,7 @@
 import {existsSync, statSync} from 'node:fs'
 import {dirname, isAbsolute, join, resolve} from 'node:path'
+import {readUserBytes} from '../../base/io/node/user-bytes.ts'
 import {savedText} from '../../base/saved-text.ts'
-import {readUserBytes} from '../../io/node/user-bytes.ts'
 import {FileProblem} from './problem.ts'
 import {looksLikeYaml, parseYaml, type YamlValue} from './yaml.ts'
 

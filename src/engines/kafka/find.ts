@@ -2,7 +2,7 @@ import {createHash} from 'node:crypto'
 import {existsSync, readdirSync, statSync} from 'node:fs'
 import {join} from 'node:path'
 import {ChronikError, EXIT} from '../../base/errors.ts'
-import {isProgram, onPath} from '../../io/node/on-path.ts'
+import {isProgram, onPath} from '../../base/io/node/on-path.ts'
 import type {EngineOptions} from '../api.ts'
 import {cacheDir, isOlder} from '../api.ts'
 

@@ -1,10 +1,11 @@
 // chronik formats a static controller quorum, so only brokers come and go. A broker registers itself when it starts.
-import {LIST_REASSIGNMENTS, reassign} from '../../client/admin.ts'
-import {KafkaCluster, METADATA} from '../../client/metadata.ts'
-import {nameOf} from '../../client/producer.ts'
-import {unregisterBroker} from '../../client/registered-brokers.ts'
-import {nodeClock} from '../../io/node/clock.ts'
-import {nodeNetwork} from '../../io/node/network.ts'
+
+import {nodeClock} from '../../base/io/node/clock.ts'
+import {nodeNetwork} from '../../base/io/node/network.ts'
+import {LIST_REASSIGNMENTS, reassign} from '../../protocol/client/admin.ts'
+import {KafkaCluster, METADATA} from '../../protocol/client/metadata.ts'
+import {nameOf} from '../../protocol/client/producer.ts'
+import {unregisterBroker} from '../../protocol/client/registered-brokers.ts'
 import type {Membership, MembershipCall} from '../api.ts'
 
 const REQUEST_MS = 4_000

@@ -1,10 +1,10 @@
 import {setTimeout as pause} from 'node:timers/promises'
+import {nodeClock} from '../../base/io/node/clock.ts'
+import {nodeNetwork} from '../../base/io/node/network.ts'
+import type {Address} from '../../base/io/ports.ts'
 import {sharedCall} from '../../base/shared-call.ts'
-import {KafkaConnection} from '../../client/connection.ts'
-import {describeQuorum, type Quorum, replicaOf} from '../../client/quorum.ts'
-import {nodeClock} from '../../io/node/clock.ts'
-import {nodeNetwork} from '../../io/node/network.ts'
-import type {Address} from '../../io/ports.ts'
+import {KafkaConnection} from '../../protocol/client/connection.ts'
+import {describeQuorum, type Quorum, replicaOf} from '../../protocol/client/quorum.ts'
 import type {
   EngineNode,
   GroupState,

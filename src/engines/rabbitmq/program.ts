@@ -2,8 +2,8 @@
 import {existsSync, readdirSync, readFileSync, realpathSync, writeFileSync} from 'node:fs'
 import {dirname, join} from 'node:path'
 import {ChronikError, EXIT} from '../../base/errors.ts'
+import {isProgram, onPath} from '../../base/io/node/on-path.ts'
 import {oneLine} from '../../base/one-line.ts'
-import {isProgram, onPath} from '../../io/node/on-path.ts'
 import {type EngineOptions, isOlder} from '../api.ts'
 
 const PROGRAM = 'rabbitmq-server'

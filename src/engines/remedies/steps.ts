@@ -1,8 +1,8 @@
 // Remedies as data, and how they are combined into the steps that `wal verify` prints.
 import {existsSync} from 'node:fs'
+import {type FileTree, fileTreeOf} from '../../base/io/node/file-tree.ts'
+import {isWithin} from '../../base/io/node/linked-files.ts'
 import {distinct, some} from '../../base/lists.ts'
-import {type FileTree, fileTreeOf} from '../../io/node/file-tree.ts'
-import {isWithin} from '../../io/node/linked-files.ts'
 import type {Loss, NextStep} from '../api.ts'
 import type {Commands} from './commands.ts'
 import {stated} from './loss.ts'

@@ -1,5 +1,5 @@
 // Restarts a damaged node and makes it the leader of a partition.
-import {termOf} from '../../faults/leader.ts'
+import {termOf} from '../../cluster/faults/leader.ts'
 import type {ClusterState, GroupName, LabContext, NodeHandle, NodeId} from '../api.ts'
 
 /** With three replicas and random elections, a node loses this many in a row once in 256 runs. */

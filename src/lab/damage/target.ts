@@ -1,7 +1,7 @@
 // Chooses the byte to damage without knowing the file format.
 
-import type {DamageableFile} from '../../evidence/node-files-api.ts'
 import type {NodeFiles} from '../api.ts'
+import type {DamageableFile} from '../evidence/node-files-api.ts'
 
 export interface Target {
   file: string

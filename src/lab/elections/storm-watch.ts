@@ -1,12 +1,12 @@
 // Lowers the load during an election storm, and finds out whether the load is what stalls the cluster.
-import type {GroupChange} from '../../contracts/node-state.ts'
-import type {ClusterSnapshot} from '../../contracts/supervisor-protocol.ts'
-import {timeoutClock} from '../../io/node/timeout-clock.ts'
-import {NOT_HIGHER} from '../../judge/checks/live.ts'
-import {lastingDamage} from '../../judge/damage.ts'
-import type {Evidence} from '../../judge/evidence.ts'
-import {type Judgement, unknown, type Verdict} from '../../judge/verdict.ts'
-import type {Throttle} from '../../workload/throttle.ts'
+import type {GroupChange} from '../../base/contracts/node-state.ts'
+import type {ClusterSnapshot} from '../../base/contracts/supervisor-protocol.ts'
+import {timeoutClock} from '../../base/io/node/timeout-clock.ts'
+import {lastingDamage} from '../../checks/damage.ts'
+import {NOT_HIGHER} from '../../checks/definitions/live.ts'
+import type {Evidence} from '../../checks/evidence.ts'
+import {type Judgement, unknown, type Verdict} from '../../checks/verdict.ts'
+import type {Throttle} from '../../workloads/throttle.ts'
 import {describeStorm, LONGER_TIMEOUTS, type Storm, TermRises} from './storm.ts'
 
 /** How far back elections count, unless a failover may take longer. */

@@ -1,4 +1,4 @@
-import type {RapidCounts} from '../../contracts/rapid-faults.ts'
+import type {RapidCounts} from '../../base/contracts/rapid-faults.ts'
 
 /** How long rapid faults go on. They also end at the first failed check. */
 export interface RapidSpec {

@@ -1,8 +1,8 @@
 // Finds out how a cluster shows its leader, confirms that its links can be cut, and times an election.
 import type {NodeId} from '../../base/ids.ts'
-import {actionArguments} from '../../faults/catalogue.ts'
-import type {PartitionAction} from '../../faults/kinds/partition.ts'
-import {timeoutClock} from '../../io/node/timeout-clock.ts'
+import {timeoutClock} from '../../base/io/node/timeout-clock.ts'
+import {actionArguments} from '../../cluster/faults/catalogue.ts'
+import type {PartitionAction} from '../../cluster/faults/kinds/partition.ts'
 import type {LabCluster} from '../cluster.ts'
 import type {LeaderWatch} from './leader-watch.ts'
 import {ELECTION_MS_MIN} from './pace.ts'

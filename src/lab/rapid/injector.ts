@@ -1,9 +1,10 @@
 // Carries out the steps of rapid faults. It waits neither for probes nor for the cluster to recover.
+
+import {faultNames} from '../../base/contracts/action.ts'
 import type {ChronikError} from '../../base/errors.ts'
 import type {NodeId} from '../../base/ids.ts'
-import {faultNames} from '../../contracts/action.ts'
-import {actionArguments} from '../../faults/catalogue.ts'
-import type {NetworkAction, RapidStep} from '../../faults/rapid/step.ts'
+import {actionArguments} from '../../cluster/faults/catalogue.ts'
+import type {NetworkAction, RapidStep} from '../../cluster/faults/rapid/step.ts'
 import type {Cluster} from '../api.ts'
 import type {Timeline} from './timeline.ts'
 

@@ -1,9 +1,10 @@
 // Follows who leads under rapid faults, from the best evidence that the engine gives. It never waits for a node.
+
+import type {LinkTraffic} from '../../base/contracts/faults.ts'
+import type {NodeLive} from '../../base/contracts/node-state.ts'
+import type {ClusterSnapshot} from '../../base/contracts/supervisor-protocol.ts'
 import type {GroupName, NodeId, Term} from '../../base/ids.ts'
-import type {LinkTraffic} from '../../contracts/faults.ts'
-import type {NodeLive} from '../../contracts/node-state.ts'
-import type {ClusterSnapshot} from '../../contracts/supervisor-protocol.ts'
-import type {PushedChange} from '../../judge/evidence.ts'
+import type {PushedChange} from '../../checks/evidence.ts'
 import {leaderBetween} from '../leader-by-traffic.ts'
 
 /**

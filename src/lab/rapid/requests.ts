@@ -1,9 +1,9 @@
 // Decides which node gets how many requests under rapid faults.
 import type {NodeId} from '../../base/ids.ts'
-import type {RapidStep} from '../../faults/rapid/step.ts'
-import {after} from '../../workload/after.ts'
-import type {EveryNode} from '../../workload/every-node/pace.ts'
-import type {Throttle} from '../../workload/throttle.ts'
+import type {RapidStep} from '../../cluster/faults/rapid/step.ts'
+import {after} from '../../workloads/after.ts'
+import type {EveryNode} from '../../workloads/every-node/pace.ts'
+import type {Throttle} from '../../workloads/throttle.ts'
 import type {LeaderWatch} from './leader-watch.ts'
 
 /** A node that may lead gets so many writes and reads in the time of an election, within these limits. */

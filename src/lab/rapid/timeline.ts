@@ -1,6 +1,6 @@
 // The leaders and faults that led to a failure under rapid faults.
-import type {Evidence} from '../../judge/evidence.ts'
-import type {Verdict, VerdictLine} from '../../judge/verdict.ts'
+import type {Evidence} from '../../checks/evidence.ts'
+import type {Verdict, VerdictLine} from '../../checks/verdict.ts'
 import type {Leadership} from './leader-watch.ts'
 
 /** A write is decided by the next few leaders, so the lines end there even if its loss was seen much later. */

@@ -1,13 +1,13 @@
 // The two ways to get the records of one replica: from its node, and from its data directory.
 import {messageOf} from '../../base/errors.ts'
 import {type GroupName, type Offset, splitGroupName} from '../../base/ids.ts'
+import {nodeFiles} from '../../base/io/node/read-only-files.ts'
+import type {FinalLog} from '../../checks/history/final-log.ts'
 import type {DiskReader} from '../../engines/disk-reader.ts'
 import {recordsByLog} from '../../engines/node-logs.ts'
-import type {Codecs} from '../../formats/kafka/codecs.ts'
-import {nodeFiles} from '../../io/node/read-only-files.ts'
-import type {FinalLog} from '../../judge/history/final-log.ts'
-import {TOPIC_MISSING} from '../../workload/clients/checked-client.ts'
-import type {NodeFetcher} from '../../workload/clients/node-reader.ts'
+import type {Codecs} from '../../protocol/kafka/codecs.ts'
+import {TOPIC_MISSING} from '../../workloads/clients/checked-client.ts'
+import type {NodeFetcher} from '../../workloads/clients/node-reader.ts'
 
 export type Records = Map<Offset, string>
 export type ReplicaContent = {records: Records} | {error: string}

@@ -1,4 +1,4 @@
-import type {RestartCase} from '../../contracts/restart-case.ts'
+import type {RestartCase} from '../../base/contracts/restart-case.ts'
 
 /** Compares a broker's state across restarts, on servers of its own. Only for a lab that needs `generated-calls`. */
 export interface Restarts {

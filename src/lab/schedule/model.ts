@@ -2,9 +2,9 @@
 // events as triggers.
 
 import type {NodeId} from '../../base/ids.ts'
-import type {Action} from '../../faults/catalogue.ts'
-import {definitionOf} from '../../faults/catalogue.ts'
-import type {FaultOutcome} from '../../faults/runner.ts'
+import type {Action} from '../../cluster/faults/catalogue.ts'
+import {definitionOf} from '../../cluster/faults/catalogue.ts'
+import type {FaultOutcome} from '../../cluster/faults/runner.ts'
 import type {LoadSpec, OperationType} from '../api.ts'
 
 export const ROLES = ['leader', 'follower', 'followers', 'stalest', 'majority', 'replicas', 'all', 'observed'] as const

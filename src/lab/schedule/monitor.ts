@@ -1,6 +1,6 @@
 import {setTimeout as sleep} from 'node:timers/promises'
 import type {GroupName} from '../../base/ids.ts'
-import {abstractState, type GroupView, groupView} from '../../faults/roles.ts'
+import {abstractState, type GroupView, groupView} from '../../cluster/faults/roles.ts'
 import type {ClusterSnapshot, ClusterState, LabContext} from '../api.ts'
 
 /** The supervisor pushes changes in any case, so queries are frequent only while a wait depends on them. */

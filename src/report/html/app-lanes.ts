@@ -1,6 +1,6 @@
 import {existsSync, readFileSync} from 'node:fs'
 import {join} from 'node:path'
-import type {AppEvidence} from '../../judge/app/evidence.ts'
+import type {AppEvidence} from '../../app/checks/evidence.ts'
 import {cut} from '../text.ts'
 import type {TimelineData} from './data.ts'
 

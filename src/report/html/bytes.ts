@@ -1,10 +1,10 @@
 import {join} from 'node:path'
 import {hex32} from '../../base/bytes.ts'
-import {FileWindow} from '../../inspect/file-window.ts'
-import {hexView} from '../../inspect/hex.ts'
-import {alsoReadsAs, ENTRY_TYPES} from '../../inspect/kinds.ts'
-import {type Seen, walk} from '../../inspect/walk.ts'
-import {nodeFiles} from '../../io/node/read-only-files.ts'
+import {nodeFiles} from '../../base/io/node/read-only-files.ts'
+import {FileWindow} from '../../engines/wal/file-window.ts'
+import {hexView} from '../../engines/wal/hex.ts'
+import {alsoReadsAs, ENTRY_TYPES} from '../../engines/wal/kinds.ts'
+import {type Seen, walk} from '../../engines/wal/walk.ts'
 
 const HEX_BYTES_MAX = 256
 

@@ -1,7 +1,8 @@
 // The files and the source code of a finding of the crash search. They come from report.json, which may be foreign.
+
+import type {CrashFinding, FileAtCrash, FileVersion, OperationCode} from '../../base/contracts/crash-search.ts'
 import {formatCount} from '../../base/units.ts'
-import type {CrashFinding, FileAtCrash, FileVersion, OperationCode} from '../../contracts/crash-search.ts'
-import {operationWords} from '../../crash/finding/code-words.ts'
+import {operationWords} from '../../search/crash/finding/code-words.ts'
 import {text} from './escape.ts'
 
 /** Each changed file before the update, as it was written, and after the crash. */

@@ -1,6 +1,6 @@
 // The picture of the file operations around a crash: one lane for each file, and one column for each operation.
-import type {OperationAtCrash} from '../../contracts/crash-search.ts'
-import type {OperationAtKill} from '../../contracts/kill-trace.ts'
+import type {OperationAtCrash} from '../../base/contracts/crash-search.ts'
+import type {OperationAtKill} from '../../base/contracts/kill-trace.ts'
 import {text} from './escape.ts'
 
 type Shown = OperationAtCrash | (OperationAtKill & {isCause?: undefined})

@@ -3,8 +3,8 @@
 import {readdirSync} from 'node:fs'
 import {join} from 'node:path'
 import {stripVTControlCharacters} from 'node:util'
-import type {CrashFinding} from '../../contracts/crash-search.ts'
-import {readFileEnd} from '../../io/node/file-end.ts'
+import type {CrashFinding} from '../../base/contracts/crash-search.ts'
+import {readFileEnd} from '../../base/io/node/file-end.ts'
 import {text} from './escape.ts'
 import {fileLanes} from './file-lanes.ts'
 

@@ -1,9 +1,9 @@
 // Chooses the captured logs that the page shows, and marks what changed between them.
 import {lengthOf} from '../../base/term-runs.ts'
 import {formatCount} from '../../base/units.ts'
-import type {LogCapture} from '../../evidence/log-captures/file.ts'
-import {compareReplicas, referenceOf, removedTail} from '../../replica-logs/compare.ts'
-import {type GroupLogs, lastIndexOf, type Mark} from '../../replica-logs/model.ts'
+import {compareReplicas, referenceOf, removedTail} from '../../cluster/replica-logs/compare.ts'
+import {type GroupLogs, lastIndexOf, type Mark} from '../../cluster/replica-logs/model.ts'
+import type {LogCapture} from '../../lab/evidence/log-captures/file.ts'
 
 const GROUPS_OF_RESTART = 2
 

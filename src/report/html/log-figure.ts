@@ -1,6 +1,13 @@
 // Draws a diagram of replica logs as a table.
-import {type Cell, type Column, colourOf, type Diagram, diagramOf, legendOf} from '../../replica-logs/diagram.ts'
-import {type GroupLogs, VOCABULARY} from '../../replica-logs/model.ts'
+import {
+  type Cell,
+  type Column,
+  colourOf,
+  type Diagram,
+  diagramOf,
+  legendOf,
+} from '../../cluster/replica-logs/diagram.ts'
+import {type GroupLogs, VOCABULARY} from '../../cluster/replica-logs/model.ts'
 import {text} from './escape.ts'
 
 /** In characters. Two figures fit side by side on a desktop, and one on a phone. */

@@ -1,13 +1,13 @@
 // The top of the page: one sentence, the logs that the first failure concerns, and a table.
 
 import {count} from '../../base/plural.ts'
-import {coverageWords} from '../../crash/summary/coverage-words.ts'
-import {openWords} from '../../judge/open-work.ts'
-import {isViolation, outcomeOf} from '../../judge/verdict.ts'
+import {openWords} from '../../checks/open-work.ts'
+import {isViolation, outcomeOf} from '../../checks/verdict.ts'
+import type {NumberedVerdict} from '../../lab/results.ts'
+import {coverageWords} from '../../search/crash/summary/coverage-words.ts'
 import {claimRows} from '../claims.ts'
 import {recordsLine} from '../records-line.ts'
 import {type Report, verdictsOf} from '../report.ts'
-import type {NumberedVerdict} from '../results.ts'
 import {countsLine, hasOpenWork, openWorkList} from '../text.ts'
 import {text} from './escape.ts'
 import type {PageFacts} from './facts.ts'

@@ -1,14 +1,14 @@
 import {readFileSync} from 'node:fs'
 import {join} from 'node:path'
+import {describeRemoved} from '../../base/contracts/power-loss.ts'
 import {packageRoot} from '../../base/package-root.ts'
 import {count} from '../../base/plural.ts'
-import {describeRemoved} from '../../contracts/power-loss.ts'
-import {isViolation, type Outcome, outcomeOf} from '../../judge/verdict.ts'
+import {isViolation, type Outcome, outcomeOf} from '../../checks/verdict.ts'
+import type {StepReport} from '../../lab/results.ts'
 import {repeatWords, runsOfFailure} from '../distinct-failures.ts'
 import {adviceInstructions, INCIDENT_COLUMNS, incidentRows} from '../durability-table.ts'
 import {reachCells} from '../reach.ts'
 import {type Report, type SideBySide, type SummaryReport, verdictsOf} from '../report.ts'
-import type {StepReport} from '../results.ts'
 import {subjectOf} from '../service-name.ts'
 import {
   clusterWords,

@@ -1,7 +1,7 @@
 // The section "Before and after": the HardState table, and the logs around each restart.
 import {nodeNames} from '../../base/node-names.ts'
-import type {LogCapture} from '../../evidence/log-captures/file.ts'
-import {hardStateWords} from '../../judge/words.ts'
+import {hardStateWords} from '../../checks/words.ts'
+import type {LogCapture} from '../../lab/evidence/log-captures/file.ts'
 import type {Report} from '../report.ts'
 import {compareStates} from '../text.ts'
 import {text} from './escape.ts'

@@ -6,9 +6,9 @@ import {
   type FailedCell,
   type FaultCoverage,
   type SiteCoverage,
-} from '../../contracts/crash-search.ts'
-import {coverageWords} from '../../crash/summary/coverage-words.ts'
-import type {NumberedVerdict} from '../results.ts'
+} from '../../base/contracts/crash-search.ts'
+import type {NumberedVerdict} from '../../lab/results.ts'
+import {coverageWords} from '../../search/crash/summary/coverage-words.ts'
 import {text} from './escape.ts'
 
 const FAULT_WORDS: Record<CrashFault, string> = {

@@ -6,9 +6,9 @@ import type {Content} from '../../../src/app/serde/serde.ts'
 import type {ServiceOptions} from '../../../src/app/service.ts'
 import {partitionsOf} from '../../../src/app/spec.ts'
 import {utf8, viewOf} from '../../../src/base/bytes.ts'
-import {TIMESTAMPS} from '../../../src/client/consumer.ts'
-import {KafkaError} from '../../../src/formats/kafka/errors.ts'
-import {encodeBatch} from '../../../src/formats/record-batch.ts'
+import {TIMESTAMPS} from '../../../src/protocol/client/consumer.ts'
+import {KafkaError} from '../../../src/protocol/kafka/errors.ts'
+import {encodeBatch} from '../../../src/protocol/kafka/record-batch.ts'
 import {logOf, TICK_MS, timeoutClock} from './world.ts'
 
 /** The topics to which a record goes, by the topic that it was read from. */

@@ -1,12 +1,12 @@
 // Topics, offsets and time in memory. The exports replace the modules through which `verify app` reaches a cluster.
 import {vi} from 'vitest'
+import {partitionName} from '../../../src/app/checks/evidence.ts'
 import type {TopicPartition} from '../../../src/app/members.ts'
 import type {Outputs} from '../../../src/app/outputs.ts'
 import type {Sender} from '../../../src/app/senders.ts'
 import type {Content} from '../../../src/app/serde/serde.ts'
 import {partitionsOf} from '../../../src/app/spec.ts'
-import type {KafkaRecord} from '../../../src/formats/record-batch.ts'
-import {partitionName} from '../../../src/judge/app/evidence.ts'
+import type {KafkaRecord} from '../../../src/protocol/kafka/record-batch.ts'
 
 export const TICK_MS = 500
 /** The limit of the whole lab. */

@@ -4,8 +4,8 @@ import {join} from 'node:path'
 import {afterEach, beforeEach, describe, expect, it} from 'vitest'
 import {runOptionsOf} from '../../../src/cli/verify/flags.ts'
 import {failedCalls, mergeSettings} from '../../../src/cli/verify/stored-requests.ts'
+import {type RunOptions, redactRequest} from '../../../src/lab/request.ts'
 import type {Report} from '../../../src/report/report.ts'
-import {type RunOptions, redactRequest} from '../../../src/report/request.ts'
 import {sample} from '../../report/sample-report.ts'
 
 let root: string

@@ -1,13 +1,13 @@
 // What a program does without an ordinary write, from its system calls to the steps of the model.
 import {lstatSync, readdirSync} from 'node:fs'
 import {describe, expect, it} from 'vitest'
-import {DiskHistory} from '../../../src/crash/model/disk-history.ts'
-import {ROOT} from '../../../src/crash/model/image.ts'
-import {differenceOnDisk, readImage, writeImage} from '../../../src/crash/model/image-files.ts'
-import {RestoredFiles} from '../../../src/crash/model/restored-files.ts'
-import {limitsOf} from '../../../src/crash/trace/limits.ts'
-import {describeOperation} from '../../../src/crash/trace/sites.ts'
-import {TraceControl} from '../../../src/crash/tracer/control.ts'
+import {DiskHistory} from '../../../src/disk/power-loss/states/disk-history.ts'
+import {ROOT} from '../../../src/disk/power-loss/states/image.ts'
+import {differenceOnDisk, readImage, writeImage} from '../../../src/disk/power-loss/states/image-files.ts'
+import {RestoredFiles} from '../../../src/disk/power-loss/states/restored-files.ts'
+import {TraceControl} from '../../../src/disk/tracer/control.ts'
+import {describeOperation} from '../../../src/disk/tracer/sites.ts'
+import {limitsOf} from '../../../src/search/crash/trace/limits.ts'
 import {Machine, type Tree, UNAVAILABLE} from '../../io/node/undo-journal/machine.ts'
 
 const PAGES = {m: 'o'.repeat(3 * 4_096), log: ''}

@@ -12,7 +12,7 @@ import {tmpdir} from 'node:os'
 import {join} from 'node:path'
 import {afterEach, beforeEach, describe, expect, it, onTestFinished, vi} from 'vitest'
 import {systemError} from '../../../src/base/errors.ts'
-import {NodeDisk} from '../../../src/embedded/io/node/disk.ts'
+import {NodeDisk} from '../../../src/broker/io/node/disk.ts'
 
 let root: string
 beforeEach(() => {

@@ -1,6 +1,6 @@
 import {describe, expect, it} from 'vitest'
-import {FaultyDisk} from '../../../src/embedded/io/faulty-disk.ts'
-import type {DiskFile} from '../../../src/io/ports.ts'
+import type {DiskFile} from '../../../src/base/io/ports.ts'
+import {FaultyDisk} from '../../../src/broker/io/faulty-disk.ts'
 import {FakeClock, settled} from '../../helpers/fake-clock.ts'
 import {MemoryDisk} from '../../helpers/memory-disk.ts'
 

@@ -1,8 +1,8 @@
 import {describe, expect, it} from 'vitest'
-import {PLANTS} from '../../../src/embedded/plants/index.ts'
-import {ALL_SCENARIOS} from '../../../src/embedded/sim/aimed-scenarios.ts'
-import {SIM_CHECKS} from '../../../src/embedded/sim/checks.ts'
-import {namedFor} from '../../../src/embedded/sim/task.ts'
+import {PLANTS} from '../../../src/broker/plants/index.ts'
+import {ALL_SCENARIOS} from '../../../src/broker/sim/aimed-scenarios.ts'
+import {SIM_CHECKS} from '../../../src/broker/sim/checks.ts'
+import {namedFor} from '../../../src/broker/sim/task.ts'
 
 describe('planted bugs', () => {
   it('plants: every scenario and check that one names exists', () => {

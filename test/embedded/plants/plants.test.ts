@@ -1,11 +1,11 @@
 import {describe, expect, it} from 'vitest'
-import {type BrokerParts, defaultBrokerParts} from '../../../src/embedded/broker/parts.ts'
-import {CONTROLS} from '../../../src/embedded/plants/controls.ts'
-import {PLANTS, planted, plantOf} from '../../../src/embedded/plants/index.ts'
-import {SIM_CHECKS} from '../../../src/embedded/sim/checks.ts'
-import {EntryType, encodeEntry, encodeHardState} from '../../../src/formats/eraftpb.ts'
-import {WalKind, type WalRecord} from '../../../src/formats/wal-record.ts'
-import {CHECKS} from '../../../src/judge/checks/index.ts'
+import {CONTROLS} from '../../../src/broker/plants/controls.ts'
+import {PLANTS, planted, plantOf} from '../../../src/broker/plants/index.ts'
+import {type BrokerParts, defaultBrokerParts} from '../../../src/broker/server/parts.ts'
+import {SIM_CHECKS} from '../../../src/broker/sim/checks.ts'
+import {CHECKS} from '../../../src/checks/definitions/index.ts'
+import {EntryType, encodeEntry, encodeHardState} from '../../../src/protocol/wal/eraftpb.ts'
+import {WalKind, type WalRecord} from '../../../src/protocol/wal/wal-record.ts'
 
 const of = (word: string) => {
   const plant = plantOf(word)

@@ -2,9 +2,10 @@ import fc from 'fast-check'
 import protobuf from 'protobufjs'
 import {describe, expect, it} from 'vitest'
 import {EMPTY} from '../../../src/base/bytes.ts'
-import {decodeMessage, encodeMessage} from '../../../src/embedded/raft/codec.ts'
-import {emptyMessage} from '../../../src/embedded/raft/messages.ts'
-import {type Message, MessageType} from '../../../src/embedded/raft/types.ts'
+import {decodeMessage, encodeMessage} from '../../../src/broker/raft/codec.ts'
+import {emptyMessage} from '../../../src/broker/raft/messages.ts'
+import {type Message, MessageType} from '../../../src/broker/raft/types.ts'
+import {ProtobufError, ProtobufWriter} from '../../../src/protocol/protobuf.ts'
 import {
   type ConfState,
   decodeConfChange,
@@ -13,8 +14,7 @@ import {
   encodeConfChange,
   encodeConfChangeV2,
   type Snapshot,
-} from '../../../src/formats/eraftpb.ts'
-import {ProtobufError, ProtobufWriter} from '../../../src/formats/protobuf.ts'
+} from '../../../src/protocol/wal/eraftpb.ts'
 
 /** raftpb.Message with raft-rs's Entry, as far as it is sent. */
 const schema = protobuf.parse(`

@@ -11,10 +11,10 @@ import {
   restore,
   type SingleChange,
   simple,
-} from '../../../src/embedded/raft/conf-change.ts'
-import {Inflights} from '../../../src/embedded/raft/inflights.ts'
-import {allVoters, type Configuration, confStateOf, NO_CONFIGURATION} from '../../../src/embedded/raft/tracker.ts'
-import {ConfChangeTransition, ConfChangeType} from '../../../src/formats/eraftpb.ts'
+} from '../../../src/broker/raft/conf-change.ts'
+import {Inflights} from '../../../src/broker/raft/inflights.ts'
+import {allVoters, type Configuration, confStateOf, NO_CONFIGURATION} from '../../../src/broker/raft/tracker.ts'
+import {ConfChangeTransition, ConfChangeType} from '../../../src/protocol/wal/eraftpb.ts'
 
 const newInflights = () => new Inflights(4, 0)
 const NOBODY: Membership = {config: NO_CONFIGURATION, members: new Map()}

@@ -1,7 +1,7 @@
 import {describe, expect, it} from 'vitest'
 import {utf8} from '../../../src/base/bytes.ts'
-import {emptyMessage} from '../../../src/embedded/raft/messages.ts'
-import {MessageType} from '../../../src/embedded/raft/types.ts'
+import {emptyMessage} from '../../../src/broker/raft/messages.ts'
+import {MessageType} from '../../../src/broker/raft/types.ts'
 import {Cores} from '../../helpers/raft-cores.ts'
 import {type Member, RaftNetwork} from '../../helpers/raft-network.ts'
 

@@ -1,8 +1,8 @@
 import {describe, expect, it} from 'vitest'
 import {EMPTY} from '../../../src/base/bytes.ts'
-import {RaftLog} from '../../../src/embedded/raft/log.ts'
-import type {EntriesWanted} from '../../../src/embedded/raft/types.ts'
-import {type Entry, EntryType, entrySize, NO_CONF_STATE} from '../../../src/formats/eraftpb.ts'
+import {RaftLog} from '../../../src/broker/raft/log.ts'
+import type {EntriesWanted} from '../../../src/broker/raft/types.ts'
+import {type Entry, EntryType, entrySize, NO_CONF_STATE} from '../../../src/protocol/wal/eraftpb.ts'
 import {MemoryLog} from './conformance/storage.ts'
 
 const entry = (index: number, term: number, type: Entry['type'] = EntryType.Normal): Entry => ({

@@ -1,8 +1,8 @@
 import {describe, expect, it} from 'vitest'
 import {EMPTY, utf8} from '../../../src/base/bytes.ts'
-import {emptyMessage, messageName} from '../../../src/embedded/raft/messages.ts'
-import {type Message, MessageType} from '../../../src/embedded/raft/types.ts'
-import {ConfChangeTransition, ConfChangeType, type Entry, EntryType} from '../../../src/formats/eraftpb.ts'
+import {emptyMessage, messageName} from '../../../src/broker/raft/messages.ts'
+import {type Message, MessageType} from '../../../src/broker/raft/types.ts'
+import {ConfChangeTransition, ConfChangeType, type Entry, EntryType} from '../../../src/protocol/wal/eraftpb.ts'
 import {CoreNode, Cores} from '../../helpers/raft-cores.ts'
 
 /**

@@ -1,10 +1,10 @@
 import {describe, expect, it} from 'vitest'
 import {EMPTY, utf8} from '../../../src/base/bytes.ts'
 import {SeededRandom} from '../../../src/base/random.ts'
-import {emptyMessage} from '../../../src/embedded/raft/messages.ts'
-import {createRawNode} from '../../../src/embedded/raft/raw-node.ts'
-import {type EntriesWanted, type Message, MessageType, type RawNode} from '../../../src/embedded/raft/types.ts'
-import {type Entry, EntryType, entrySize, NO_CONF_STATE} from '../../../src/formats/eraftpb.ts'
+import {emptyMessage} from '../../../src/broker/raft/messages.ts'
+import {createRawNode} from '../../../src/broker/raft/raw-node.ts'
+import {type EntriesWanted, type Message, MessageType, type RawNode} from '../../../src/broker/raft/types.ts'
+import {type Entry, EntryType, entrySize, NO_CONF_STATE} from '../../../src/protocol/wal/eraftpb.ts'
 import {MemoryLog} from './conformance/storage.ts'
 
 const {MsgApp, MsgAppResp, MsgVote, MsgVoteResp, MsgHeartbeat, MsgHeartbeatResp} = MessageType

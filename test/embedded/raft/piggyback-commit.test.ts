@@ -1,6 +1,6 @@
 import {beforeEach, describe, expect, it} from 'vitest'
 import {utf8} from '../../../src/base/bytes.ts'
-import {ConfChangeTransition, ConfChangeType} from '../../../src/formats/eraftpb.ts'
+import {ConfChangeTransition, ConfChangeType} from '../../../src/protocol/wal/eraftpb.ts'
 import {RaftNetwork} from '../../helpers/raft-network.ts'
 
 describe('a leader with piggybackCommit', () => {

@@ -1,7 +1,7 @@
 import fc from 'fast-check'
 import {describe, expect, it} from 'vitest'
-import {Inflights} from '../../../src/embedded/raft/inflights.ts'
-import {Progress} from '../../../src/embedded/raft/progress.ts'
+import {Inflights} from '../../../src/broker/raft/inflights.ts'
+import {Progress} from '../../../src/broker/raft/progress.ts'
 
 describe('inflights', () => {
   it('the ring counts like a plain list', () => {

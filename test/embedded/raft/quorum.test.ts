@@ -1,7 +1,7 @@
 import fc from 'fast-check'
 import {describe, expect, it} from 'vitest'
-import {defaultRaftParts} from '../../../src/embedded/raft/parts.ts'
-import {jointIndex, jointVote, majorityIndex, majorityVote, NO_LIMIT} from '../../../src/embedded/raft/quorum.ts'
+import {defaultRaftParts} from '../../../src/broker/raft/parts.ts'
+import {jointIndex, jointVote, majorityIndex, majorityVote, NO_LIMIT} from '../../../src/broker/raft/quorum.ts'
 
 const {quorum} = defaultRaftParts
 const nodes = fc.uniqueArray(fc.integer({min: 1, max: 12}), {maxLength: 9})

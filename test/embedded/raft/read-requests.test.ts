@@ -1,13 +1,13 @@
 import {describe, expect, it} from 'vitest'
 import {EMPTY} from '../../../src/base/bytes.ts'
-import {Inflights} from '../../../src/embedded/raft/inflights.ts'
-import {emptyMessage} from '../../../src/embedded/raft/messages.ts'
-import {defaultRaftParts} from '../../../src/embedded/raft/parts.ts'
-import {Progress} from '../../../src/embedded/raft/progress.ts'
-import {ReadRequests} from '../../../src/embedded/raft/read-requests.ts'
-import {NO_CONFIGURATION, Tracker} from '../../../src/embedded/raft/tracker.ts'
-import {MessageType} from '../../../src/embedded/raft/types.ts'
-import {EntryType} from '../../../src/formats/eraftpb.ts'
+import {Inflights} from '../../../src/broker/raft/inflights.ts'
+import {emptyMessage} from '../../../src/broker/raft/messages.ts'
+import {defaultRaftParts} from '../../../src/broker/raft/parts.ts'
+import {Progress} from '../../../src/broker/raft/progress.ts'
+import {ReadRequests} from '../../../src/broker/raft/read-requests.ts'
+import {NO_CONFIGURATION, Tracker} from '../../../src/broker/raft/tracker.ts'
+import {MessageType} from '../../../src/broker/raft/types.ts'
+import {EntryType} from '../../../src/protocol/wal/eraftpb.ts'
 
 const request = () => ({
   ...emptyMessage(MessageType.MsgReadIndex),

@@ -1,8 +1,8 @@
 import fc from 'fast-check'
 import {describe, expect, it} from 'vitest'
 import {EMPTY} from '../../../src/base/bytes.ts'
-import {Unstable} from '../../../src/embedded/raft/unstable.ts'
-import {type Entry, EntryType, NO_CONF_STATE, type Snapshot} from '../../../src/formats/eraftpb.ts'
+import {Unstable} from '../../../src/broker/raft/unstable.ts'
+import {type Entry, EntryType, NO_CONF_STATE, type Snapshot} from '../../../src/protocol/wal/eraftpb.ts'
 
 const entry = (index: number, term = 1): Entry => ({type: EntryType.Normal, term, index, data: EMPTY, context: EMPTY})
 const entries = (from: number, to: number, term = 1): Entry[] =>

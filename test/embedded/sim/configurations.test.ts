@@ -1,7 +1,12 @@
 import {describe, expect, it} from 'vitest'
 import {formatMembers} from '../../../src/base/format-members.ts'
-import {Configurations, decides, sameMembers} from '../../../src/embedded/sim/invariants/configurations.ts'
-import {ConfChangeTransition, ConfChangeType, type ConfChangeV2, NO_CONF_STATE} from '../../../src/formats/eraftpb.ts'
+import {Configurations, decides, sameMembers} from '../../../src/broker/sim/invariants/configurations.ts'
+import {
+  ConfChangeTransition,
+  ConfChangeType,
+  type ConfChangeV2,
+  NO_CONF_STATE,
+} from '../../../src/protocol/wal/eraftpb.ts'
 
 const {Auto, JointImplicit} = ConfChangeTransition
 const {AddNode, AddLearnerNode, RemoveNode} = ConfChangeType

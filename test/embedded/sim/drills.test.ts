@@ -1,13 +1,13 @@
 import {describe, expect, it} from 'vitest'
-import {type BrokerParts, defaultBrokerParts} from '../../../src/embedded/broker/parts.ts'
-import {scenarioNamed} from '../../../src/embedded/sim/aimed-scenarios.ts'
-import type {Drill} from '../../../src/embedded/sim/drills/drill.ts'
-import {DEAD_LEADER} from '../../../src/embedded/sim/drills/failovers.ts'
-import {DRILLS} from '../../../src/embedded/sim/drills/index.ts'
-import {CATCH_UP, CHEAP_WRITES, SLOW_FOLLOWERS} from '../../../src/embedded/sim/drills/writes.ts'
-import {generate} from '../../../src/embedded/sim/generate.ts'
-import {runSchedule} from '../../../src/embedded/sim/run.ts'
-import type {Schedule} from '../../../src/embedded/sim/schedule.ts'
+import {type BrokerParts, defaultBrokerParts} from '../../../src/broker/server/parts.ts'
+import {scenarioNamed} from '../../../src/broker/sim/aimed-scenarios.ts'
+import type {Drill} from '../../../src/broker/sim/drills/drill.ts'
+import {DEAD_LEADER} from '../../../src/broker/sim/drills/failovers.ts'
+import {DRILLS} from '../../../src/broker/sim/drills/index.ts'
+import {CATCH_UP, CHEAP_WRITES, SLOW_FOLLOWERS} from '../../../src/broker/sim/drills/writes.ts'
+import {generate} from '../../../src/broker/sim/generate.ts'
+import {runSchedule} from '../../../src/broker/sim/run.ts'
+import type {Schedule} from '../../../src/broker/sim/schedule.ts'
 
 const scheduleOf = (nodes: number): Schedule =>
   generate({seed: 3, scenario: scenarioNamed('standard'), forMs: 600, nodes})

@@ -1,8 +1,8 @@
 import {createHash} from 'node:crypto'
 import {describe, expect, it} from 'vitest'
-import {EventLoop, type Owner, type Step} from '../../../src/embedded/sim/event-loop.ts'
-import {generate} from '../../../src/embedded/sim/generate.ts'
-import {runSchedule} from '../../../src/embedded/sim/run.ts'
+import {EventLoop, type Owner, type Step} from '../../../src/broker/sim/event-loop.ts'
+import {generate} from '../../../src/broker/sim/generate.ts'
+import {runSchedule} from '../../../src/broker/sim/run.ts'
 
 function owner(name: string): Owner & {threwWhat: unknown[]} {
   return {

@@ -1,9 +1,9 @@
 import {describe, expect, it} from 'vitest'
-import {ALL_SCENARIOS, scenarioNamed} from '../../../src/embedded/sim/aimed-scenarios.ts'
-import {generate} from '../../../src/embedded/sim/generate.ts'
-import type {Incarnation} from '../../../src/embedded/sim/machine.ts'
-import {type RunResult, runSchedule} from '../../../src/embedded/sim/run.ts'
-import type {Schedule, Scheduled} from '../../../src/embedded/sim/schedule.ts'
+import {ALL_SCENARIOS, scenarioNamed} from '../../../src/broker/sim/aimed-scenarios.ts'
+import {generate} from '../../../src/broker/sim/generate.ts'
+import type {Incarnation} from '../../../src/broker/sim/machine.ts'
+import {type RunResult, runSchedule} from '../../../src/broker/sim/run.ts'
+import type {Schedule, Scheduled} from '../../../src/broker/sim/schedule.ts'
 
 const quiet = (list: Scheduled[], more: Partial<Schedule> = {}): Schedule => ({
   format: 'chronik-schedule-1',

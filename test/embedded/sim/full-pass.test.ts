@@ -1,10 +1,10 @@
 import {describe, expect, it} from 'vitest'
-import type {BadCopies} from '../../../src/embedded/sim/bad-copies.ts'
-import {type FullPassHost, fullPass} from '../../../src/embedded/sim/invariants/full-pass.ts'
-import {newTruth} from '../../../src/embedded/sim/invariants/truth.ts'
-import {type LogMirror, WalMirror} from '../../../src/embedded/sim/invariants/wal-mirror.ts'
-import type {Machine} from '../../../src/embedded/sim/machine.ts'
-import {NO_CONF_STATE} from '../../../src/formats/eraftpb.ts'
+import type {BadCopies} from '../../../src/broker/sim/bad-copies.ts'
+import {type FullPassHost, fullPass} from '../../../src/broker/sim/invariants/full-pass.ts'
+import {newTruth} from '../../../src/broker/sim/invariants/truth.ts'
+import {type LogMirror, WalMirror} from '../../../src/broker/sim/invariants/wal-mirror.ts'
+import type {Machine} from '../../../src/broker/sim/machine.ts'
+import {NO_CONF_STATE} from '../../../src/protocol/wal/eraftpb.ts'
 
 const GROUP = 'orders/0'
 const none = {isWiped: () => false, isDamaged: () => false} as unknown as BadCopies

@@ -1,5 +1,5 @@
 import {describe, expect, it} from 'vitest'
-import {runTask} from '../../../src/embedded/sim/task.ts'
+import {runTask} from '../../../src/broker/sim/task.ts'
 
 async function found(plant: string, seeds: number, text: RegExp): Promise<string | undefined> {
   for (let seed = 1; seed <= seeds; seed++) {

@@ -2,8 +2,8 @@ import {createHash} from 'node:crypto'
 import {availableParallelism} from 'node:os'
 import {afterAll, describe, expect, it} from 'vitest'
 import {programPath} from '../../../src/base/package-root.ts'
-import {Pool} from '../../../src/embedded/sim/pool.ts'
-import {runTask} from '../../../src/embedded/sim/task.ts'
+import {Pool} from '../../../src/broker/sim/pool.ts'
+import {runTask} from '../../../src/broker/sim/task.ts'
 import {sized} from '../../helpers/sized.ts'
 
 /** Each seed simulates 20 s. */

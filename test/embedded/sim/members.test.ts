@@ -1,11 +1,11 @@
 import {describe, expect, it} from 'vitest'
 import {METADATA_GROUP} from '../../../src/base/ids.ts'
-import {planted, plantOf} from '../../../src/embedded/plants/index.ts'
-import {scenarioNamed} from '../../../src/embedded/sim/aimed-scenarios.ts'
-import {generate} from '../../../src/embedded/sim/generate.ts'
-import {runSchedule} from '../../../src/embedded/sim/run.ts'
-import {MEMBERS} from '../../../src/embedded/sim/scenarios.ts'
-import {isOperation, type Schedule, type Scheduled} from '../../../src/embedded/sim/schedule.ts'
+import {planted, plantOf} from '../../../src/broker/plants/index.ts'
+import {scenarioNamed} from '../../../src/broker/sim/aimed-scenarios.ts'
+import {generate} from '../../../src/broker/sim/generate.ts'
+import {runSchedule} from '../../../src/broker/sim/run.ts'
+import {MEMBERS} from '../../../src/broker/sim/scenarios.ts'
+import {isOperation, type Schedule, type Scheduled} from '../../../src/broker/sim/schedule.ts'
 import {savedSchedule} from '../../helpers/saved-schedule.ts'
 
 const leader = {leaderOf: METADATA_GROUP}

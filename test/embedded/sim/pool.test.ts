@@ -2,7 +2,7 @@ import {mkdtempSync, rmSync, writeFileSync} from 'node:fs'
 import {tmpdir} from 'node:os'
 import {join} from 'node:path'
 import {afterAll, expect, it} from 'vitest'
-import {Pool} from '../../../src/embedded/sim/pool.ts'
+import {Pool} from '../../../src/broker/sim/pool.ts'
 
 const dir = mkdtempSync(join(tmpdir(), 'chronik-pool-'))
 afterAll(() => rmSync(dir, {recursive: true, force: true}))

@@ -1,7 +1,7 @@
 import {describe, expect, it} from 'vitest'
-import {forgottenRequests, type PlacementRequest, surplusReplicas} from '../../../src/embedded/sim/placements.ts'
-import {runSchedule} from '../../../src/embedded/sim/run.ts'
-import type {Schedule, Scheduled} from '../../../src/embedded/sim/schedule.ts'
+import {forgottenRequests, type PlacementRequest, surplusReplicas} from '../../../src/broker/sim/placements.ts'
+import {runSchedule} from '../../../src/broker/sim/run.ts'
+import type {Schedule, Scheduled} from '../../../src/broker/sim/schedule.ts'
 
 /** The replicas that orders/0 is given, one list after the other. */
 const ORDERS = {

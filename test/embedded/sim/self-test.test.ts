@@ -1,10 +1,10 @@
 import {availableParallelism} from 'node:os'
 import {expect, it, onTestFinished} from 'vitest'
 import {programPath} from '../../../src/base/package-root.ts'
-import {CONTROLS} from '../../../src/embedded/plants/controls.ts'
-import {PLANTS} from '../../../src/embedded/plants/index.ts'
-import {Pool} from '../../../src/embedded/sim/pool.ts'
-import {selfTest} from '../../../src/embedded/sim/self-test.ts'
+import {CONTROLS} from '../../../src/broker/plants/controls.ts'
+import {PLANTS} from '../../../src/broker/plants/index.ts'
+import {Pool} from '../../../src/broker/sim/pool.ts'
+import {selfTest} from '../../../src/broker/sim/self-test.ts'
 import {sized} from '../../helpers/sized.ts'
 
 /** At the large size, these are the options of `chronik sim --self-test`. */

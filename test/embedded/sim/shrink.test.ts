@@ -1,8 +1,8 @@
 import {describe, expect, it} from 'vitest'
-import {scenarioNamed} from '../../../src/embedded/sim/aimed-scenarios.ts'
-import {generate} from '../../../src/embedded/sim/generate.ts'
-import type {Schedule} from '../../../src/embedded/sim/schedule.ts'
-import {shrink} from '../../../src/embedded/sim/shrink.ts'
+import {scenarioNamed} from '../../../src/broker/sim/aimed-scenarios.ts'
+import {generate} from '../../../src/broker/sim/generate.ts'
+import type {Schedule} from '../../../src/broker/sim/schedule.ts'
+import {shrink} from '../../../src/broker/sim/shrink.ts'
 
 describe('shrinking', () => {
   it('shrink: only the entries that the failure needs are left, with the shortest times', async () => {

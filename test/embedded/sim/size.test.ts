@@ -1,10 +1,10 @@
 import {describe, expect, it} from 'vitest'
-import {planted, plantOf} from '../../../src/embedded/plants/index.ts'
-import {scenarioNamed} from '../../../src/embedded/sim/aimed-scenarios.ts'
-import {generate} from '../../../src/embedded/sim/generate.ts'
-import {runSchedule} from '../../../src/embedded/sim/run.ts'
-import type {Schedule} from '../../../src/embedded/sim/schedule.ts'
-import {MIXED_PERMILLE} from '../../../src/embedded/sim/size.ts'
+import {planted, plantOf} from '../../../src/broker/plants/index.ts'
+import {scenarioNamed} from '../../../src/broker/sim/aimed-scenarios.ts'
+import {generate} from '../../../src/broker/sim/generate.ts'
+import {runSchedule} from '../../../src/broker/sim/run.ts'
+import type {Schedule} from '../../../src/broker/sim/schedule.ts'
+import {MIXED_PERMILLE} from '../../../src/broker/sim/size.ts'
 
 const SEEDS = 600
 const drawn = Array.from({length: SEEDS}, (_, n) => generate({seed: n + 1}))

@@ -1,8 +1,8 @@
 import {expect, it} from 'vitest'
-import {generate} from '../../../src/embedded/sim/generate.ts'
-import {runSchedule} from '../../../src/embedded/sim/run.ts'
-import {DRAWN} from '../../../src/embedded/sim/scenarios.ts'
-import type {Scheduled} from '../../../src/embedded/sim/schedule.ts'
+import {generate} from '../../../src/broker/sim/generate.ts'
+import {runSchedule} from '../../../src/broker/sim/run.ts'
+import {DRAWN} from '../../../src/broker/sim/scenarios.ts'
+import type {Scheduled} from '../../../src/broker/sim/schedule.ts'
 
 const SLOW_MS = 200
 

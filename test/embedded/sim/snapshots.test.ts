@@ -1,6 +1,6 @@
 import {describe, expect, it} from 'vitest'
-import {runSchedule} from '../../../src/embedded/sim/run.ts'
-import type {Schedule, Scheduled} from '../../../src/embedded/sim/schedule.ts'
+import {runSchedule} from '../../../src/broker/sim/run.ts'
+import type {Schedule, Scheduled} from '../../../src/broker/sim/schedule.ts'
 
 /** Writes go on while node 3 is dead, and no topic keeps more than some kilobytes. */
 function retained(seed: number): Schedule {

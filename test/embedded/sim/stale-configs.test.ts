@@ -1,14 +1,14 @@
 import {expect, it} from 'vitest'
 import {METADATA_GROUP, type NodeId} from '../../../src/base/ids.ts'
-import {scenarioNamed} from '../../../src/embedded/sim/aimed-scenarios.ts'
-import {type Drill, type DrillContext, TIMED_OUT_MS} from '../../../src/embedded/sim/drills/drill.ts'
-import {generate} from '../../../src/embedded/sim/generate.ts'
-import {runSchedule} from '../../../src/embedded/sim/run.ts'
-import {TOPIC} from '../../../src/formats/kafka/config-resources.ts'
-import {KafkaError} from '../../../src/formats/kafka/errors.ts'
-import {CALLS} from '../../../src/workload/conformance/calls.ts'
-import {batchOf, Log} from '../../../src/workload/conformance/records.ts'
-import {untilRecovered} from '../../../src/workload/conformance/restart.ts'
+import {scenarioNamed} from '../../../src/broker/sim/aimed-scenarios.ts'
+import {type Drill, type DrillContext, TIMED_OUT_MS} from '../../../src/broker/sim/drills/drill.ts'
+import {generate} from '../../../src/broker/sim/generate.ts'
+import {runSchedule} from '../../../src/broker/sim/run.ts'
+import {TOPIC} from '../../../src/protocol/kafka/config-resources.ts'
+import {KafkaError} from '../../../src/protocol/kafka/errors.ts'
+import {CALLS} from '../../../src/workloads/conformance/calls.ts'
+import {batchOf, Log} from '../../../src/workloads/conformance/records.ts'
+import {untilRecovered} from '../../../src/workloads/conformance/restart.ts'
 
 const CHECK_MS = 100
 const RETENTION_MS = 3_000

@@ -1,10 +1,10 @@
 import {readFileSync} from 'node:fs'
 import {describe, expect, it} from 'vitest'
-import {planted, plantOf} from '../../../src/embedded/plants/index.ts'
-import {generate} from '../../../src/embedded/sim/generate.ts'
-import {runSchedule} from '../../../src/embedded/sim/run.ts'
-import {STARVED} from '../../../src/embedded/sim/scenarios.ts'
-import type {Schedule, Scheduled} from '../../../src/embedded/sim/schedule.ts'
+import {planted, plantOf} from '../../../src/broker/plants/index.ts'
+import {generate} from '../../../src/broker/sim/generate.ts'
+import {runSchedule} from '../../../src/broker/sim/run.ts'
+import {STARVED} from '../../../src/broker/sim/scenarios.ts'
+import type {Schedule, Scheduled} from '../../../src/broker/sim/schedule.ts'
 
 const drawn = generate({seed: 3, scenario: STARVED, forMs: 5_000})
 

@@ -1,14 +1,14 @@
 import {describe, expect, it} from 'vitest'
 import {EMPTY} from '../../../src/base/bytes.ts'
-import type {Group} from '../../../src/embedded/broker/group/group.ts'
-import {r10} from '../../../src/embedded/plants/r10-truncates-on-every-append.ts'
-import {emptyMessage} from '../../../src/embedded/raft/messages.ts'
-import {defaultRaftParts} from '../../../src/embedded/raft/parts.ts'
-import {type Message, MessageType, type RaftOptions} from '../../../src/embedded/raft/types.ts'
-import {CheckedMember} from '../../../src/embedded/sim/invariants/checked-member.ts'
-import {Probes} from '../../../src/embedded/sim/invariants/probes.ts'
-import {Requests} from '../../../src/embedded/sim/invariants/responses.ts'
-import {leftUndone} from '../../../src/embedded/sim/invariants/sleep.ts'
+import {r10} from '../../../src/broker/plants/r10-truncates-on-every-append.ts'
+import {emptyMessage} from '../../../src/broker/raft/messages.ts'
+import {defaultRaftParts} from '../../../src/broker/raft/parts.ts'
+import {type Message, MessageType, type RaftOptions} from '../../../src/broker/raft/types.ts'
+import type {Group} from '../../../src/broker/server/group/group.ts'
+import {CheckedMember} from '../../../src/broker/sim/invariants/checked-member.ts'
+import {Probes} from '../../../src/broker/sim/invariants/probes.ts'
+import {Requests} from '../../../src/broker/sim/invariants/responses.ts'
+import {leftUndone} from '../../../src/broker/sim/invariants/sleep.ts'
 import {
   type ProgressView,
   wrongAfterSnapshot,
@@ -17,8 +17,8 @@ import {
   wrongProbe,
   wrongProgress,
   wrongTerm,
-} from '../../../src/embedded/sim/invariants/steps.ts'
-import {type Entry, EntryType, NO_CONF_STATE} from '../../../src/formats/eraftpb.ts'
+} from '../../../src/broker/sim/invariants/steps.ts'
+import {type Entry, EntryType, NO_CONF_STATE} from '../../../src/protocol/wal/eraftpb.ts'
 import {CoreNode} from '../../helpers/raft-cores.ts'
 
 const {MsgApp, MsgAppResp, MsgHeartbeat, MsgHeartbeatResp, MsgPreVote, MsgPreVoteResp, MsgVote, MsgVoteResp} =

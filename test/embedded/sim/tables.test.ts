@@ -1,6 +1,6 @@
 import {describe, expect, it} from 'vitest'
-import {runTask} from '../../../src/embedded/sim/task.ts'
-import {lostValues, type Put} from '../../../src/judge/tables.ts'
+import {runTask} from '../../../src/broker/sim/task.ts'
+import {lostValues, type Put} from '../../../src/checks/tables.ts'
 
 let times = 0
 

@@ -1,13 +1,13 @@
 import {describe, expect, it} from 'vitest'
 import {concat} from '../../../src/base/bytes.ts'
 import {METADATA_GROUP, type Term} from '../../../src/base/ids.ts'
-import {RaftFrame} from '../../../src/embedded/broker/peers/frame.ts'
-import {emptyMessage} from '../../../src/embedded/raft/messages.ts'
-import {MessageType} from '../../../src/embedded/raft/types.ts'
-import {type InvariantsHost, Known} from '../../../src/embedded/sim/invariants/known.ts'
-import {ToPeers} from '../../../src/embedded/sim/invariants/to-peers.ts'
-import type {WalMirror} from '../../../src/embedded/sim/invariants/wal-mirror.ts'
-import type {Incarnation} from '../../../src/embedded/sim/machine.ts'
+import {emptyMessage} from '../../../src/broker/raft/messages.ts'
+import {MessageType} from '../../../src/broker/raft/types.ts'
+import {RaftFrame} from '../../../src/broker/server/peers/frame.ts'
+import {type InvariantsHost, Known} from '../../../src/broker/sim/invariants/known.ts'
+import {ToPeers} from '../../../src/broker/sim/invariants/to-peers.ts'
+import type {WalMirror} from '../../../src/broker/sim/invariants/wal-mirror.ts'
+import type {Incarnation} from '../../../src/broker/sim/machine.ts'
 
 /** What is found when n1 acknowledges entry 4 in term 2. It has synced this term, and entries of these terms. */
 function foundWith({entries, term}: {term: Term; entries: Term[]}): string[] {

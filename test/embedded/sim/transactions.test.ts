@@ -1,10 +1,10 @@
 import {describe, expect, it} from 'vitest'
 import {TRANSACTIONS_TOPIC} from '../../../src/base/ids.ts'
-import {defaultBrokerParts} from '../../../src/embedded/broker/parts.ts'
-import {runSchedule} from '../../../src/embedded/sim/run.ts'
-import type {Schedule, Scheduled} from '../../../src/embedded/sim/schedule.ts'
-import {readBatchHeader} from '../../../src/formats/record-batch.ts'
-import {tornTransactions} from '../../../src/judge/transactions.ts'
+import {defaultBrokerParts} from '../../../src/broker/server/parts.ts'
+import {runSchedule} from '../../../src/broker/sim/run.ts'
+import type {Schedule, Scheduled} from '../../../src/broker/sim/schedule.ts'
+import {tornTransactions} from '../../../src/checks/transactions.ts'
+import {readBatchHeader} from '../../../src/protocol/kafka/record-batch.ts'
 
 const FAULTS_MS = 5_000
 const SEEDS = [1, 2]

@@ -1,10 +1,10 @@
 import {describe, expect, it} from 'vitest'
 import {EMPTY, utf8} from '../../../src/base/bytes.ts'
-import {WalMirror} from '../../../src/embedded/sim/invariants/wal-mirror.ts'
-import {BatchEncoder} from '../../../src/embedded/wal/batch-encoder.ts'
-import {defaultWalParts} from '../../../src/embedded/wal/parts.ts'
-import {type Entry, EntryType} from '../../../src/formats/eraftpb.ts'
-import {DurableImage} from '../../../src/io/durable-image.ts'
+import {WalMirror} from '../../../src/broker/sim/invariants/wal-mirror.ts'
+import {BatchEncoder} from '../../../src/broker/wal/batch-encoder.ts'
+import {defaultWalParts} from '../../../src/broker/wal/parts.ts'
+import {DurableImage} from '../../../src/disk/power-loss/lossy/durable-image.ts'
+import {type Entry, EntryType} from '../../../src/protocol/wal/eraftpb.ts'
 
 const PATH = 'wal/orders/0/wal_0_0.log'
 

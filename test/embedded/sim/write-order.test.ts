@@ -1,10 +1,10 @@
 import {describe, expect, it} from 'vitest'
 import {utf8} from '../../../src/base/bytes.ts'
-import {type DiskCallName, type DiskOperation, SimDisk} from '../../../src/embedded/sim/disk.ts'
-import {outOfOrder, requestOutlivesRebuild} from '../../../src/embedded/sim/invariants/write-order.ts'
-import {Incarnation, type Machine} from '../../../src/embedded/sim/machine.ts'
-import {RESERVE_BYTES, RESERVE_FILE} from '../../../src/embedded/wal/reserve.ts'
-import {WalKind, walRecordSize, writeWalRecord} from '../../../src/formats/wal-record.ts'
+import {type DiskCallName, type DiskOperation, SimDisk} from '../../../src/broker/sim/disk.ts'
+import {outOfOrder, requestOutlivesRebuild} from '../../../src/broker/sim/invariants/write-order.ts'
+import {Incarnation, type Machine} from '../../../src/broker/sim/machine.ts'
+import {RESERVE_BYTES, RESERVE_FILE} from '../../../src/broker/wal/reserve.ts'
+import {WalKind, walRecordSize, writeWalRecord} from '../../../src/protocol/wal/wal-record.ts'
 
 const DIR = 'wal/orders/0'
 const segment = (number: number): string => `${DIR}/wal_0_${number}.log`

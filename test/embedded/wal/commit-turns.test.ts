@@ -1,5 +1,5 @@
 import {describe, expect, it, vi} from 'vitest'
-import {COMMIT_PROFILES, type CommitProfile, CommitTurns} from '../../../src/embedded/wal/commit-turns.ts'
+import {COMMIT_PROFILES, type CommitProfile, CommitTurns} from '../../../src/broker/wal/commit-turns.ts'
 import {FakeClock} from '../../helpers/fake-clock.ts'
 import {drained, MemoryDisk} from '../../helpers/memory-disk.ts'
 import {contents, entries, entry, LogLab, unit} from './log-lab.ts'

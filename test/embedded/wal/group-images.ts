@@ -1,15 +1,15 @@
 import {toHex, utf8} from '../../../src/base/bytes.ts'
-import {encodeBatchMark} from '../../../src/formats/batch-mark.ts'
+import type {ReadOnlyFiles} from '../../../src/base/io/ports.ts'
+import {encodeBatchMark} from '../../../src/protocol/wal/batch-mark.ts'
 import {
   encodeConfState,
   encodeEntry,
   encodeHardState,
   encodeSnapshotMetadata,
   type HardState,
-} from '../../../src/formats/eraftpb.ts'
-import {encodeSnapshotFile} from '../../../src/formats/snapshot-file.ts'
-import {type WalKind as Kind, WalKind, walRecordSize, writeWalRecord} from '../../../src/formats/wal-record.ts'
-import type {ReadOnlyFiles} from '../../../src/io/ports.ts'
+} from '../../../src/protocol/wal/eraftpb.ts'
+import {encodeSnapshotFile} from '../../../src/protocol/wal/snapshot-file.ts'
+import {type WalKind as Kind, WalKind, walRecordSize, writeWalRecord} from '../../../src/protocol/wal/wal-record.ts'
 import type {MemoryDisk} from '../../helpers/memory-disk.ts'
 
 /** Builds a group's directory byte by byte, with anything in it that a writer of these rules would not write. */

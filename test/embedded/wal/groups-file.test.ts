@@ -1,7 +1,7 @@
 import {describe, expect, it} from 'vitest'
 import {fromUtf8, toHex, utf8} from '../../../src/base/bytes.ts'
 import {SeededRandom} from '../../../src/base/random.ts'
-import {type GroupsFile, openGroupsFile} from '../../../src/embedded/wal/groups-file.ts'
+import {type GroupsFile, openGroupsFile} from '../../../src/broker/wal/groups-file.ts'
 import {drained, failure, MemoryDisk} from '../../helpers/memory-disk.ts'
 
 const FILE = 'groups.log'

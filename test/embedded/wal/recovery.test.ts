@@ -1,9 +1,9 @@
 import fc from 'fast-check'
 import {describe, expect, it} from 'vitest'
 import {SeededRandom} from '../../../src/base/random.ts'
-import {TailBudget} from '../../../src/embedded/wal/tail-cache.ts'
-import type {GroupLog} from '../../../src/embedded/wal/types.ts'
-import type {Entry, HardState} from '../../../src/formats/eraftpb.ts'
+import {TailBudget} from '../../../src/broker/wal/tail-cache.ts'
+import type {GroupLog} from '../../../src/broker/wal/types.ts'
+import type {Entry, HardState} from '../../../src/protocol/wal/eraftpb.ts'
 import {drained, failure, type MemoryDisk} from '../../helpers/memory-disk.ts'
 import {contents, DIR, entries, entry, LogLab, segment, unit} from './log-lab.ts'
 

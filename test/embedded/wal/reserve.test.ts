@@ -1,6 +1,6 @@
 import {describe, expect, it} from 'vitest'
-import {RESERVE_BYTES, RESERVE_FILE, ReserveFile, withReserve} from '../../../src/embedded/wal/reserve.ts'
-import type {Entry} from '../../../src/formats/eraftpb.ts'
+import {RESERVE_BYTES, RESERVE_FILE, ReserveFile, withReserve} from '../../../src/broker/wal/reserve.ts'
+import type {Entry} from '../../../src/protocol/wal/eraftpb.ts'
 import {drained, failure, MemoryDisk} from '../../helpers/memory-disk.ts'
 import {contents, entries, entry, LogLab, segment, unit} from './log-lab.ts'
 

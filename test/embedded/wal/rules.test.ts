@@ -4,7 +4,7 @@ import {byRecovery, logOptions} from '../../../scripts/conformance/by-recovery.t
 import {differences} from '../../../scripts/conformance/compare.ts'
 import type {Outcome} from '../../../scripts/conformance/image.ts'
 import {SeededRandom} from '../../../src/base/random.ts'
-import {decide, type Facts, RULES} from '../../../src/embedded/wal/rules.ts'
+import {decide, type Facts, RULES} from '../../../src/broker/wal/rules.ts'
 import {MemoryDisk} from '../../helpers/memory-disk.ts'
 import {sized} from '../../helpers/sized.ts'
 import {DIR, LOG_ID, listing, SegmentImage, segmentPath, snapshotBytes, snapshotPath, viewOf} from './group-images.ts'

@@ -1,5 +1,5 @@
 import {expect, it} from 'vitest'
-import {SegmentChecks} from '../../../src/embedded/wal/segment-checks.ts'
+import {SegmentChecks} from '../../../src/broker/wal/segment-checks.ts'
 import {drained, ManualClock} from '../../helpers/memory-disk.ts'
 
 it('segment checks: they run one after the other, however many wait', async () => {

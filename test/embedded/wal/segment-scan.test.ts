@@ -1,7 +1,7 @@
 import {crc32} from 'node:zlib'
 import {expect, it} from 'vitest'
-import {defaultWalParts} from '../../../src/embedded/wal/parts.ts'
-import {scanSegment} from '../../../src/embedded/wal/segment-scan.ts'
+import {defaultWalParts} from '../../../src/broker/wal/parts.ts'
+import {scanSegment} from '../../../src/broker/wal/segment-scan.ts'
 import {entry, LogLab, segment, unit} from './log-lab.ts'
 
 it('a scan finds batches that cross the end of its window or exceed it, and the checksum of all', async () => {

@@ -1,8 +1,8 @@
 import {describe, expect, it} from 'vitest'
 import {utf8} from '../../../src/base/bytes.ts'
-import {SegmentChecks} from '../../../src/embedded/wal/segment-checks.ts'
-import type {GroupLog} from '../../../src/embedded/wal/types.ts'
-import {decodeSidecar, type SegmentState} from '../../../src/formats/sidecar.ts'
+import {SegmentChecks} from '../../../src/broker/wal/segment-checks.ts'
+import type {GroupLog} from '../../../src/broker/wal/types.ts'
+import {decodeSidecar, type SegmentState} from '../../../src/protocol/wal/sidecar.ts'
 import {drained, failure, type ManualClock, type MemoryDisk} from '../../helpers/memory-disk.ts'
 import {contents, DIR, entries, LogLab, segment, unit} from './log-lab.ts'
 

@@ -3,9 +3,9 @@ import {appendFileSync, mkdirSync, mkdtempSync, rmSync, statfsSync} from 'node:f
 import {tmpdir} from 'node:os'
 import {join} from 'node:path'
 import {afterAll, describe, expect, it} from 'vitest'
-import {NodeDisk} from '../../../src/embedded/io/node/disk.ts'
-import {ReserveFile} from '../../../src/embedded/wal/reserve.ts'
-import {nodeClock} from '../../../src/io/node/clock.ts'
+import {nodeClock} from '../../../src/base/io/node/clock.ts'
+import {NodeDisk} from '../../../src/broker/io/node/disk.ts'
+import {ReserveFile} from '../../../src/broker/wal/reserve.ts'
 import type {MemoryDisk} from '../../helpers/memory-disk.ts'
 import {entries, entry, LogLab, unit} from './log-lab.ts'
 

@@ -1,7 +1,7 @@
 import {describe, expect, it} from 'vitest'
 import {utf8} from '../../../src/base/bytes.ts'
-import type {WriteUnit} from '../../../src/embedded/wal/types.ts'
-import type {Snapshot} from '../../../src/formats/eraftpb.ts'
+import type {WriteUnit} from '../../../src/broker/wal/types.ts'
+import type {Snapshot} from '../../../src/protocol/wal/eraftpb.ts'
 import {drained, failure} from '../../helpers/memory-disk.ts'
 import {contents, DIR, entries, LogLab, segment, unit} from './log-lab.ts'
 

@@ -1,6 +1,6 @@
 import {expect, test} from 'vitest'
-import {TailBudget, TailCache} from '../../../src/embedded/wal/tail-cache.ts'
-import type {Entry} from '../../../src/formats/eraftpb.ts'
+import {TailBudget, TailCache} from '../../../src/broker/wal/tail-cache.ts'
+import type {Entry} from '../../../src/protocol/wal/eraftpb.ts'
 
 const MORE = Number.MAX_SAFE_INTEGER
 

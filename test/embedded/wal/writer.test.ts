@@ -1,7 +1,7 @@
 import {describe, expect, it} from 'vitest'
-import {COMMIT_PROFILES, CommitTurns} from '../../../src/embedded/wal/commit-turns.ts'
-import {TailBudget} from '../../../src/embedded/wal/tail-cache.ts'
-import {scanWalRecord, WalKind} from '../../../src/formats/wal-record.ts'
+import {COMMIT_PROFILES, CommitTurns} from '../../../src/broker/wal/commit-turns.ts'
+import {TailBudget} from '../../../src/broker/wal/tail-cache.ts'
+import {scanWalRecord, WalKind} from '../../../src/protocol/wal/wal-record.ts'
 import {drained, failure} from '../../helpers/memory-disk.ts'
 import {contents, entries, entry, LogLab, segment, unit} from './log-lab.ts'
 

@@ -11,7 +11,7 @@ import {apiOf} from '../../../src/engines/etcd/calls/descriptor.ts'
 import {callsOf} from '../../../src/engines/etcd/calls/methods.ts'
 import * as gateway from '../../../src/engines/etcd/calls/session.ts'
 import {compactsItself, settingsOf} from '../../../src/engines/etcd/calls/settings.ts'
-import {ProtobufWriter} from '../../../src/formats/protobuf.ts'
+import {ProtobufWriter} from '../../../src/protocol/protobuf.ts'
 
 function encoded(...fields: Array<[number, string | number | Uint8Array]>): Uint8Array {
   const writer = new ProtobufWriter()

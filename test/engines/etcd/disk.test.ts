@@ -10,7 +10,7 @@ import {etcd} from '../../../src/engines/built-in.ts'
 import {diskReaderOf} from '../../../src/engines/disk-reader.ts'
 import {numberedName} from '../../../src/engines/etcd/disk/layout.ts'
 import {engineOfFiles} from '../../../src/engines/index.ts'
-import {ProtobufWriter} from '../../../src/formats/protobuf.ts'
+import {ProtobufWriter} from '../../../src/protocol/protobuf.ts'
 import {Home, projectRoot} from '../../helpers/chronik.ts'
 import {DAMAGE, MemberFiles} from './damage.ts'
 

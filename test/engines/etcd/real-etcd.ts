@@ -1,9 +1,9 @@
 // A single etcd member, without a cluster of chronik.
 import {setTimeout as delay} from 'node:timers/promises'
 import {execa} from 'execa'
+import {freePorts} from '../../../src/cluster/supervisor/files/ports.ts'
 import {call} from '../../../src/engines/etcd/http.ts'
 import {SEGMENT_BYTES_VARIABLE} from '../../../src/engines/etcd/program.ts'
-import {freePorts} from '../../../src/supervisor/files/ports.ts'
 
 export type Send = (method: string, body: object) => Promise<unknown>
 

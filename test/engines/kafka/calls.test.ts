@@ -9,13 +9,13 @@ import * as protocol from '../../../src/engines/kafka/calls/protocol.ts'
 import {make, nothingLearned} from '../../../src/engines/kafka/calls/requests.ts'
 import {errorIn, type Session} from '../../../src/engines/kafka/calls/session.ts'
 import {batchesIn, normalized} from '../../../src/engines/kafka/calls/state.ts'
-import {BROKER, TOPIC} from '../../../src/formats/kafka/config-resources.ts'
-import {API_CODECS} from '../../../src/formats/kafka/generated/apis.ts'
-import {WireReader, WireWriter} from '../../../src/formats/kafka/wire.ts'
-import {checkBatch, iterateRecords} from '../../../src/formats/record-batch.ts'
-import {simplificationsOf} from '../../../src/restart/arguments.ts'
+import {BROKER, TOPIC} from '../../../src/protocol/kafka/config-resources.ts'
+import {API_CODECS} from '../../../src/protocol/kafka/generated/apis.ts'
+import {checkBatch, iterateRecords} from '../../../src/protocol/kafka/record-batch.ts'
+import {WireReader, WireWriter} from '../../../src/protocol/kafka/wire.ts'
+import {simplificationsOf} from '../../../src/search/restart/arguments.ts'
 
-const FOLDER = new URL('../../../src/formats/kafka/schemas/', import.meta.url)
+const FOLDER = new URL('../../../src/protocol/kafka/schemas/', import.meta.url)
 const schemas: protocol.Schemas = {}
 const versions: Session['versions'] = {}
 for (const file of readdirSync(FOLDER).filter(name => /(Request|Response)\.json$/.test(name))) {

@@ -1,14 +1,14 @@
 import {fileURLToPath} from 'node:url'
 import {describe, expect, it} from 'vitest'
 import {redactedPair} from '../../../src/base/secrets.ts'
+import type {ClusterSpec} from '../../../src/cluster/supervisor/files/spec.ts'
+import {otherOption} from '../../../src/cluster/supervisor/files/stored-options.ts'
 import {requireKnown, settingNotes} from '../../../src/engines/broker-settings.ts'
 import {kafka} from '../../../src/engines/built-in.ts'
 import {chooseEngine, resolveEngine} from '../../../src/engines/index.ts'
 import {configure} from '../../../src/engines/kafka/configure.ts'
 import {configuredEngine} from '../../../src/engines/settings.ts'
-import {lacksOfSettings, unsafeSettings} from '../../../src/runner/settings-in-force.ts'
-import type {ClusterSpec} from '../../../src/supervisor/files/spec.ts'
-import {otherOption} from '../../../src/supervisor/files/stored-options.ts'
+import {lacksOfSettings, unsafeSettings} from '../../../src/run/settings-in-force.ts'
 import {read} from '../deployment/read.ts'
 
 describe('NAME@VERSION', () => {

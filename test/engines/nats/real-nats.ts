@@ -6,11 +6,11 @@ import {type JetStreamManager, jetstreamManager} from '@nats-io/jetstream'
 import {connect} from '@nats-io/transport-node'
 import {execa} from 'execa'
 import {vi} from 'vitest'
+import {freePorts} from '../../../src/cluster/supervisor/files/ports.ts'
 import type {EngineNode, RecoveredLog} from '../../../src/engines/api.ts'
 import {readAlone} from '../../../src/engines/nats/alone.ts'
 import {clusterName} from '../../../src/engines/nats/names.ts'
 import {streamsOf} from '../../../src/engines/nats/state.ts'
-import {freePorts} from '../../../src/supervisor/files/ports.ts'
 import type {Directories} from '../../helpers/damage-cases.ts'
 
 const [HOST, CLUSTER_ID] = ['127.0.0.1', 'damage']

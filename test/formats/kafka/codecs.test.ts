@@ -1,5 +1,5 @@
 import {describe, expect, it} from 'vitest'
-import {allCodecs, type Decompress, Oversized} from '../../../src/formats/kafka/codecs.ts'
+import {allCodecs, type Decompress, Oversized} from '../../../src/protocol/kafka/codecs.ts'
 import {PACK} from '../../helpers/compressed-batch.ts'
 
 const codecs = await allCodecs()

@@ -1,5 +1,5 @@
 import {describe, expect, it} from 'vitest'
-import {WireError, WireReader, WireWriter} from '../../../src/formats/kafka/wire.ts'
+import {WireError, WireReader, WireWriter} from '../../../src/protocol/kafka/wire.ts'
 import {APIS, type ApiName} from '../../helpers/kafka-apis.ts'
 
 function written(write: (w: WireWriter) => void): Uint8Array {

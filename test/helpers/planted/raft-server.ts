@@ -2,7 +2,7 @@
 import {writeFileSync} from 'node:fs'
 import {join} from 'node:path'
 import {expect} from 'vitest'
-import type {Harm, RaftEvent} from '../../../src/contracts/crash-search.ts'
+import type {Harm, RaftEvent} from '../../../src/base/contracts/crash-search.ts'
 import {type Home, projectRoot} from '../chronik.ts'
 import {verifyIn} from '../crash-points.ts'
 

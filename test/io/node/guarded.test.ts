@@ -2,8 +2,8 @@ import {type ChildProcess, spawn} from 'node:child_process'
 import {once} from 'node:events'
 import type {Writable} from 'node:stream'
 import {afterEach, describe, expect, it} from 'vitest'
-import {GUARD_DISMISSED, guarded} from '../../../src/io/node/guarded.ts'
-import {newMark} from '../../../src/io/node/process-mark.ts'
+import {GUARD_DISMISSED, guarded} from '../../../src/base/io/node/guarded.ts'
+import {newMark} from '../../../src/base/io/node/process-mark.ts'
 
 let child: ChildProcess | undefined
 

@@ -1,7 +1,7 @@
 import {readFileSync} from 'node:fs'
 import {join} from 'node:path'
 import {expect, it} from 'vitest'
-import {kernelPages} from '../../../src/io/node/kernel-text.ts'
+import {kernelPages} from '../../../src/base/io/node/kernel-text.ts'
 import {projectRoot} from '../../helpers/chronik.ts'
 
 it('the pages of a file have all its lines, and split none', () => {

@@ -2,7 +2,7 @@ import {existsSync, mkdtempSync, realpathSync, rmSync, statSync, symlinkSync, wr
 import {tmpdir} from 'node:os'
 import {join} from 'node:path'
 import {afterEach, beforeEach, describe, expect, it} from 'vitest'
-import {makeFolder, makeTemporaryFolder} from '../../../src/io/node/make-folder.ts'
+import {makeFolder, makeTemporaryFolder} from '../../../src/base/io/node/make-folder.ts'
 
 let root: string
 beforeEach(() => {

@@ -3,7 +3,7 @@ import {join} from 'node:path'
 import {expect, it} from 'vitest'
 import {sha256Hex} from '../../../src/base/hash.ts'
 import {packageRoot} from '../../../src/base/package-root.ts'
-import {LIBRARY_SOURCES} from '../../../src/crash/tracer/library.ts'
+import {LIBRARY_SOURCES} from '../../../src/disk/tracer/library.ts'
 
 it.each([
   {folder: 'native', recursive: false},

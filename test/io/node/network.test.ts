@@ -1,8 +1,8 @@
 import {randomBytes} from 'node:crypto'
 import net from 'node:net'
 import {afterEach, describe, expect, it, vi} from 'vitest'
-import {nodeNetwork} from '../../../src/io/node/network.ts'
-import type {Address, Listener} from '../../../src/io/ports.ts'
+import {nodeNetwork} from '../../../src/base/io/node/network.ts'
+import type {Address, Listener} from '../../../src/base/io/ports.ts'
 import {until} from '../../helpers/nodes.ts'
 
 const ANY = {host: '127.0.0.1', port: 0}

@@ -3,7 +3,7 @@ import {mkdtempSync, rmSync, symlinkSync} from 'node:fs'
 import {tmpdir} from 'node:os'
 import {delimiter, join} from 'node:path'
 import {expect, it, onTestFinished, vi} from 'vitest'
-import {executable, isProgram} from '../../../src/io/node/on-path.ts'
+import {executable, isProgram} from '../../../src/base/io/node/on-path.ts'
 
 function loopOfLinks(): string {
   const dir = mkdtempSync(join(tmpdir(), 'chronik-path-'))

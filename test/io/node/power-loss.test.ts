@@ -2,14 +2,14 @@ import {cpSync, existsSync, mkdtempSync, readdirSync, readFileSync, realpathSync
 import {tmpdir} from 'node:os'
 import {join} from 'node:path'
 import {afterEach, beforeEach, describe, expect, it} from 'vitest'
+import {nodeClock} from '../../../src/base/io/node/clock.ts'
+import type {DiskFile} from '../../../src/base/io/ports.ts'
 import {SeededRandom} from '../../../src/base/random.ts'
-import {FaultyDisk} from '../../../src/embedded/io/faulty-disk.ts'
-import {NodeDisk} from '../../../src/embedded/io/node/disk.ts'
-import {LossyDisk} from '../../../src/embedded/io/node/lossy-disk.ts'
-import {SECTOR} from '../../../src/io/durable-image.ts'
-import {nodeClock} from '../../../src/io/node/clock.ts'
-import {cutPower, type PowerLoss} from '../../../src/io/node/power-loss.ts'
-import type {DiskFile} from '../../../src/io/ports.ts'
+import {FaultyDisk} from '../../../src/broker/io/faulty-disk.ts'
+import {NodeDisk} from '../../../src/broker/io/node/disk.ts'
+import {LossyDisk} from '../../../src/broker/io/node/lossy-disk.ts'
+import {SECTOR} from '../../../src/disk/power-loss/lossy/durable-image.ts'
+import {cutPower, type PowerLoss} from '../../../src/disk/power-loss/lossy/power-loss.ts'
 
 let base: string
 beforeEach(() => {

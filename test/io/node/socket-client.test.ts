@@ -3,7 +3,7 @@ import net from 'node:net'
 import {tmpdir} from 'node:os'
 import {join} from 'node:path'
 import {afterEach, beforeEach, describe, expect, it} from 'vitest'
-import {SocketClient} from '../../../src/io/node/socket-client.ts'
+import {SocketClient} from '../../../src/base/io/node/socket-client.ts'
 
 let dir: string
 let server: net.Server

@@ -3,7 +3,7 @@ import {syncBuiltinESMExports} from 'node:module'
 import {tmpdir} from 'node:os'
 import {join} from 'node:path'
 import {afterEach, beforeEach, expect, it, vi} from 'vitest'
-import {readSideLog, SideLog} from '../../../src/io/node/unsynced.ts'
+import {readSideLog, SideLog} from '../../../src/disk/power-loss/lossy/unsynced.ts'
 
 let dir: string
 beforeEach(() => {

@@ -1,7 +1,7 @@
 import {describe, expect, it} from 'vitest'
-import type {Operation} from '../../../src/judge/evidence.ts'
-import {Anomalies} from '../../../src/judge/history/anomaly.ts'
-import {type AnomalyKind, readHistory} from '../../../src/judge/history.ts'
+import type {Operation} from '../../../src/checks/evidence.ts'
+import {Anomalies} from '../../../src/checks/history/anomaly.ts'
+import {type AnomalyKind, readHistory} from '../../../src/checks/history.ts'
 import {Book} from '../evidence.ts'
 
 const three = {0: 'a', 1: 'b', 2: 'c'}

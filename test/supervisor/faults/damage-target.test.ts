@@ -1,10 +1,10 @@
 import {cpSync, mkdirSync, mkdtempSync, symlinkSync, writeFileSync} from 'node:fs'
 import {join, relative} from 'node:path'
 import {afterAll, expect, it} from 'vitest'
-import type {DamageTarget} from '../../../src/contracts/damage.ts'
+import type {DamageTarget} from '../../../src/base/contracts/damage.ts'
+import {damageFile} from '../../../src/cluster/supervisor/faults/damage-file.ts'
+import {chooseFile} from '../../../src/cluster/supervisor/faults/damage-target.ts'
 import {ownDiskReader} from '../../../src/engines/index.ts'
-import {damageFile} from '../../../src/supervisor/faults/damage-file.ts'
-import {chooseFile} from '../../../src/supervisor/faults/damage-target.ts'
 import {Home, projectRoot} from '../../helpers/chronik.ts'
 
 const FIXTURES = {etcd: 'etcd', nats: 'nats/store', kafka: 'kafka/static/n1'}

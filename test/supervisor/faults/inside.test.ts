@@ -3,10 +3,10 @@ import {tmpdir} from 'node:os'
 import {join} from 'node:path'
 import {afterEach, beforeEach, expect, it} from 'vitest'
 import type {NodeId} from '../../../src/base/ids.ts'
-import {InsideFaults} from '../../../src/supervisor/faults/inside.ts'
-import {FaultList} from '../../../src/supervisor/faults/list.ts'
-import {Journal} from '../../../src/supervisor/journal.ts'
-import type {NodeHandle} from '../../../src/supervisor/processes/node-handle.ts'
+import {InsideFaults} from '../../../src/cluster/supervisor/faults/inside.ts'
+import {FaultList} from '../../../src/cluster/supervisor/faults/list.ts'
+import {Journal} from '../../../src/cluster/supervisor/journal.ts'
+import type {NodeHandle} from '../../../src/cluster/supervisor/processes/node-handle.ts'
 
 let dir: string
 let list: FaultList

@@ -2,9 +2,9 @@ import {existsSync, mkdtempSync, readFileSync, realpathSync, rmSync, writeFileSy
 import {tmpdir} from 'node:os'
 import {join} from 'node:path'
 import {afterEach, beforeEach, describe, expect, it} from 'vitest'
-import type {Action} from '../../../src/faults/catalogue.ts'
-import {FaultList, forgetLeftFaults, leftFaults} from '../../../src/supervisor/faults/list.ts'
-import {Journal} from '../../../src/supervisor/journal.ts'
+import type {Action} from '../../../src/cluster/faults/catalogue.ts'
+import {FaultList, forgetLeftFaults, leftFaults} from '../../../src/cluster/supervisor/faults/list.ts'
+import {Journal} from '../../../src/cluster/supervisor/journal.ts'
 import {until} from '../../helpers/nodes.ts'
 
 const me = {name: 'test', pid: 7}

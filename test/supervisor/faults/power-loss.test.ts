@@ -2,14 +2,14 @@ import {existsSync, mkdirSync, mkdtempSync, readFileSync, realpathSync, rmSync} 
 import {tmpdir} from 'node:os'
 import {join} from 'node:path'
 import {afterEach, beforeEach, describe, expect, it} from 'vitest'
-import {describeFact} from '../../../src/contracts/describe-facts.ts'
-import {describeRemoved, removedBy} from '../../../src/contracts/power-loss.ts'
-import {NodeDisk} from '../../../src/embedded/io/node/disk.ts'
-import {LossyDisk} from '../../../src/embedded/io/node/lossy-disk.ts'
-import {losePower, mustBeLossy, requireModel} from '../../../src/supervisor/faults/power-loss.ts'
-import type {ClusterSpec} from '../../../src/supervisor/files/spec.ts'
-import {Journal} from '../../../src/supervisor/journal.ts'
-import type {NodeHandle} from '../../../src/supervisor/processes/node-handle.ts'
+import {describeFact} from '../../../src/base/contracts/describe-facts.ts'
+import {describeRemoved, removedBy} from '../../../src/base/contracts/power-loss.ts'
+import {NodeDisk} from '../../../src/broker/io/node/disk.ts'
+import {LossyDisk} from '../../../src/broker/io/node/lossy-disk.ts'
+import {losePower, mustBeLossy, requireModel} from '../../../src/cluster/supervisor/faults/power-loss.ts'
+import type {ClusterSpec} from '../../../src/cluster/supervisor/files/spec.ts'
+import {Journal} from '../../../src/cluster/supervisor/journal.ts'
+import type {NodeHandle} from '../../../src/cluster/supervisor/processes/node-handle.ts'
 
 const BY = {name: 'chronik kill', pid: 7}
 let dir: string

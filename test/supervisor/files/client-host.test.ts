@@ -2,17 +2,17 @@ import {once} from 'node:events'
 import net from 'node:net'
 import {Kafka, logLevel} from 'kafkajs'
 import {expect, it, onTestFinished} from 'vitest'
-import type {Definition} from '../../../src/engines/defined/definition.ts'
-import {nodeOf} from '../../../src/engines/defined/node.ts'
-import {engineOf} from '../../../src/engines/index.ts'
-import {startCluster} from '../../../src/library/index.ts'
+import {startCluster} from '../../../src/cluster/library/index.ts'
 import {
   checkClientHost,
   exposureWarning,
   requestedHost,
   withRequestedHost,
-} from '../../../src/supervisor/files/client-host.ts'
-import {newSpec, nodeConfigs, type SpecRequest} from '../../../src/supervisor/files/plan.ts'
+} from '../../../src/cluster/supervisor/files/client-host.ts'
+import {newSpec, nodeConfigs, type SpecRequest} from '../../../src/cluster/supervisor/files/plan.ts'
+import type {Definition} from '../../../src/engines/defined/definition.ts'
+import {nodeOf} from '../../../src/engines/defined/node.ts'
+import {engineOf} from '../../../src/engines/index.ts'
 
 const host = '127.0.0.2'
 const specOf = async (more: Partial<SpecRequest>) =>

@@ -13,13 +13,13 @@ import {
 import {tmpdir} from 'node:os'
 import {join} from 'node:path'
 import {afterEach, beforeEach, describe, expect, it} from 'vitest'
-import {folderId} from '../../../src/supervisor/files/folder-id.ts'
-import {lockHolder, takeLock} from '../../../src/supervisor/files/lock.ts'
-import {create, newSpec} from '../../../src/supervisor/files/plan.ts'
-import {takeOver} from '../../../src/supervisor/files/take-over.ts'
-import {isAlive, type ProcessId, startTimeOf} from '../../../src/supervisor/processes/process-id.ts'
-import {endLeftOvers, listedProcesses, ProcessList} from '../../../src/supervisor/processes/process-list.ts'
-import {readCluster} from '../../../src/supervisor/registry.ts'
+import {folderId} from '../../../src/cluster/supervisor/files/folder-id.ts'
+import {lockHolder, takeLock} from '../../../src/cluster/supervisor/files/lock.ts'
+import {create, newSpec} from '../../../src/cluster/supervisor/files/plan.ts'
+import {takeOver} from '../../../src/cluster/supervisor/files/take-over.ts'
+import {isAlive, type ProcessId, startTimeOf} from '../../../src/cluster/supervisor/processes/process-id.ts'
+import {endLeftOvers, listedProcesses, ProcessList} from '../../../src/cluster/supervisor/processes/process-list.ts'
+import {readCluster} from '../../../src/cluster/supervisor/registry.ts'
 
 let root: string
 let a: string

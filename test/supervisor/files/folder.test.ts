@@ -15,10 +15,10 @@ import net from 'node:net'
 import {tmpdir} from 'node:os'
 import {dirname, join} from 'node:path'
 import {afterEach, beforeEach, describe, expect, it, vi} from 'vitest'
-import {ownFolder, removeSockets, socketFolder, whyNotDeleted} from '../../../src/supervisor/files/folder.ts'
-import {checkFolders, create, newSpec} from '../../../src/supervisor/files/plan.ts'
-import {removeCluster} from '../../../src/supervisor/files/remove.ts'
-import {type ClusterSpec, readSpec} from '../../../src/supervisor/files/spec.ts'
+import {ownFolder, removeSockets, socketFolder, whyNotDeleted} from '../../../src/cluster/supervisor/files/folder.ts'
+import {checkFolders, create, newSpec} from '../../../src/cluster/supervisor/files/plan.ts'
+import {removeCluster} from '../../../src/cluster/supervisor/files/remove.ts'
+import {type ClusterSpec, readSpec} from '../../../src/cluster/supervisor/files/spec.ts'
 
 let root: string
 beforeEach(() => {

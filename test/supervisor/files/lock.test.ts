@@ -5,7 +5,7 @@ import {dirname, join} from 'node:path'
 import {fileURLToPath} from 'node:url'
 import {build} from 'esbuild'
 import {afterAll, beforeAll, describe, expect, it} from 'vitest'
-import {turnAfter} from '../../../src/supervisor/files/lock.ts'
+import {turnAfter} from '../../../src/cluster/supervisor/files/lock.ts'
 import {outcome} from '../../helpers/chronik.ts'
 import {sized} from '../../helpers/sized.ts'
 
@@ -29,7 +29,7 @@ describe('lock', {timeout: 120_000}, () => {
 
   beforeAll(async () => {
     await build({
-      entryPoints: [join(root, 'src/supervisor/files/lock.ts')],
+      entryPoints: [join(root, 'src/cluster/supervisor/files/lock.ts')],
       outfile: join(dir, 'lock.mjs'),
       bundle: true,
       platform: 'node',

@@ -2,10 +2,10 @@ import {mkdirSync, mkdtempSync, realpathSync, rmSync, writeFileSync} from 'node:
 import {tmpdir} from 'node:os'
 import {join} from 'node:path'
 import {afterEach, beforeEach, expect, it} from 'vitest'
-import {nameEmptyDisk} from '../../../src/supervisor/files/node-folder.ts'
-import {clusterOf} from '../../../src/supervisor/files/remove.ts'
-import type {ClusterSpec} from '../../../src/supervisor/files/spec.ts'
-import {Journal} from '../../../src/supervisor/journal.ts'
+import {nameEmptyDisk} from '../../../src/cluster/supervisor/files/node-folder.ts'
+import {clusterOf} from '../../../src/cluster/supervisor/files/remove.ts'
+import type {ClusterSpec} from '../../../src/cluster/supervisor/files/spec.ts'
+import {Journal} from '../../../src/cluster/supervisor/journal.ts'
 
 let dir: string
 beforeEach(() => {

@@ -3,10 +3,16 @@ import net from 'node:net'
 import {tmpdir} from 'node:os'
 import {join} from 'node:path'
 import {afterEach, describe, expect, it, vi} from 'vitest'
-import {newSpec} from '../../../src/supervisor/files/plan.ts'
-import {claimPorts, freePorts, needPorts, newPorts, portsOfNewNode} from '../../../src/supervisor/files/ports.ts'
-import {type ClusterSpec, readSpec} from '../../../src/supervisor/files/spec.ts'
-import {portOwner} from '../../../src/supervisor/processes/port-owner.ts'
+import {newSpec} from '../../../src/cluster/supervisor/files/plan.ts'
+import {
+  claimPorts,
+  freePorts,
+  needPorts,
+  newPorts,
+  portsOfNewNode,
+} from '../../../src/cluster/supervisor/files/ports.ts'
+import {type ClusterSpec, readSpec} from '../../../src/cluster/supervisor/files/spec.ts'
+import {portOwner} from '../../../src/cluster/supervisor/processes/port-owner.ts'
 
 const servers: net.Server[] = []
 afterEach(async () => {

@@ -2,7 +2,7 @@ import {mkdtempSync, rmSync, writeFileSync} from 'node:fs'
 import {tmpdir} from 'node:os'
 import {join} from 'node:path'
 import {afterAll, expect, it} from 'vitest'
-import {type ClusterSpec, readSpec, specPath} from '../../../src/supervisor/files/spec.ts'
+import {type ClusterSpec, readSpec, specPath} from '../../../src/cluster/supervisor/files/spec.ts'
 
 const dir = mkdtempSync(join(tmpdir(), 'chronik-spec-'))
 afterAll(() => rmSync(dir, {recursive: true}))

@@ -1,5 +1,5 @@
 import {expect, it} from 'vitest'
-import {type Traffic, unaffected} from '../../../src/supervisor/links/bypasses.ts'
+import {type Traffic, unaffected} from '../../../src/cluster/supervisor/links/bypasses.ts'
 
 const ports = [
   {node: 2, name: 'client', port: 2_000, hasProxy: true},

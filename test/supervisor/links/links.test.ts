@@ -6,10 +6,10 @@ import {tmpdir} from 'node:os'
 import {join} from 'node:path'
 import {text} from 'node:stream/consumers'
 import {expect, it, onTestFinished} from 'vitest'
+import type {NodeConfig} from '../../../src/base/contracts/node-config.ts'
 import {SeededRandom} from '../../../src/base/random.ts'
-import type {NodeConfig} from '../../../src/contracts/node-config.ts'
-import {freePorts} from '../../../src/supervisor/files/ports.ts'
-import {Links} from '../../../src/supervisor/links/links.ts'
+import {freePorts} from '../../../src/cluster/supervisor/files/ports.ts'
+import {Links} from '../../../src/cluster/supervisor/links/links.ts'
 
 it('a link whose responses are blocked names that fault, so healing another does not wait for it', async () => {
   const [a, b, c, d] = (await freePorts(4)).map(port => ({host: '127.0.0.1', port}))

@@ -5,8 +5,8 @@ import {tmpdir} from 'node:os'
 import {join} from 'node:path'
 import {afterEach, beforeEach, describe, expect, it} from 'vitest'
 import {SeededRandom} from '../../../src/base/random.ts'
-import {type Entrance, OwnAddress, type Place} from '../../../src/supervisor/links/listener.ts'
-import {Relay} from '../../../src/supervisor/links/relay.ts'
+import {type Entrance, OwnAddress, type Place} from '../../../src/cluster/supervisor/links/listener.ts'
+import {Relay} from '../../../src/cluster/supervisor/links/relay.ts'
 import {until} from '../../helpers/nodes.ts'
 
 /** One end of a connection, and what it has heard. */

@@ -1,8 +1,8 @@
 import {existsSync, readdirSync, rmSync} from 'node:fs'
 import {join} from 'node:path'
 import {describe, expect, it, onTestFinished} from 'vitest'
-import {rolesOf} from '../../../src/contracts/layout.ts'
-import {readSpec} from '../../../src/supervisor/files/spec.ts'
+import {rolesOf} from '../../../src/base/contracts/layout.ts'
+import {readSpec} from '../../../src/cluster/supervisor/files/spec.ts'
 import {FakeCluster} from './fake-cluster.ts'
 
 async function clusterOf(...args: Parameters<typeof FakeCluster.of>): Promise<FakeCluster> {

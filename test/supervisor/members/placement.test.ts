@@ -1,6 +1,6 @@
 import {expect, it} from 'vitest'
-import type {PartitionState} from '../../../src/contracts/node-state.ts'
-import {placementsOf, type Report} from '../../../src/supervisor/members/placement.ts'
+import type {PartitionState} from '../../../src/base/contracts/node-state.ts'
+import {placementsOf, type Report} from '../../../src/cluster/supervisor/members/placement.ts'
 
 function report(node: number, state: Partial<PartitionState>): Report {
   const replicas = state.replicas ?? [1, 2, 3]

@@ -1,5 +1,5 @@
 import {expect, it} from 'vitest'
-import {isCrash} from '../../../src/supervisor/processes/crash.ts'
+import {isCrash} from '../../../src/cluster/supervisor/processes/crash.ts'
 
 const TRACEBACK = 'Traceback (most recent call last):\n  File "a.py", line 1\n'
 const RUST = "thread 'main' panicked at src/wal.rs:4:9:\n"

@@ -1,8 +1,8 @@
 import {afterEach, beforeEach, expect, it, vi} from 'vitest'
-import type {NodeConfig} from '../../../src/contracts/node-config.ts'
-import type {GroupChange, NodeLive} from '../../../src/contracts/node-state.ts'
-import type {NodeReading} from '../../../src/contracts/supervisor-protocol.ts'
-import {type NodeEvents, NodeHandle} from '../../../src/supervisor/processes/node-handle.ts'
+import type {NodeConfig} from '../../../src/base/contracts/node-config.ts'
+import type {GroupChange, NodeLive} from '../../../src/base/contracts/node-state.ts'
+import type {NodeReading} from '../../../src/base/contracts/supervisor-protocol.ts'
+import {type NodeEvents, NodeHandle} from '../../../src/cluster/supervisor/processes/node-handle.ts'
 
 /** A handle without a process: the test says what the node tells and answers. */
 abstract class Told extends NodeHandle {

@@ -2,7 +2,7 @@ import {mkdtempSync, rmSync, writeFileSync} from 'node:fs'
 import {tmpdir} from 'node:os'
 import {join} from 'node:path'
 import {afterAll, expect, it} from 'vitest'
-import {errorExcerpt} from '../../../src/supervisor/processes/node-output.ts'
+import {errorExcerpt} from '../../../src/cluster/supervisor/processes/node-output.ts'
 
 const dir = mkdtempSync(join(tmpdir(), 'chronik-output-'))
 const log = join(dir, 'node1.log')

@@ -2,7 +2,7 @@ import {mkdtempSync, rmSync, writeFileSync} from 'node:fs'
 import {tmpdir} from 'node:os'
 import {join} from 'node:path'
 import {afterAll, expect, it} from 'vitest'
-import {describePanic, panicIn} from '../../../src/supervisor/processes/node-panics.ts'
+import {describePanic, panicIn} from '../../../src/cluster/supervisor/processes/node-panics.ts'
 
 const dir = mkdtempSync(join(tmpdir(), 'chronik-panics-'))
 afterAll(() => rmSync(dir, {recursive: true, force: true}))

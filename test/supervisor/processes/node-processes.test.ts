@@ -3,16 +3,16 @@ import {existsSync, mkdtempSync, readFileSync, rmSync} from 'node:fs'
 import {tmpdir} from 'node:os'
 import {basename, join} from 'node:path'
 import {afterEach, beforeEach, expect, it} from 'vitest'
-import {onPath} from '../../../src/io/node/on-path.ts'
-import type {NodeHandle} from '../../../src/supervisor/processes/node-handle.ts'
+import {onPath} from '../../../src/base/io/node/on-path.ts'
+import type {NodeHandle} from '../../../src/cluster/supervisor/processes/node-handle.ts'
 import {
   isAlive,
   isStopped,
   type ProcessId,
   signalProcess,
   startTimeOf,
-} from '../../../src/supervisor/processes/process-id.ts'
-import {processTable} from '../../../src/supervisor/processes/process-table.ts'
+} from '../../../src/cluster/supervisor/processes/process-id.ts'
+import {processTable} from '../../../src/cluster/supervisor/processes/process-table.ts'
 import {scripted} from '../../helpers/scripted-node.ts'
 
 const SOON = {timeout: 20_000}

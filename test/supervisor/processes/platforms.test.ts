@@ -6,12 +6,17 @@ import net from 'node:net'
 import {tmpdir} from 'node:os'
 import {join} from 'node:path'
 import {afterEach, describe, expect, it, onTestFinished, vi} from 'vitest'
-import {onPath} from '../../../src/io/node/on-path.ts'
-import {childrenByPs, processTree} from '../../../src/io/node/process-tree.ts'
-import {signalTree} from '../../../src/io/node/signal-tree.ts'
-import {Diallers} from '../../../src/supervisor/links/diallers.ts'
-import {openSockets, whoDialled} from '../../../src/supervisor/processes/port-owner.ts'
-import {isAlive, type ProcessId, signalProcess, startTimeOf} from '../../../src/supervisor/processes/process-id.ts'
+import {onPath} from '../../../src/base/io/node/on-path.ts'
+import {childrenByPs, processTree} from '../../../src/base/io/node/process-tree.ts'
+import {signalTree} from '../../../src/base/io/node/signal-tree.ts'
+import {Diallers} from '../../../src/cluster/supervisor/links/diallers.ts'
+import {openSockets, whoDialled} from '../../../src/cluster/supervisor/processes/port-owner.ts'
+import {
+  isAlive,
+  type ProcessId,
+  signalProcess,
+  startTimeOf,
+} from '../../../src/cluster/supervisor/processes/process-id.ts'
 import {projectRoot} from '../../helpers/chronik.ts'
 
 afterEach(() => {

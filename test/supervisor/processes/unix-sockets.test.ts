@@ -6,7 +6,7 @@ import net from 'node:net'
 import {tmpdir} from 'node:os'
 import {join} from 'node:path'
 import {expect, it, onTestFinished} from 'vitest'
-import {unixSockets} from '../../../src/supervisor/processes/unix-sockets.ts'
+import {unixSockets} from '../../../src/cluster/supervisor/processes/unix-sockets.ts'
 
 it.for(['named', 'abstract'])('finds who is connected to a socket that is %s', async (kind, {skip}) => {
   skip(process.platform !== 'linux', 'Linux only')

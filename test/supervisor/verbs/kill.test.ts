@@ -2,9 +2,9 @@ import {mkdtempSync, realpathSync, rmSync} from 'node:fs'
 import {tmpdir} from 'node:os'
 import {join} from 'node:path'
 import {expect, it} from 'vitest'
-import {Journal} from '../../../src/supervisor/journal.ts'
-import {kill} from '../../../src/supervisor/verbs/kill.ts'
-import type {Cluster} from '../../../src/supervisor/verbs/verb.ts'
+import {Journal} from '../../../src/cluster/supervisor/journal.ts'
+import {kill} from '../../../src/cluster/supervisor/verbs/kill.ts'
+import type {Cluster} from '../../../src/cluster/supervisor/verbs/verb.ts'
 import {READY, scripted} from '../../helpers/scripted-node.ts'
 
 it('a signal that does not end a node keeps no other order waiting, and is no end that was asked for', async () => {

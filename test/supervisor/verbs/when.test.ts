@@ -1,6 +1,6 @@
 import {describe, expect, it} from 'vitest'
-import type {GroupState} from '../../../src/contracts/node-state.ts'
-import {whenHolds} from '../../../src/supervisor/verbs/when.ts'
+import type {GroupState} from '../../../src/base/contracts/node-state.ts'
+import {whenHolds} from '../../../src/cluster/supervisor/verbs/when.ts'
 
 const group = {role: 'candidate', term: 3, vote: 2, commit: 10, applied: 9, synced: 12} as GroupState
 

@@ -1,9 +1,9 @@
 import {describe, expect, it} from 'vitest'
 import * as z from 'zod'
-import type {Call} from '../../../src/judge/evidence.ts'
-import {outcomeOf} from '../../../src/judge/verdict.ts'
-import {callsAt} from '../../../src/workload/calls/call-history.ts'
-import {defineWorkload, type Method, type WorkloadClient} from '../../../src/workload/calls/definition.ts'
+import type {Call} from '../../../src/checks/evidence.ts'
+import {outcomeOf} from '../../../src/checks/verdict.ts'
+import {callsAt} from '../../../src/workloads/calls/call-history.ts'
+import {defineWorkload, type Method, type WorkloadClient} from '../../../src/workloads/calls/definition.ts'
 import {runWorkload, verdictOf} from './run-workload.ts'
 
 interface Counter extends WorkloadClient {

@@ -1,9 +1,9 @@
 import {basename, join} from 'node:path'
 import {UsageError} from '../../../base/errors.ts'
 import type {GroupName, NodeId} from '../../../base/ids.ts'
+import {hardStateWords} from '../../../checks/words.ts'
 import {DATA} from '../../../engines/defined/node.ts'
 import {type DecodedHardState, type DecodedLog, type DiskReader, folderIn} from '../../../engines/disk-reader.ts'
-import {hardStateWords} from '../../../judge/words.ts'
 import {noLog, type Target} from '../targets.ts'
 
 /** A node or a path, with the reader of its files. */

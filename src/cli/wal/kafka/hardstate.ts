@@ -1,10 +1,10 @@
 // KRaft keeps the epoch and the vote in `quorum-state`. It does not store the high watermark.
 import {messageOf, UsageError} from '../../../base/errors.ts'
+import {linkedFiles} from '../../../base/io/node/linked-files.ts'
+import {hardStateWords} from '../../../checks/words.ts'
 import {type QuorumState, readQuorumState} from '../../../engines/kafka/disk/files.ts'
 import {currentFiles, type Entry} from '../../../engines/kafka/disk/volume.ts'
-import {sizesOf} from '../../../inspect/reread.ts'
-import {linkedFiles} from '../../../io/node/linked-files.ts'
-import {hardStateWords} from '../../../judge/words.ts'
+import {sizesOf} from '../../../engines/wal/reread.ts'
 import type {Inspection, Source, StoredState} from '../inspector.ts'
 import {nodeDirs} from '../targets.ts'
 import {type KafkaSource, kafkaSources} from './sources.ts'

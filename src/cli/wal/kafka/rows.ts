@@ -2,8 +2,8 @@ import {isUtf8} from 'node:buffer'
 import {fromUtf8, hex32} from '../../../base/bytes.ts'
 import {countWithCommas} from '../../../base/plural.ts'
 import type {KafkaSeen} from '../../../engines/kafka/disk/segment.ts'
-import type {DecodedRecord} from '../../../formats/kafka/decoded-records.ts'
-import {fieldsJson} from '../../../formats/kafka/record-fields.ts'
+import type {DecodedRecord} from '../../../protocol/kafka/decoded-records.ts'
+import {fieldsJson} from '../../../protocol/kafka/record-fields.ts'
 import {sanitise} from '../../render/sanitise.ts'
 
 /** The column at which the long row of a batch continues on a terminal. */

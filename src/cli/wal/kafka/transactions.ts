@@ -1,7 +1,7 @@
 import {EXIT, type ExitCode} from '../../../base/errors.ts'
+import {linkedFiles} from '../../../base/io/node/linked-files.ts'
 import {openTransactions} from '../../../engines/kafka/disk/transactions.ts'
 import {isMetadataLog, relist} from '../../../engines/kafka/disk/volume.ts'
-import {linkedFiles} from '../../../io/node/linked-files.ts'
 import {sanitise} from '../../render/sanitise.ts'
 import {columns} from '../../terminal.ts'
 import type {Inspection} from '../inspector.ts'

@@ -1,7 +1,7 @@
 import {createInterface} from 'node:readline'
 import {ChronikError, EXIT, UsageError} from '../../../base/errors.ts'
-import {executable} from '../../../io/node/on-path.ts'
-import {signalTree} from '../../../io/node/signal-tree.ts'
+import {executable} from '../../../base/io/node/on-path.ts'
+import {signalTree} from '../../../base/io/node/signal-tree.ts'
 
 const RESPONSE_TIMEOUT_MS = 10_000
 const LINE_MAX = 64 * 1024

@@ -1,9 +1,9 @@
-import {plainCodecs} from '../../../formats/kafka/codecs.ts'
-import {type DecodedRecord, recordsOf, schemaOfTopic} from '../../../formats/kafka/decoded-records.ts'
-import {BATCH_HEADER_BYTES, readBatchHeader} from '../../../formats/record-batch.ts'
-import {TAG_BATCH} from '../../../inspect/batches.ts'
-import type {Seen} from '../../../inspect/walk.ts'
-import {linkedFiles} from '../../../io/node/linked-files.ts'
+import {linkedFiles} from '../../../base/io/node/linked-files.ts'
+import {TAG_BATCH} from '../../../engines/wal/batches.ts'
+import type {Seen} from '../../../engines/wal/walk.ts'
+import {plainCodecs} from '../../../protocol/kafka/codecs.ts'
+import {type DecodedRecord, recordsOf, schemaOfTopic} from '../../../protocol/kafka/decoded-records.ts'
+import {BATCH_HEADER_BYTES, readBatchHeader} from '../../../protocol/kafka/record-batch.ts'
 
 /** The decoded records in a WAL entry of `__consumer_offsets` or `__transaction_state`; none for any other entry. */
 export function internalRecords(file: string, seen: Seen): DecodedRecord[] {

@@ -1,4 +1,4 @@
-import type {Seen} from '../../../inspect/walk.ts'
+import type {Seen} from '../../../engines/wal/walk.ts'
 import {indexOf, kindOf} from '../../render/wal-row.ts'
 import {type Selection, selectsIndex} from '../selection.ts'
 

@@ -1,7 +1,7 @@
+import type {GroupReading} from '../../../base/contracts/disk-reading.ts'
 import {countWithCommas} from '../../../base/plural.ts'
 import {formatCount} from '../../../base/units.ts'
-import type {GroupReading} from '../../../inspect/reading.ts'
-import type {Seen} from '../../../inspect/walk.ts'
+import type {Seen} from '../../../engines/wal/walk.ts'
 import {sanitise} from '../../render/sanitise.ts'
 import {damageText, position} from '../text.ts'
 

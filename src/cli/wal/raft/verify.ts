@@ -1,17 +1,23 @@
 import {basename, relative} from 'node:path'
 import {messageOf} from '../../../base/errors.ts'
+import {fileTreeOf} from '../../../base/io/node/file-tree.ts'
+import {linkedFiles} from '../../../base/io/node/linked-files.ts'
 import {groupedBy} from '../../../base/lists.ts'
 import {countWithCommas} from '../../../base/plural.ts'
 import {formatCount} from '../../../base/units.ts'
+import {hardStateWords} from '../../../checks/words.ts'
 import type {NextStep} from '../../../engines/api.ts'
 import {LOST_FSYNC, stated} from '../../../engines/remedies/loss.ts'
 import {inUseSentence} from '../../../engines/remedies/users.ts'
-import {readSettled} from '../../../inspect/reread.ts'
-import type {SidecarCheck} from '../../../inspect/sidecar.ts'
-import {emptyCheck, type Phantoms, type SegmentCheck, type SnapshotCheck, verifyGroup} from '../../../inspect/verify.ts'
-import {fileTreeOf} from '../../../io/node/file-tree.ts'
-import {linkedFiles} from '../../../io/node/linked-files.ts'
-import {hardStateWords} from '../../../judge/words.ts'
+import {readSettled} from '../../../engines/wal/reread.ts'
+import type {SidecarCheck} from '../../../engines/wal/sidecar.ts'
+import {
+  emptyCheck,
+  type Phantoms,
+  type SegmentCheck,
+  type SnapshotCheck,
+  verifyGroup,
+} from '../../../engines/wal/verify.ts'
 import type {CheckedFile, FileFinding, Inspection, Verdict} from '../inspector.ts'
 import {unreadableFiles} from '../left-out.ts'
 import {span} from '../text.ts'

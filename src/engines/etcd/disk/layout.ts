@@ -1,6 +1,6 @@
 // A data directory has `member/wal/SEQUENCE-INDEX.wal`, `member/snap/TERM-INDEX.snap` and `member/snap/db`.
 import {basename, dirname, join, resolve} from 'node:path'
-import {isWithin, linkedFiles} from '../../../io/node/linked-files.ts'
+import {isWithin, linkedFiles} from '../../../base/io/node/linked-files.ts'
 import {startsLikeSegment} from './segments.ts'
 
 const NUMBERED = /^([\da-f]{16})-([\da-f]{16})\.(wal|snap)$/

@@ -1,4 +1,4 @@
-import {ProtobufError, ProtobufReader} from '../../../formats/protobuf.ts'
+import {ProtobufError, ProtobufReader} from '../../../protocol/protobuf.ts'
 
 const EMPTY = Buffer.alloc(0)
 

@@ -1,6 +1,6 @@
 // The remedies for a damaged member.
 import {basename, dirname, join} from 'node:path'
-import {linkedFiles} from '../../../io/node/linked-files.ts'
+import {linkedFiles} from '../../../base/io/node/linked-files.ts'
 import type {DiskProblem, Loss, NextStep} from '../../api.ts'
 import {
   type Check,

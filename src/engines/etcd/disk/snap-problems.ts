@@ -1,7 +1,7 @@
 // The files of `member/snap`, and whether they match the WAL (`recoverSnapshot` in etcd's bootstrap.go).
 import {dirname, join} from 'node:path'
+import {linkedFiles} from '../../../base/io/node/linked-files.ts'
 import {formatCount} from '../../../base/units.ts'
-import {linkedFiles} from '../../../io/node/linked-files.ts'
 import {type DiskFile, type DiskMarker, type DiskProblem, isOlder, type NextStart} from '../../api.ts'
 import {type Database, readDatabase} from './database.ts'
 import {isFile, numberedName} from './layout.ts'

@@ -1,5 +1,5 @@
 // What a member's files show despite their damage: the members of the cluster, and the end of the WAL.
-import {linkedFiles} from '../../../io/node/linked-files.ts'
+import {linkedFiles} from '../../../base/io/node/linked-files.ts'
 import type {Member} from './member.ts'
 import {memberChange, type Peer} from './requests.ts'
 import {scanSegments} from './segments.ts'

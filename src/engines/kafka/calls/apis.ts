@@ -1,5 +1,5 @@
 // One generated call for each API that the broker announces.
-import {KafkaError} from '../../../formats/kafka/errors.ts'
+import {KafkaError} from '../../../protocol/kafka/errors.ts'
 import type {Call, CallContext, CallResult} from '../../api.ts'
 import {type Description, structSchema, TOPICS} from './arguments.ts'
 import type {ConfigValues} from './configs.ts'

@@ -1,5 +1,5 @@
 // Turns Kafka's request schemas into schemas of arguments.
-import {BROKER, GROUP, TOPIC} from '../../../formats/kafka/config-resources.ts'
+import {BROKER, GROUP, TOPIC} from '../../../protocol/kafka/config-resources.ts'
 import {type ArgumentSchema, type Json, SCOPE} from '../../api.ts'
 import {CLIENT_METRICS, type ConfigValues, SESSION_MS} from './configs.ts'
 import {type Field, hasVersion} from './protocol.ts'

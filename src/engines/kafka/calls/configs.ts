@@ -1,5 +1,5 @@
 // The settings that generated calls change, from the names, types, defaults and documentation in DescribeConfigs.
-import {BROKER, GROUP, TOPIC} from '../../../formats/kafka/config-resources.ts'
+import {BROKER, GROUP, TOPIC} from '../../../protocol/kafka/config-resources.ts'
 import type {Body} from './protocol.ts'
 import type {Session} from './session.ts'
 

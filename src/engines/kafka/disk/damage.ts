@@ -1,7 +1,7 @@
 // Sorts the findings of a Kafka node by what can be done about them.
 import {join} from 'node:path'
+import {linkedFiles} from '../../../base/io/node/linked-files.ts'
 import {distinct} from '../../../base/lists.ts'
-import {linkedFiles} from '../../../io/node/linked-files.ts'
 import type {Peers} from '../../remedies/steps.ts'
 import type {LogDir} from './log-dir.ts'
 import {offsetInName, parsePartitionName} from './names.ts'

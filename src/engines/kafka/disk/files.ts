@@ -1,5 +1,5 @@
 import {fromUtf8} from '../../../base/bytes.ts'
-import type {ReadOnlyFiles} from '../../../io/ports.ts'
+import type {ReadOnlyFiles} from '../../../base/io/ports.ts'
 import {isKafkaUuid} from './names.ts'
 
 // Kafka's text files. Each reader accepts what Kafka's own parser does, and returns a string if the file is invalid.

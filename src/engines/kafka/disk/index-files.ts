@@ -1,5 +1,5 @@
 import {concat, readInt64, viewOf} from '../../../base/bytes.ts'
-import type {ReadOnlyFiles} from '../../../io/ports.ts'
+import type {ReadOnlyFiles} from '../../../base/io/ports.ts'
 import {offsetInName} from './names.ts'
 
 export type IndexKind = 'offset index' | 'time index' | 'index of aborted transactions'

@@ -1,6 +1,6 @@
 import {dirname, join} from 'node:path'
-import {schemaOfTopic} from '../../../formats/kafka/decoded-records.ts'
-import type {ReadOnlyFiles} from '../../../io/ports.ts'
+import type {ReadOnlyFiles} from '../../../base/io/ports.ts'
+import {schemaOfTopic} from '../../../protocol/kafka/decoded-records.ts'
 import {readMetaProperties, readOffsetCheckpoint} from './files.ts'
 import {type MetadataImage, readMetadataImage} from './metadata-image.ts'
 import {METADATA_LOG, parsePartitionName} from './names.ts'

@@ -1,16 +1,16 @@
+import type {ReadOnlyFiles} from '../../../base/io/ports.ts'
 import {formatCount} from '../../../base/units.ts'
-import {type Codecs, loadCodec, plainCodecs} from '../../../formats/kafka/codecs.ts'
+import {type Codecs, loadCodec, plainCodecs} from '../../../protocol/kafka/codecs.ts'
 import {
   countRecords,
   type DecodedRecord,
   type LogSchema,
   recordsOf,
   schemaOfTopic,
-} from '../../../formats/kafka/decoded-records.ts'
-import type {BatchHeader} from '../../../formats/record-batch.ts'
-import {BATCH_BYTES_MAX} from '../../../inspect/batch-values.ts'
-import {FileWindow, WINDOW_BYTES} from '../../../inspect/file-window.ts'
-import type {ReadOnlyFiles} from '../../../io/ports.ts'
+} from '../../../protocol/kafka/decoded-records.ts'
+import type {BatchHeader} from '../../../protocol/kafka/record-batch.ts'
+import {BATCH_BYTES_MAX} from '../../wal/batch-values.ts'
+import {FileWindow, WINDOW_BYTES} from '../../wal/file-window.ts'
 import {type KafkaSeen, walkKafka} from './segment.ts'
 import {type Entry, type Folder, isMetadataLog} from './volume.ts'
 

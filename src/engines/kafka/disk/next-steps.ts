@@ -1,7 +1,7 @@
 // The remedies for a damaged log directory of Kafka.
 import {join} from 'node:path'
+import {linkedFiles} from '../../../base/io/node/linked-files.ts'
 import {distinct, groupedBy, some} from '../../../base/lists.ts'
-import {linkedFiles} from '../../../io/node/linked-files.ts'
 import type {Loss, NextStep} from '../../api.ts'
 import {
   type Command,

@@ -1,10 +1,15 @@
+import {
+  emptyLog,
+  type GroupReading,
+  type HardStateFound,
+  type RecordFound,
+} from '../../../base/contracts/disk-reading.ts'
 import type {Index} from '../../../base/ids.ts'
-import {type DecodedRecord, recordsOf} from '../../../formats/kafka/decoded-records.ts'
-import {BATCH_BYTES_MAX, type BatchValues} from '../../../inspect/batch-values.ts'
-import {EntrySums} from '../../../inspect/entry-sums.ts'
-import {FileWindow} from '../../../inspect/file-window.ts'
-import {emptyLog, type GroupReading, type HardStateFound, type RecordFound} from '../../../inspect/reading.ts'
-import type {ReadOnlyFiles} from '../../../io/ports.ts'
+import type {ReadOnlyFiles} from '../../../base/io/ports.ts'
+import {type DecodedRecord, recordsOf} from '../../../protocol/kafka/decoded-records.ts'
+import {BATCH_BYTES_MAX, type BatchValues} from '../../wal/batch-values.ts'
+import {EntrySums} from '../../wal/entry-sums.ts'
+import {FileWindow} from '../../wal/file-window.ts'
 import {readEpochCheckpoint, readOffsetCheckpoint, readPartitionMetadata, readQuorumState} from './files.ts'
 import {METADATA_LOG, parseFileName} from './names.ts'
 import {walkKafka} from './segment.ts'

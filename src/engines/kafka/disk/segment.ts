@@ -1,10 +1,10 @@
 import {hex32, viewOf} from '../../../base/bytes.ts'
 import {crc32c} from '../../../base/crc32c.ts'
-import {OLD_CRC_FROM, oldBytesMin, oldHeader} from '../../../formats/kafka/old-messages.ts'
-import {BATCH_HEADER_BYTES, type BatchHeader, readBatchHeader} from '../../../formats/record-batch.ts'
-import {FileWindow, WINDOW_BYTES} from '../../../inspect/file-window.ts'
-import {crcOver} from '../../../inspect/scan.ts'
-import type {ReadOnlyFiles} from '../../../io/ports.ts'
+import type {ReadOnlyFiles} from '../../../base/io/ports.ts'
+import {OLD_CRC_FROM, oldBytesMin, oldHeader} from '../../../protocol/kafka/old-messages.ts'
+import {BATCH_HEADER_BYTES, type BatchHeader, readBatchHeader} from '../../../protocol/kafka/record-batch.ts'
+import {FileWindow, WINDOW_BYTES} from '../../wal/file-window.ts'
+import {crcOver} from '../../wal/scan.ts'
 
 /** A batch or a range of invalid bytes in a Kafka segment, in file order. */
 export type KafkaSeen =

@@ -1,6 +1,6 @@
 import {hex32, readInt64, viewOf} from '../../../base/bytes.ts'
 import {crc32c} from '../../../base/crc32c.ts'
-import type {ReadOnlyFiles} from '../../../io/ports.ts'
+import type {ReadOnlyFiles} from '../../../base/io/ports.ts'
 import {
   readEpochCheckpoint,
   readMetaProperties,

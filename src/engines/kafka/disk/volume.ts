@@ -1,7 +1,7 @@
 import {basename, dirname, join} from 'node:path'
 import {messageOf} from '../../../base/errors.ts'
-import {FileWindow} from '../../../inspect/file-window.ts'
-import type {ReadOnlyFiles} from '../../../io/ports.ts'
+import type {ReadOnlyFiles} from '../../../base/io/ports.ts'
+import {FileWindow} from '../../wal/file-window.ts'
 import {
   type FileRole,
   type KafkaFileKind,

@@ -1,8 +1,8 @@
 // A lone node's log directory, before its start and after its shutdown.
 import {existsSync, writeFileSync} from 'node:fs'
 import {join} from 'node:path'
-import type {RecoveredLog} from '../../../contracts/lone-node.ts'
-import {nodeFiles} from '../../../io/node/read-only-files.ts'
+import type {RecoveredLog} from '../../../base/contracts/lone-node.ts'
+import {nodeFiles} from '../../../base/io/node/read-only-files.ts'
 import {CLUSTER_METADATA} from '../contract.ts'
 import {readOffsetCheckpoint, readPartitionMetadata, readQuorumState} from '../disk/files.ts'
 import {ifValid} from '../disk/log-dir.ts'

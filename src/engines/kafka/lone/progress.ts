@@ -1,5 +1,5 @@
+import type {LoneRecovery} from '../../../base/contracts/lone-node.ts'
 import {explainServer} from '../../../base/program-output.ts'
-import type {LoneRecovery} from '../../../contracts/lone-node.ts'
 import {loadedEnd, PORT_TAKEN, type Transition, transitionIn} from '../log.ts'
 import type {NodeEvent} from './shared-jvm.ts'
 

@@ -1,9 +1,9 @@
 // Starts a Kafka node as the only voter of its quorum, and reads what it has recovered.
 import {readdirSync} from 'node:fs'
 import {delimiter, join} from 'node:path'
+import type {LoneRecovery, LoneRunner} from '../../../base/contracts/lone-node.ts'
+import {timeoutClock} from '../../../base/io/node/timeout-clock.ts'
 import {packageRoot} from '../../../base/package-root.ts'
-import type {LoneRecovery, LoneRunner} from '../../../contracts/lone-node.ts'
-import {timeoutClock} from '../../../io/node/timeout-clock.ts'
 import {type EngineNode, isOlder} from '../../api.ts'
 import {findKafka, type KafkaInstall} from '../find.ts'
 import {javaEnv, jvmOptions} from '../jvm.ts'

@@ -3,8 +3,8 @@ import {Buffer} from 'node:buffer'
 import {createInterface} from 'node:readline'
 import type {Writable} from 'node:stream'
 import {execa, type Subprocess} from 'execa'
-import {GUARD_DISMISSED, guarded} from '../../../io/node/guarded.ts'
-import {timeoutClock} from '../../../io/node/timeout-clock.ts'
+import {GUARD_DISMISSED, guarded} from '../../../base/io/node/guarded.ts'
+import {timeoutClock} from '../../../base/io/node/timeout-clock.ts'
 
 const READY_MS = 30_000
 const STOP_MS = 5_000

@@ -2,9 +2,9 @@
 // type u8, length u24, and for data a masked CRC-32C of the uncompressed bytes.
 import {join} from 'node:path'
 import {crc32c} from '../../../base/crc32c.ts'
+import {linkedFiles} from '../../../base/io/node/linked-files.ts'
+import {filesIn} from '../../../base/io/node/live-files.ts'
 import {once} from '../../../base/once.ts'
-import {linkedFiles} from '../../../io/node/linked-files.ts'
-import {filesIn} from '../../../io/node/live-files.ts'
 import type {DiskFile, DiskProblem, DiskState} from '../../api.ts'
 import {USE_ANOTHER_BACKUP} from './next-steps.ts'
 import {decompressS2} from './s2.ts'

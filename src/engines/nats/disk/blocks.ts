@@ -1,7 +1,7 @@
 // The message blocks (`msgs/N.blk`) of a file store, which holds a stream or a Raft log. A record is little-endian:
 // length u32, sequence u64, time u64, subject length u16, subject, [header length u32, headers], payload, checksum u64.
 import {basename, join} from 'node:path'
-import {contentOf, filesIn} from '../../../io/node/live-files.ts'
+import {contentOf, filesIn} from '../../../base/io/node/live-files.ts'
 import type {DiskProblem, FilePosition} from '../../api.ts'
 import {CHECKSUM_BYTES, checksumKey} from './checksum.ts'
 import {highwayHash} from './highway-hash.ts'

@@ -1,6 +1,6 @@
 // Tells the messages that a stream has lost from those that its clients or limits have removed.
 import {basename, join} from 'node:path'
-import {linkedFiles} from '../../../io/node/linked-files.ts'
+import {linkedFiles} from '../../../base/io/node/linked-files.ts'
 import type {DiskProblem} from '../../api.ts'
 import type {StoreIndex} from './index-file.ts'
 import {natsWill} from './side-files.ts'

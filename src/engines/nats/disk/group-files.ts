@@ -1,6 +1,6 @@
 // Checks the files of a Raft group against each other, by the rules of `initRaftNode` in raft.go.
 import {basename, join} from 'node:path'
-import {linkedFiles} from '../../../io/node/linked-files.ts'
+import {linkedFiles} from '../../../base/io/node/linked-files.ts'
 import type {DiskProblem} from '../../api.ts'
 import {META_GROUP, PEER_ID_BYTES} from '../names.ts'
 import {snapshotsOf, storedCommit, termAndVote, termOfEntry} from './raft-group.ts'

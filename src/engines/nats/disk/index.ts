@@ -1,8 +1,8 @@
 // A JetStream store: `jetstream/ACCOUNT/streams/NAME` holds a stream, and `jetstream/$SYS/_js_/NAME` a Raft group.
 import {basename, dirname, join, resolve} from 'node:path'
+import {isWithin} from '../../../base/io/node/linked-files.ts'
+import {directoriesIn, filesIn} from '../../../base/io/node/live-files.ts'
 import {once} from '../../../base/once.ts'
-import {isWithin} from '../../../io/node/linked-files.ts'
-import {directoriesIn, filesIn} from '../../../io/node/live-files.ts'
 import type {DiskLog, DiskProblem, DiskState, LogAddress} from '../../api.ts'
 import {type Peers, VERIFY_WHOLE} from '../../remedies/steps.ts'
 import {ACCOUNT, META_GROUP, partitionOf} from '../names.ts'

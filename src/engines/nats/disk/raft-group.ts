@@ -1,6 +1,6 @@
 // The directory of a Raft group: `tav.idx`, `commit.idx`, the log in `msgs`, and `snapshots`.
 import {basename, join} from 'node:path'
-import {contentOf, filesIn} from '../../../io/node/live-files.ts'
+import {contentOf, filesIn} from '../../../base/io/node/live-files.ts'
 import type {DiskEntry, DiskLog, DiskMarker, DiskProblem, FilePosition, NextStart} from '../../api.ts'
 import {META_GROUP, PEER_ID_BYTES} from '../names.ts'
 import {type FileFilter, type Message, messagesOf} from './blocks.ts'

@@ -1,7 +1,7 @@
 // The files that streams, consumers and Raft groups have beside their blocks.
 import {basename, join} from 'node:path'
-import {linkedFiles} from '../../../io/node/linked-files.ts'
-import {contentOf, filesIn} from '../../../io/node/live-files.ts'
+import {linkedFiles} from '../../../base/io/node/linked-files.ts'
+import {contentOf, filesIn} from '../../../base/io/node/live-files.ts'
 import type {DiskFile, DiskProblem, NextStart} from '../../api.ts'
 import {CHECKSUM_BYTES, checksumKey} from './checksum.ts'
 import {highwayHash} from './highway-hash.ts'

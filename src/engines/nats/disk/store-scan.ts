@@ -1,7 +1,7 @@
 // One pass over the blocks of a store, which also notes what the checks of its other files need.
 import {join} from 'node:path'
-import {linkedFiles} from '../../../io/node/linked-files.ts'
-import {filesIn} from '../../../io/node/live-files.ts'
+import {linkedFiles} from '../../../base/io/node/linked-files.ts'
+import {filesIn} from '../../../base/io/node/live-files.ts'
 import type {DiskProblem} from '../../api.ts'
 import {type FileFilter, type Message, messagesOf} from './blocks.ts'
 

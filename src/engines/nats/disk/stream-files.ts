@@ -1,6 +1,6 @@
 // Checks the files of a stream and its consumers against each other.
 import {basename, join} from 'node:path'
-import {directoriesIn} from '../../../io/node/live-files.ts'
+import {directoriesIn} from '../../../base/io/node/live-files.ts'
 import type {DiskProblem} from '../../api.ts'
 import type {Peers} from '../../remedies/steps.ts'
 import {consumerConfigProblem, positionOf, stateFile} from './consumer.ts'

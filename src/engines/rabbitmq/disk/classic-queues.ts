@@ -9,7 +9,7 @@
 import {existsSync, statSync} from 'node:fs'
 import {join} from 'node:path'
 import {crc32} from '../../../base/crc32.ts'
-import {contentOf, directoriesIn, filesIn} from '../../../io/node/live-files.ts'
+import {contentOf, directoriesIn, filesIn} from '../../../base/io/node/live-files.ts'
 import type {DiskFile, DiskProblem} from '../../api.ts'
 import {readTable} from './dets.ts'
 import {DROPS_TAIL, LOSES_CLASSIC, STOPS_VHOST} from './next-start.ts'

@@ -1,5 +1,5 @@
 // `NODE-feature_flags`, beside the node's directory: one list of the enabled flags (rabbit_ff_registry_factory.erl).
-import {contentOf} from '../../../io/node/live-files.ts'
+import {contentOf} from '../../../base/io/node/live-files.ts'
 import type {DiskFile, DiskProblem} from '../../api.ts'
 import {LOSES_FLAGS, NEEDS_FLAGS} from './next-start.ts'
 import {parseTerms} from './term-text.ts'

@@ -1,7 +1,7 @@
 import {statSync} from 'node:fs'
 import {basename, dirname, join, resolve} from 'node:path'
+import {isWithin} from '../../../base/io/node/linked-files.ts'
 import {once} from '../../../base/once.ts'
-import {isWithin} from '../../../io/node/linked-files.ts'
 import type {DiskFile, DiskLog, DiskProblem, DiskState} from '../../api.ts'
 import {VERIFY_WHOLE} from '../../remedies/steps.ts'
 import {METADATA_GROUP, partitionOf} from '../names.ts'

@@ -1,7 +1,7 @@
 // A node has two Ra systems, `coordination/NODE` and `quorum/NODE`. Each has a WAL, and a directory for each member.
 import {closeSync, openSync, readSync} from 'node:fs'
 import {basename, dirname, join} from 'node:path'
-import {directoriesIn, filesIn} from '../../../io/node/live-files.ts'
+import {directoriesIn, filesIn} from '../../../base/io/node/live-files.ts'
 import {WAL_MAGIC} from './wal.ts'
 
 export const HARD_STATES = 'meta.dets'

@@ -1,7 +1,7 @@
 // A member's `config`: one map as text, without a checksum. Values that it repeats are compared with each other.
 import {basename, dirname, join} from 'node:path'
+import {contentOf} from '../../../base/io/node/live-files.ts'
 import {once} from '../../../base/once.ts'
-import {contentOf} from '../../../io/node/live-files.ts'
 import {METADATA_GROUP} from '../names.ts'
 import {parseTerms} from './term-text.ts'
 import type {Term} from './terms.ts'

@@ -1,7 +1,7 @@
 // One member of a Raft group, and what Ra recovers of it (`ra_log:init`, `ra_server:recover`).
 import {basename, join} from 'node:path'
+import {contentOf, directoriesIn} from '../../../base/io/node/live-files.ts'
 import {once} from '../../../base/once.ts'
-import {contentOf, directoriesIn} from '../../../io/node/live-files.ts'
 import type {DiskEntry, DiskFile, DiskLog, DiskProblem, NextStart} from '../../api.ts'
 import {METADATA_GROUP} from '../names.ts'
 import {filesNamed, HARD_STATES, isCoordination, NAMES, SEGMENT_NAME, type TableName} from './layout.ts'

@@ -1,8 +1,8 @@
 // The remedies for a damaged node.
 import {basename, dirname} from 'node:path'
+import {isWithin} from '../../../base/io/node/linked-files.ts'
+import {contentOf} from '../../../base/io/node/live-files.ts'
 import {distinct, groupedBy, some} from '../../../base/lists.ts'
-import {isWithin} from '../../../io/node/linked-files.ts'
-import {contentOf} from '../../../io/node/live-files.ts'
 import type {DiskProblem, Loss, NextStep} from '../../api.ts'
 import {
   all,

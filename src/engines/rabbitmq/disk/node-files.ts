@@ -1,7 +1,7 @@
 // The files of a node outside its Ra systems.
 import {statSync} from 'node:fs'
 import {basename, join} from 'node:path'
-import {contentOf, directoriesIn, filesIn} from '../../../io/node/live-files.ts'
+import {contentOf, directoriesIn, filesIn} from '../../../base/io/node/live-files.ts'
 import type {DiskFile, DiskProblem, NextStart} from '../../api.ts'
 import {virtualHostFiles} from './classic-queues.ts'
 import {NEEDS_DELETION, REFUSES} from './next-start.ts'

@@ -10,7 +10,7 @@
 
 import {join} from 'node:path'
 import {crc32} from '../../../base/crc32.ts'
-import {contentOf, filesIn} from '../../../io/node/live-files.ts'
+import {contentOf, filesIn} from '../../../base/io/node/live-files.ts'
 import type {DiskFile, DiskProblem} from '../../api.ts'
 import {DROPS_TAIL, LOSES_STREAM} from './next-start.ts'
 

@@ -1,8 +1,8 @@
 // The files that all members of a Ra system share: the WAL, and the tables of names and of terms and votes.
 import {existsSync} from 'node:fs'
 import {basename, join} from 'node:path'
+import {contentOf, directoriesIn} from '../../../base/io/node/live-files.ts'
 import {once} from '../../../base/once.ts'
-import {contentOf, directoriesIn} from '../../../io/node/live-files.ts'
 import type {DiskFile, DiskProblem} from '../../api.ts'
 import {readTable, type Table} from './dets.ts'
 import {filesNamed, HARD_STATES, isCoordination, isWholeSystem, NAMES, type TableName, WAL_NAME} from './layout.ts'

@@ -1,8 +1,8 @@
 import {describe, expect, it} from 'vitest'
-import {AdaptiveTimeouts} from '../../../../src/crash/subjects/cluster/adaptive-timeouts.ts'
-import {afterFinalRead, retryMsOf} from '../../../../src/crash/subjects/cluster/final-read-limit.ts'
-import type {Session} from '../../../../src/crash/subjects/cluster/session.ts'
-import type {Verdict} from '../../../../src/judge/verdict.ts'
+import type {Verdict} from '../../../../src/checks/verdict.ts'
+import {AdaptiveTimeouts} from '../../../../src/search/crash/subjects/cluster/adaptive-timeouts.ts'
+import {afterFinalRead, retryMsOf} from '../../../../src/search/crash/subjects/cluster/final-read-limit.ts'
+import type {Session} from '../../../../src/search/crash/subjects/cluster/session.ts'
 
 const FULL_MS = 60_000
 

@@ -1,7 +1,7 @@
 import {expect, it} from 'vitest'
-import {withPowerLoss} from '../../../../src/crash/model/crash-state.ts'
-import {faultsBefore, permissionsAfter} from '../../../../src/crash/subjects/cluster/crash-faults.ts'
-import {endOf} from '../../../../src/crash/trace/timeline.ts'
+import {withPowerLoss} from '../../../../src/disk/power-loss/states/crash-state.ts'
+import {faultsBefore, permissionsAfter} from '../../../../src/search/crash/subjects/cluster/crash-faults.ts'
+import {endOf} from '../../../../src/search/crash/trace/timeline.ts'
 import {KAFKA} from '../../../judge/incident.ts'
 import {FakeRun} from '../../fake-program.ts'
 

@@ -1,11 +1,11 @@
 import {expect, test} from 'vitest'
-import type {CrashSelector} from '../../../../src/contracts/crash-search.ts'
-import {scriptsFor} from '../../../../src/crash/plan/regression.ts'
-import {OWN_TIMING_SCRIPT, scriptsOf} from '../../../../src/crash/subjects/cluster/scripts.ts'
+import type {CrashSelector} from '../../../../src/base/contracts/crash-search.ts'
 import {contractFor} from '../../../../src/engines/defined/contract.ts'
 import type {Definition} from '../../../../src/engines/defined/definition.ts'
 import {natsDefinition} from '../../../../src/engines/nats/index.ts'
 import {crashSelector} from '../../../../src/lab/crash-selector-schema.ts'
+import {scriptsFor} from '../../../../src/search/crash/plan/regression.ts'
+import {OWN_TIMING_SCRIPT, scriptsOf} from '../../../../src/search/crash/subjects/cluster/scripts.ts'
 
 const unsupported = {administration: 'no', removal: 'no', retries: 'no', kv: 'no', watch: 'no'}
 

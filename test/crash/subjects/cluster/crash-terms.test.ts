@@ -1,6 +1,6 @@
 import {expect, it} from 'vitest'
-import {misses} from '../../../../src/crash/subjects/cluster/events/waiting-requests.ts'
-import {describeForgotten, type TermReport, Terms} from '../../../../src/judge/terms.ts'
+import {describeForgotten, type TermReport, Terms} from '../../../../src/checks/terms.ts'
+import {misses} from '../../../../src/search/crash/subjects/cluster/events/waiting-requests.ts'
 
 const voted = {node: 1, role: 'follower', term: 3, vote: 2, actedTerm: 0} as const
 

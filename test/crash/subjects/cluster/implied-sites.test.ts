@@ -1,5 +1,5 @@
 import {expect, it} from 'vitest'
-import {impliedSites} from '../../../../src/crash/subjects/cluster/implied-sites.ts'
+import {impliedSites} from '../../../../src/search/crash/subjects/cluster/implied-sites.ts'
 import {FakeRun} from '../../fake-program.ts'
 
 function traced(phase: string) {

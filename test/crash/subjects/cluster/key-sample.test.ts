@@ -1,8 +1,8 @@
 import {expect, it} from 'vitest'
-import {withPowerLoss} from '../../../../src/crash/model/crash-state.ts'
-import {sampleOfWrites} from '../../../../src/crash/subjects/cluster/key-sample.ts'
-import {endOf} from '../../../../src/crash/trace/timeline.ts'
-import type {Operation} from '../../../../src/judge/evidence.ts'
+import type {Operation} from '../../../../src/checks/evidence.ts'
+import {withPowerLoss} from '../../../../src/disk/power-loss/states/crash-state.ts'
+import {sampleOfWrites} from '../../../../src/search/crash/subjects/cluster/key-sample.ts'
+import {endOf} from '../../../../src/search/crash/trace/timeline.ts'
 import {FakeRun} from '../../fake-program.ts'
 
 const sends = (count: number, result = 'ok', first = 0) =>

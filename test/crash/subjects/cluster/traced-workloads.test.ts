@@ -1,7 +1,7 @@
 import {afterEach, expect, it, vi} from 'vitest'
-import {whileRunning} from '../../../../src/crash/subjects/cluster/workloads.ts'
-import {timeoutClock} from '../../../../src/io/node/timeout-clock.ts'
-import {untilAborted} from '../../../../src/workload/workload.ts'
+import {timeoutClock} from '../../../../src/base/io/node/timeout-clock.ts'
+import {whileRunning} from '../../../../src/search/crash/subjects/cluster/workloads.ts'
+import {untilAborted} from '../../../../src/workloads/workload.ts'
 
 afterEach(() => void vi.restoreAllMocks())
 

@@ -1,9 +1,9 @@
 import {writeFileSync} from 'node:fs'
 import {join} from 'node:path'
 import {describe, expect, it} from 'vitest'
+import type {AcceptedList} from '../../../../src/base/contracts/accepted-findings.ts'
+import type {CrashCommand} from '../../../../src/base/contracts/crash-search.ts'
 import {shellWord} from '../../../../src/base/shell-word.ts'
-import type {AcceptedList} from '../../../../src/contracts/accepted-findings.ts'
-import type {CrashCommand} from '../../../../src/contracts/crash-search.ts'
 import {acceptedReport} from '../../../../src/report/accepted-findings.ts'
 import {canTrace, searched, temporaryFolder} from './search.ts'
 

@@ -1,10 +1,10 @@
 import {describe, expect, it} from 'vitest'
 import {SeededRandom} from '../../../../src/base/random.ts'
-import {KvModel} from '../../../../src/crash/subjects/adapter/kv-model.ts'
-import {LogModel} from '../../../../src/crash/subjects/adapter/log-model.ts'
-import type {Model} from '../../../../src/crash/subjects/adapter/model.ts'
-import {parseResponse, type StoreKind} from '../../../../src/crash/subjects/adapter/protocol.ts'
-import {QueueModel} from '../../../../src/crash/subjects/adapter/queue-model.ts'
+import {KvModel} from '../../../../src/search/crash/subjects/adapter/kv-model.ts'
+import {LogModel} from '../../../../src/search/crash/subjects/adapter/log-model.ts'
+import type {Model} from '../../../../src/search/crash/subjects/adapter/model.ts'
+import {parseResponse, type StoreKind} from '../../../../src/search/crash/subjects/adapter/protocol.ts'
+import {QueueModel} from '../../../../src/search/crash/subjects/adapter/queue-model.ts'
 
 const MODELS = {kv: KvModel, log: LogModel, queue: QueueModel}
 const supports = new Set(['batch', 'delete', 'keys', 'truncate', 'compact', 'vote'])

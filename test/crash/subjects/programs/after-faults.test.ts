@@ -5,8 +5,8 @@ import {tmpdir} from 'node:os'
 import {join} from 'node:path'
 import {fileURLToPath} from 'node:url'
 import {afterAll, beforeAll, describe, expect, it} from 'vitest'
+import type {CrashSelector} from '../../../../src/base/contracts/crash-search.ts'
 import {shellWord} from '../../../../src/base/shell-word.ts'
-import type {CrashSelector} from '../../../../src/contracts/crash-search.ts'
 import {canTrace, searched} from './search.ts'
 
 const hasCompiler = spawnSync('cc', ['--version']).status === 0

@@ -1,9 +1,9 @@
 import {readFileSync, writeFileSync} from 'node:fs'
 import {join} from 'node:path'
 import {describe, expect, it} from 'vitest'
-import {CAUSES} from '../../../../src/crash/diagnosis/causes.ts'
-import {summaryOf} from '../../../../src/crash/subjects/directory/program.ts'
-import type {Judgement} from '../../../../src/judge/verdict.ts'
+import type {Judgement} from '../../../../src/checks/verdict.ts'
+import {CAUSES} from '../../../../src/search/crash/diagnosis/causes.ts'
+import {summaryOf} from '../../../../src/search/crash/subjects/directory/program.ts'
 import {canTrace, searched, temporaryFolder} from './search.ts'
 
 const failuresIn = (verdicts: Judgement[]) => verdicts.filter(one => one.result === 'fail')

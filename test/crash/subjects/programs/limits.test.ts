@@ -2,7 +2,7 @@
 import {existsSync, readFileSync, writeFileSync} from 'node:fs'
 import {join} from 'node:path'
 import {describe, expect, it, vi} from 'vitest'
-import {kernelText} from '../../../../src/io/node/kernel-text.ts'
+import {kernelText} from '../../../../src/base/io/node/kernel-text.ts'
 import {canTrace, searched, temporaryFolder} from './search.ts'
 
 const WRITES = {run: 'echo a > f', check: 'true'}

@@ -1,9 +1,9 @@
 import {afterEach, expect, it, vi} from 'vitest'
-import {Image} from '../../../../src/crash/model/image.ts'
-import {AdapterTimeline} from '../../../../src/crash/subjects/adapter/adapter-timeline.ts'
-import {Repeats} from '../../../../src/crash/subjects/adapter/repeats.ts'
-import type {TracedDirectory} from '../../../../src/crash/subjects/directory/traced-directory.ts'
-import {timeoutClock} from '../../../../src/io/node/timeout-clock.ts'
+import {timeoutClock} from '../../../../src/base/io/node/timeout-clock.ts'
+import {Image} from '../../../../src/disk/power-loss/states/image.ts'
+import {AdapterTimeline} from '../../../../src/search/crash/subjects/adapter/adapter-timeline.ts'
+import {Repeats} from '../../../../src/search/crash/subjects/adapter/repeats.ts'
+import type {TracedDirectory} from '../../../../src/search/crash/subjects/directory/traced-directory.ts'
 
 afterEach(() => vi.restoreAllMocks())
 

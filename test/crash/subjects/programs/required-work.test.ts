@@ -2,7 +2,7 @@
 import {readFileSync, symlinkSync} from 'node:fs'
 import {join} from 'node:path'
 import {describe, expect, it, onTestFinished, vi} from 'vitest'
-import type {CrashCommand} from '../../../../src/contracts/crash-search.ts'
+import type {CrashCommand} from '../../../../src/base/contracts/crash-search.ts'
 import {canTrace, searched, temporaryFolder} from './search.ts'
 
 const FILE = {setup: 'echo old > f', check: 'v=$(cat f); [ "$v" = new ] || { [ "$v" = old ] && ! grep -q saved; }'}

@@ -1,7 +1,7 @@
 import {writeFileSync} from 'node:fs'
 import {join} from 'node:path'
 import {expect, it} from 'vitest'
-import {withAbsolutePrograms} from '../../../../src/crash/subjects/directory/shell-programs.ts'
+import {withAbsolutePrograms} from '../../../../src/search/crash/subjects/directory/shell-programs.ts'
 import {temporaryFolder} from './search.ts'
 
 /** `@` stands for a `./` that must become the directory. */

@@ -1,6 +1,6 @@
 import {describe, expect, it} from 'vitest'
-import {shrink} from '../../../../src/crash/subjects/adapter/shrink.ts'
-import {sentSteps, stepsOf, type Workload, type Write} from '../../../../src/crash/subjects/adapter/workload.ts'
+import {shrink} from '../../../../src/search/crash/subjects/adapter/shrink.ts'
+import {sentSteps, stepsOf, type Workload, type Write} from '../../../../src/search/crash/subjects/adapter/workload.ts'
 
 const stepsFrom = (...requests: string[]) =>
   stepsOf(

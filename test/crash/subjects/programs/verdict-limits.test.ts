@@ -2,8 +2,8 @@
 import {spawnSync} from 'node:child_process'
 import {join} from 'node:path'
 import {describe, expect, it} from 'vitest'
+import type {CrashCommand} from '../../../../src/base/contracts/crash-search.ts'
 import {shellWord} from '../../../../src/base/shell-word.ts'
-import type {CrashCommand} from '../../../../src/contracts/crash-search.ts'
 import {canTrace, searched, temporaryFolder} from './search.ts'
 
 const setup = 'echo old >f'

@@ -1,7 +1,7 @@
 import {beforeEach, describe, expect, it} from 'vitest'
-import {AdaptiveTimeout} from '../../../../src/embedded/broker/group/adaptive-timeout.ts'
-import {encodeBeat} from '../../../../src/embedded/broker/peers/heartbeat.ts'
-import {MessageType} from '../../../../src/embedded/raft/types.ts'
+import {MessageType} from '../../../../src/broker/raft/types.ts'
+import {AdaptiveTimeout} from '../../../../src/broker/server/group/adaptive-timeout.ts'
+import {encodeBeat} from '../../../../src/broker/server/peers/heartbeat.ts'
 import {MemoryDisk} from '../../../helpers/memory-disk.ts'
 import {OneGroup, quiet} from '../../../helpers/one-group.ts'
 

@@ -1,6 +1,6 @@
 import {describe, expect, it, vi} from 'vitest'
-import {Compaction} from '../../../../src/embedded/broker/group/compaction.ts'
-import type {Snapshot} from '../../../../src/formats/eraftpb.ts'
+import {Compaction} from '../../../../src/broker/server/group/compaction.ts'
+import type {Snapshot} from '../../../../src/protocol/wal/eraftpb.ts'
 import {drained} from '../../../helpers/memory-disk.ts'
 
 const CONF = {voters: [1, 2, 3], learners: [], votersOutgoing: [], learnersNext: [], autoLeave: false}

@@ -1,12 +1,12 @@
 import {describe, expect, it} from 'vitest'
+import type {Role} from '../../../../src/broker/raft/types.ts'
 import {
   ELECTIONS_MAX,
   type ElectingGroup,
   ElectionTurns,
   FORMER_SLOWDOWN,
-} from '../../../../src/embedded/broker/group/election-turns.ts'
-import {HEARTBEAT_TICKS} from '../../../../src/embedded/broker/peers/heartbeat.ts'
-import type {Role} from '../../../../src/embedded/raft/types.ts'
+} from '../../../../src/broker/server/group/election-turns.ts'
+import {HEARTBEAT_TICKS} from '../../../../src/broker/server/peers/heartbeat.ts'
 
 const TURN_TICKS = 45
 

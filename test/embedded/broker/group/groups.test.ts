@@ -1,14 +1,14 @@
 import {describe, expect, it} from 'vitest'
 import {utf8} from '../../../../src/base/bytes.ts'
-import type {Group} from '../../../../src/embedded/broker/group/group.ts'
-import {HEARTBEAT_TICKS} from '../../../../src/embedded/broker/peers/heartbeat.ts'
-import {MessageType} from '../../../../src/embedded/raft/types.ts'
+import {MessageType} from '../../../../src/broker/raft/types.ts'
+import type {Group} from '../../../../src/broker/server/group/group.ts'
+import {HEARTBEAT_TICKS} from '../../../../src/broker/server/peers/heartbeat.ts'
 import {
   ConfChangeTransition,
   ConfChangeType,
   type ConfChangeV2,
   NO_CONF_STATE,
-} from '../../../../src/formats/eraftpb.ts'
+} from '../../../../src/protocol/wal/eraftpb.ts'
 import {MemoryDisk} from '../../../helpers/memory-disk.ts'
 import {OneGroup, quiet} from '../../../helpers/one-group.ts'
 

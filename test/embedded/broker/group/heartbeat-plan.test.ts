@@ -1,5 +1,5 @@
 import {describe, expect, it} from 'vitest'
-import {HeartbeatPlan} from '../../../../src/embedded/broker/group/heartbeat-plan.ts'
+import {HeartbeatPlan} from '../../../../src/broker/server/group/heartbeat-plan.ts'
 
 /** The plan of n7 after its first heartbeat, which all get. */
 function planOf(nodes: number, groups: number[][] = []) {

@@ -1,10 +1,10 @@
 import {describe, expect, it} from 'vitest'
-import {Group, type GroupHost} from '../../../../src/embedded/broker/group/group.ts'
-import type {StateMachine} from '../../../../src/embedded/broker/group/state-machine.ts'
-import {defaultBrokerParts} from '../../../../src/embedded/broker/parts.ts'
-import {HEARTBEAT_TICKS} from '../../../../src/embedded/broker/peers/heartbeat.ts'
-import type {RawNode} from '../../../../src/embedded/raft/types.ts'
-import type {GroupLog} from '../../../../src/embedded/wal/types.ts'
+import type {RawNode} from '../../../../src/broker/raft/types.ts'
+import {Group, type GroupHost} from '../../../../src/broker/server/group/group.ts'
+import type {StateMachine} from '../../../../src/broker/server/group/state-machine.ts'
+import {defaultBrokerParts} from '../../../../src/broker/server/parts.ts'
+import {HEARTBEAT_TICKS} from '../../../../src/broker/server/peers/heartbeat.ts'
+import type {GroupLog} from '../../../../src/broker/wal/types.ts'
 
 /** A group over a core that only counts its ticks, and beats at every fourth since it leads. */
 function led(): {group: Group; core: {role: string; term: number; ticks: number}} {

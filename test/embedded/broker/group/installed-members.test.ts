@@ -1,10 +1,10 @@
 import {expect, it} from 'vitest'
-import {Group, type GroupHost} from '../../../../src/embedded/broker/group/group.ts'
-import type {StateMachine} from '../../../../src/embedded/broker/group/state-machine.ts'
-import {defaultBrokerParts} from '../../../../src/embedded/broker/parts.ts'
-import type {RawNode, Ready} from '../../../../src/embedded/raft/types.ts'
-import type {GroupLog} from '../../../../src/embedded/wal/types.ts'
-import {type ConfState, NO_CONF_STATE, type Snapshot} from '../../../../src/formats/eraftpb.ts'
+import type {RawNode, Ready} from '../../../../src/broker/raft/types.ts'
+import {Group, type GroupHost} from '../../../../src/broker/server/group/group.ts'
+import type {StateMachine} from '../../../../src/broker/server/group/state-machine.ts'
+import {defaultBrokerParts} from '../../../../src/broker/server/parts.ts'
+import type {GroupLog} from '../../../../src/broker/wal/types.ts'
+import {type ConfState, NO_CONF_STATE, type Snapshot} from '../../../../src/protocol/wal/eraftpb.ts'
 
 const of = (index: number, confState: ConfState): Snapshot => ({
   data: new Uint8Array(0),

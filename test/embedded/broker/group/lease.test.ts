@@ -1,9 +1,9 @@
 import {beforeEach, describe, expect, it} from 'vitest'
 import {utf8} from '../../../../src/base/bytes.ts'
-import type {Group} from '../../../../src/embedded/broker/group/group.ts'
-import {Lease} from '../../../../src/embedded/broker/group/lease.ts'
-import {emptyMessage} from '../../../../src/embedded/raft/messages.ts'
-import {type Message, MessageType} from '../../../../src/embedded/raft/types.ts'
+import {emptyMessage} from '../../../../src/broker/raft/messages.ts'
+import {type Message, MessageType} from '../../../../src/broker/raft/types.ts'
+import type {Group} from '../../../../src/broker/server/group/group.ts'
+import {Lease} from '../../../../src/broker/server/group/lease.ts'
 import {MemoryDisk} from '../../../helpers/memory-disk.ts'
 import {OneGroup, quiet} from '../../../helpers/one-group.ts'
 

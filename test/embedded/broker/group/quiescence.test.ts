@@ -1,7 +1,7 @@
 import {expect, test} from 'vitest'
 import type {NodeId} from '../../../../src/base/ids.ts'
-import {Quiescence, type QuiescentGroup} from '../../../../src/embedded/broker/group/quiescence.ts'
-import {encodeBeat, type NodeHeartbeat, readBeat} from '../../../../src/embedded/broker/peers/heartbeat.ts'
+import {Quiescence, type QuiescentGroup} from '../../../../src/broker/server/group/quiescence.ts'
+import {encodeBeat, type NodeHeartbeat, readBeat} from '../../../../src/broker/server/peers/heartbeat.ts'
 
 const TICK_MS = 10
 const BEAT_TICKS = 4

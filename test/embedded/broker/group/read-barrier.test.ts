@@ -1,6 +1,6 @@
 import {describe, expect, it} from 'vitest'
-import {ReadBarrier} from '../../../../src/embedded/broker/group/read-barrier.ts'
-import type {RawNode} from '../../../../src/embedded/raft/types.ts'
+import type {RawNode} from '../../../../src/broker/raft/types.ts'
+import {ReadBarrier} from '../../../../src/broker/server/group/read-barrier.ts'
 
 /** A core that only remembers what it was asked. */
 function barrier(): {raft: {term: number; leader: number}; asked: Uint8Array[]; barrier: ReadBarrier} {

@@ -1,8 +1,8 @@
 import {beforeEach, describe, expect, it} from 'vitest'
 import {utf8} from '../../../../src/base/bytes.ts'
+import {REBUILD_FILE} from '../../../../src/base/contracts/rebuild.ts'
 import {SeededRandom} from '../../../../src/base/random.ts'
-import {REBUILD_FILE} from '../../../../src/contracts/rebuild.ts'
-import {MessageType} from '../../../../src/embedded/raft/types.ts'
+import {MessageType} from '../../../../src/broker/raft/types.ts'
 import {MemoryDisk} from '../../../helpers/memory-disk.ts'
 import {DIR, OneGroup, quiet} from '../../../helpers/one-group.ts'
 

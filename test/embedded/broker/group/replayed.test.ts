@@ -1,6 +1,6 @@
 import {expect, it} from 'vitest'
 import {utf8} from '../../../../src/base/bytes.ts'
-import type {Group} from '../../../../src/embedded/broker/group/group.ts'
+import type {Group} from '../../../../src/broker/server/group/group.ts'
 import {MemoryDisk} from '../../../helpers/memory-disk.ts'
 import {IDLE_MACHINE, OneGroup, quiet} from '../../../helpers/one-group.ts'
 

@@ -1,7 +1,7 @@
 import {beforeEach, describe, expect, it} from 'vitest'
 import {utf8} from '../../../../src/base/bytes.ts'
-import type {Group} from '../../../../src/embedded/broker/group/group.ts'
-import {MessageType} from '../../../../src/embedded/raft/types.ts'
+import {MessageType} from '../../../../src/broker/raft/types.ts'
+import type {Group} from '../../../../src/broker/server/group/group.ts'
 import {MemoryDisk} from '../../../helpers/memory-disk.ts'
 import {OneGroup, quiet} from '../../../helpers/one-group.ts'
 

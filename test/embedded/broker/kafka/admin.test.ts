@@ -1,6 +1,6 @@
 import {beforeEach, describe, expect, it} from 'vitest'
-import {KafkaError as E} from '../../../../src/formats/kafka/errors.ts'
-import {WireWriter} from '../../../../src/formats/kafka/wire.ts'
+import {KafkaError as E} from '../../../../src/protocol/kafka/errors.ts'
+import {WireWriter} from '../../../../src/protocol/kafka/wire.ts'
 import {FakeBackend} from '../../../helpers/fake-backend.ts'
 import {KafkaClient} from '../../../helpers/kafka-client.ts'
 

@@ -1,6 +1,6 @@
 import {describe, expect, it} from 'vitest'
 import {SeededRandom} from '../../../../src/base/random.ts'
-import {ASSIGNORS, type Assignable} from '../../../../src/embedded/broker/kafka/coordinator/consumer/assignors.ts'
+import {ASSIGNORS, type Assignable} from '../../../../src/broker/server/kafka/coordinator/consumer/assignors.ts'
 
 /** `members`: what each reads, in letters that are topics. */
 function assignable(members: Record<string, string>, partitions: Record<string, number>): Assignable {

@@ -1,13 +1,13 @@
 import {beforeEach, describe, expect, it} from 'vitest'
-import {GUARDS, OPEN} from '../../../../src/embedded/broker/kafka/guards/index.ts'
+import {GUARDS, OPEN} from '../../../../src/broker/server/kafka/guards/index.ts'
 import {
   type Acl,
   OPERATION as OP,
   PATTERN_TYPE,
   PERMISSION,
   RESOURCE_TYPE as TYPE,
-} from '../../../../src/formats/acl.ts'
-import {KafkaError} from '../../../../src/formats/kafka/errors.ts'
+} from '../../../../src/protocol/kafka/acl.ts'
+import {KafkaError} from '../../../../src/protocol/kafka/errors.ts'
 import {FakeBackend} from '../../../helpers/fake-backend.ts'
 import {requestFrame} from '../../../helpers/kafka-apis.ts'
 import {KafkaClient} from '../../../helpers/kafka-client.ts'

@@ -1,13 +1,13 @@
 import {beforeEach, describe, expect, it} from 'vitest'
 import {utf8} from '../../../../src/base/bytes.ts'
-import {KafkaError as E} from '../../../../src/formats/kafka/errors.ts'
+import {KafkaError as E} from '../../../../src/protocol/kafka/errors.ts'
 import {
   BATCH_HEADER_BYTES,
   batchCrcOk,
   encodeBatch,
   iterateRecords,
   readBatchHeader,
-} from '../../../../src/formats/record-batch.ts'
+} from '../../../../src/protocol/kafka/record-batch.ts'
 import {packedBatch} from '../../../helpers/compressed-batch.ts'
 import {FakeBackend} from '../../../helpers/fake-backend.ts'
 import {KafkaClient} from '../../../helpers/kafka-client.ts'

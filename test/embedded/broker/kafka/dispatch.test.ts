@@ -1,7 +1,7 @@
 import {readFileSync} from 'node:fs'
 import {join} from 'node:path'
 import {beforeEach, describe, expect, it} from 'vitest'
-import {encodeBatch} from '../../../../src/formats/record-batch.ts'
+import {encodeBatch} from '../../../../src/protocol/kafka/record-batch.ts'
 import {projectRoot} from '../../../helpers/chronik.ts'
 import {FakeBackend} from '../../../helpers/fake-backend.ts'
 import {APIS, type ApiName, type RequestOf, requestFrame} from '../../../helpers/kafka-apis.ts'

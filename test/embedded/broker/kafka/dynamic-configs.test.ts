@@ -1,13 +1,13 @@
 import {beforeEach, describe, expect, it} from 'vitest'
 import {fromUtf8} from '../../../../src/base/bytes.ts'
-import {MetadataImage} from '../../../../src/embedded/broker/metadata/image.ts'
-import {KafkaError as E} from '../../../../src/formats/kafka/errors.ts'
+import {MetadataImage} from '../../../../src/broker/server/metadata/image.ts'
+import {KafkaError as E} from '../../../../src/protocol/kafka/errors.ts'
+import {encodeBatch} from '../../../../src/protocol/kafka/record-batch.ts'
 import {
   type Configurable,
   decodeMetadataCommand,
   encodeMetadataCommand,
-} from '../../../../src/formats/metadata-command.ts'
-import {encodeBatch} from '../../../../src/formats/record-batch.ts'
+} from '../../../../src/protocol/wal/metadata-command.ts'
 import {FakeBackend} from '../../../helpers/fake-backend.ts'
 import {KafkaClient} from '../../../helpers/kafka-client.ts'
 

@@ -1,8 +1,8 @@
 import {expect, it} from 'vitest'
-import {encodeAssignment} from '../../../../src/embedded/broker/kafka/coordinator/classic/consumer-protocol.ts'
-import type {ClassicGroup} from '../../../../src/embedded/broker/kafka/coordinator/classic/group.ts'
-import {Draft, GroupState} from '../../../../src/embedded/broker/kafka/coordinator/consumer/state.ts'
-import {upgrade} from '../../../../src/embedded/broker/kafka/coordinator/mixed/conversion.ts'
+import {encodeAssignment} from '../../../../src/broker/server/kafka/coordinator/classic/consumer-protocol.ts'
+import type {ClassicGroup} from '../../../../src/broker/server/kafka/coordinator/classic/group.ts'
+import {Draft, GroupState} from '../../../../src/broker/server/kafka/coordinator/consumer/state.ts'
+import {upgrade} from '../../../../src/broker/server/kafka/coordinator/mixed/conversion.ts'
 import {FakeBackend} from '../../../helpers/fake-backend.ts'
 import {subscription} from '../../../helpers/group-members.ts'
 

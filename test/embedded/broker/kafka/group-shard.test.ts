@@ -1,10 +1,10 @@
 import {describe, expect, it} from 'vitest'
-import {TopicPatterns} from '../../../../src/embedded/broker/kafka/coordinator/consumer/topic-pattern.ts'
-import {Group} from '../../../../src/embedded/broker/kafka/coordinator/group.ts'
-import {GroupShard} from '../../../../src/embedded/broker/kafka/coordinator/group-shard.ts'
-import {type CommittedOffset, offsetRecord} from '../../../../src/embedded/broker/kafka/coordinator/records.ts'
-import {encodeBatch} from '../../../../src/formats/record-batch.ts'
-import {encodeMarker} from '../../../../src/formats/transaction-marker.ts'
+import {TopicPatterns} from '../../../../src/broker/server/kafka/coordinator/consumer/topic-pattern.ts'
+import {Group} from '../../../../src/broker/server/kafka/coordinator/group.ts'
+import {GroupShard} from '../../../../src/broker/server/kafka/coordinator/group-shard.ts'
+import {type CommittedOffset, offsetRecord} from '../../../../src/broker/server/kafka/coordinator/records.ts'
+import {encodeBatch} from '../../../../src/protocol/kafka/record-batch.ts'
+import {encodeMarker} from '../../../../src/protocol/kafka/transaction-marker.ts'
 import {FakeBackend} from '../../../helpers/fake-backend.ts'
 
 const PRODUCER = {producerId: 7, producerEpoch: 0}

@@ -1,6 +1,6 @@
 import {beforeEach, describe, expect, it} from 'vitest'
-import {KafkaError as E} from '../../../../src/formats/kafka/errors.ts'
-import {iterateRecords} from '../../../../src/formats/record-batch.ts'
+import {KafkaError as E} from '../../../../src/protocol/kafka/errors.ts'
+import {iterateRecords} from '../../../../src/protocol/kafka/record-batch.ts'
 import {FakeBackend} from '../../../helpers/fake-backend.ts'
 import type {RequestOf, ResponseOf} from '../../../helpers/kafka-apis.ts'
 import {KafkaClient} from '../../../helpers/kafka-client.ts'

@@ -1,7 +1,7 @@
 import {expect, it} from 'vitest'
-import type {Backend} from '../../../../src/embedded/broker/backend.ts'
-import type {GroupCoordinator} from '../../../../src/embedded/broker/kafka/coordinator/coordinator.ts'
-import {Markers} from '../../../../src/embedded/broker/kafka/transactions/markers.ts'
+import type {Backend} from '../../../../src/broker/server/backend.ts'
+import type {GroupCoordinator} from '../../../../src/broker/server/kafka/coordinator/coordinator.ts'
+import {Markers} from '../../../../src/broker/server/kafka/transactions/markers.ts'
 import {quiet} from '../../../helpers/one-group.ts'
 
 it('markers: a partition that this node has not heard of yet is left to write, however long it takes to learn', async () => {

@@ -3,8 +3,8 @@ import {SeededRandom} from '../../../../src/base/random.ts'
 import {
   readAssignment,
   readSubscription,
-} from '../../../../src/embedded/broker/kafka/coordinator/classic/consumer-protocol.ts'
-import {KafkaError as E} from '../../../../src/formats/kafka/errors.ts'
+} from '../../../../src/broker/server/kafka/coordinator/classic/consumer-protocol.ts'
+import {KafkaError as E} from '../../../../src/protocol/kafka/errors.ts'
 import {FakeBackend} from '../../../helpers/fake-backend.ts'
 import {CLASSIC_SESSION_MS, ClassicMember, Member, REBALANCE_MS, subscription} from '../../../helpers/group-members.ts'
 import {KafkaClient} from '../../../helpers/kafka-client.ts'

@@ -1,5 +1,5 @@
 import {expect, it} from 'vitest'
-import {KafkaError as E} from '../../../../src/formats/kafka/errors.ts'
+import {KafkaError as E} from '../../../../src/protocol/kafka/errors.ts'
 import {FakeBackend} from '../../../helpers/fake-backend.ts'
 import {KafkaClient} from '../../../helpers/kafka-client.ts'
 

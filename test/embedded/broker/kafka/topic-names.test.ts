@@ -1,6 +1,6 @@
 import {expect, it} from 'vitest'
-import {KafkaError as E} from '../../../../src/formats/kafka/errors.ts'
-import {encodeBatch} from '../../../../src/formats/record-batch.ts'
+import {KafkaError as E} from '../../../../src/protocol/kafka/errors.ts'
+import {encodeBatch} from '../../../../src/protocol/kafka/record-batch.ts'
 import {FakeBackend} from '../../../helpers/fake-backend.ts'
 import {KafkaClient} from '../../../helpers/kafka-client.ts'
 

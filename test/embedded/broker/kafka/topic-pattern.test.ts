@@ -1,5 +1,5 @@
 import {describe, expect, it} from 'vitest'
-import {TopicPatterns} from '../../../../src/embedded/broker/kafka/coordinator/consumer/topic-pattern.ts'
+import {TopicPatterns} from '../../../../src/broker/server/kafka/coordinator/consumer/topic-pattern.ts'
 
 const NAMES = ['ab', 'orders', 'orders-eu', 'orders.eu', 'Orders', '__x']
 

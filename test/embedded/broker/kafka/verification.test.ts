@@ -1,8 +1,8 @@
 import {expect, it} from 'vitest'
-import type {Backend, Partition} from '../../../../src/embedded/broker/backend.ts'
-import type {TransactionCoordinator} from '../../../../src/embedded/broker/kafka/transactions/coordinator.ts'
-import {Verification} from '../../../../src/embedded/broker/kafka/transactions/verification.ts'
-import {KafkaError} from '../../../../src/formats/kafka/errors.ts'
+import type {Backend, Partition} from '../../../../src/broker/server/backend.ts'
+import type {TransactionCoordinator} from '../../../../src/broker/server/kafka/transactions/coordinator.ts'
+import {Verification} from '../../../../src/broker/server/kafka/transactions/verification.ts'
+import {KafkaError} from '../../../../src/protocol/kafka/errors.ts'
 import {FakeClock, settled} from '../../../helpers/fake-clock.ts'
 
 it('transactions: a batch does not overtake one for which the coordinator has to be asked again', async () => {

@@ -2,14 +2,19 @@ import fc from 'fast-check'
 import {describe, expect, it} from 'vitest'
 import {formatMembers} from '../../../../src/base/format-members.ts'
 import {SeededRandom} from '../../../../src/base/random.ts'
-import {nextChange} from '../../../../src/embedded/broker/members/next-change.ts'
-import {MetadataImage} from '../../../../src/embedded/broker/metadata/image.ts'
-import {ConfChangeTransition, ConfChangeType, type ConfState, NO_CONF_STATE} from '../../../../src/formats/eraftpb.ts'
+import {nextChange} from '../../../../src/broker/server/members/next-change.ts'
+import {MetadataImage} from '../../../../src/broker/server/metadata/image.ts'
+import {
+  ConfChangeTransition,
+  ConfChangeType,
+  type ConfState,
+  NO_CONF_STATE,
+} from '../../../../src/protocol/wal/eraftpb.ts'
 import {
   decodeMetadataCommand,
   encodeMetadataCommand,
   type MetadataCommand,
-} from '../../../../src/formats/metadata-command.ts'
+} from '../../../../src/protocol/wal/metadata-command.ts'
 
 const state = (voters: number[], more: Partial<ConfState> = {}): ConfState => ({...NO_CONF_STATE, voters, ...more})
 const never = (): boolean => false

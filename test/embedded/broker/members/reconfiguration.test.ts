@@ -1,8 +1,8 @@
 import {expect, it} from 'vitest'
-import type {Group} from '../../../../src/embedded/broker/group/group.ts'
-import {Reconfiguration} from '../../../../src/embedded/broker/members/reconfiguration.ts'
-import {MetadataImage} from '../../../../src/embedded/broker/metadata/image.ts'
-import {type ConfChangeV2, NO_CONF_STATE} from '../../../../src/formats/eraftpb.ts'
+import type {Group} from '../../../../src/broker/server/group/group.ts'
+import {Reconfiguration} from '../../../../src/broker/server/members/reconfiguration.ts'
+import {MetadataImage} from '../../../../src/broker/server/metadata/image.ts'
+import {type ConfChangeV2, NO_CONF_STATE} from '../../../../src/protocol/wal/eraftpb.ts'
 import {FakeClock} from '../../../helpers/fake-clock.ts'
 import {Cores} from '../../../helpers/raft-cores.ts'
 

@@ -1,5 +1,5 @@
 import {expect, test} from 'vitest'
-import {RemovalDetector} from '../../../../src/embedded/broker/members/removal-detector.ts'
+import {RemovalDetector} from '../../../../src/broker/server/members/removal-detector.ts'
 
 const ELECTION_MS = 150
 

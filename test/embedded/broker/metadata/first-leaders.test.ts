@@ -1,6 +1,6 @@
 import {beforeEach, describe, expect, it} from 'vitest'
-import {FirstLeaders} from '../../../../src/embedded/broker/metadata/first-leaders.ts'
-import type {Topic} from '../../../../src/embedded/broker/metadata/image.ts'
+import {FirstLeaders} from '../../../../src/broker/server/metadata/first-leaders.ts'
+import type {Topic} from '../../../../src/broker/server/metadata/image.ts'
 import {FakeClock, settled} from '../../../helpers/fake-clock.ts'
 
 describe('the first leaders of a topic', () => {

@@ -1,5 +1,5 @@
 import {expect, it} from 'vitest'
-import {MetadataImage} from '../../../../src/embedded/broker/metadata/image.ts'
+import {MetadataImage} from '../../../../src/broker/server/metadata/image.ts'
 
 const create = (topic: string, alike?: true) => ({
   do: 'create-topic' as const,

@@ -1,8 +1,8 @@
 import {expect, it} from 'vitest'
-import {MetadataImage} from '../../../../src/embedded/broker/metadata/image.ts'
-import type {MetadataMachine} from '../../../../src/embedded/broker/metadata/machine.ts'
-import {register} from '../../../../src/embedded/broker/metadata/registration.ts'
-import type {MetadataCommand} from '../../../../src/formats/metadata-command.ts'
+import {MetadataImage} from '../../../../src/broker/server/metadata/image.ts'
+import type {MetadataMachine} from '../../../../src/broker/server/metadata/machine.ts'
+import {register} from '../../../../src/broker/server/metadata/registration.ts'
+import type {MetadataCommand} from '../../../../src/protocol/wal/metadata-command.ts'
 import {FakeClock} from '../../../helpers/fake-clock.ts'
 
 it('registration: a node that is refused tries once a second, until it is admitted', async () => {

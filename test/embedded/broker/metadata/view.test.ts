@@ -1,10 +1,10 @@
 import {expect, it} from 'vitest'
+import type {NodeConfig} from '../../../../src/base/contracts/node-config.ts'
 import {groupAddress} from '../../../../src/base/ids.ts'
-import type {NodeConfig} from '../../../../src/contracts/node-config.ts'
-import {MetadataImage} from '../../../../src/embedded/broker/metadata/image.ts'
-import {ImageView} from '../../../../src/embedded/broker/metadata/view.ts'
-import type {PartitionReplica} from '../../../../src/embedded/broker/partition/partition.ts'
-import {Leaders} from '../../../../src/embedded/broker/peers/leaders.ts'
+import {MetadataImage} from '../../../../src/broker/server/metadata/image.ts'
+import {ImageView} from '../../../../src/broker/server/metadata/view.ts'
+import type {PartitionReplica} from '../../../../src/broker/server/partition/partition.ts'
+import {Leaders} from '../../../../src/broker/server/peers/leaders.ts'
 import {FakeClock} from '../../../helpers/fake-clock.ts'
 
 const TOPIC_ID = 'f'.repeat(32)

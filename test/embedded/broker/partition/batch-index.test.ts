@@ -1,6 +1,6 @@
 import fc from 'fast-check'
 import {describe, expect, it} from 'vitest'
-import {BatchIndex} from '../../../../src/embedded/broker/partition/batch-index.ts'
+import {BatchIndex} from '../../../../src/broker/server/partition/batch-index.ts'
 
 interface Batch {
   index: number

@@ -1,15 +1,9 @@
 import {gunzipSync, gzipSync} from 'node:zlib'
 import {beforeEach, describe, expect, it} from 'vitest'
 import {fromUtf8, utf8} from '../../../../src/base/bytes.ts'
-import {type CompactableLog, compactLog} from '../../../../src/embedded/broker/partition/compact-log.ts'
-import {encodeLogStart} from '../../../../src/embedded/formats/log-start.ts'
-import {type Entry, EntryType} from '../../../../src/formats/eraftpb.ts'
-import {CONTEXT_BATCH, CONTEXT_LOG_START} from '../../../../src/formats/metadata-command.ts'
-import {
-  type CompactionState,
-  encodePartitionState,
-  type PartitionState,
-} from '../../../../src/formats/partition-state.ts'
+import type {Decompress} from '../../../../src/base/io/ports.ts'
+import {encodeLogStart} from '../../../../src/broker/formats/log-start.ts'
+import {type CompactableLog, compactLog} from '../../../../src/broker/server/partition/compact-log.ts'
 import {
   BATCH_HEADER_BYTES,
   batchCrcOk,
@@ -18,9 +12,15 @@ import {
   readBatchHeader,
   repackBatch,
   stampBatch,
-} from '../../../../src/formats/record-batch.ts'
-import {encodeMarker} from '../../../../src/formats/transaction-marker.ts'
-import type {Decompress} from '../../../../src/io/ports.ts'
+} from '../../../../src/protocol/kafka/record-batch.ts'
+import {encodeMarker} from '../../../../src/protocol/kafka/transaction-marker.ts'
+import {type Entry, EntryType} from '../../../../src/protocol/wal/eraftpb.ts'
+import {CONTEXT_BATCH, CONTEXT_LOG_START} from '../../../../src/protocol/wal/metadata-command.ts'
+import {
+  type CompactionState,
+  encodePartitionState,
+  type PartitionState,
+} from '../../../../src/protocol/wal/partition-state.ts'
 
 const AT = {topic: 'table', partition: 0}
 

@@ -5,8 +5,8 @@ import {
   type Compactable,
   type CompactionPolicy,
   wantedCompaction,
-} from '../../../../src/embedded/broker/partition/compaction-rule.ts'
-import type {CompactionState} from '../../../../src/formats/partition-state.ts'
+} from '../../../../src/broker/server/partition/compaction-rule.ts'
+import type {CompactionState} from '../../../../src/protocol/wal/partition-state.ts'
 
 const NOW = 10_000
 const POLICY = {minDirtyRatio: 0.5, minLagMs: 0, maxLagMs: Number.POSITIVE_INFINITY, deleteRetentionMs: 1_000}

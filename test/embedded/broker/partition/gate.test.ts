@@ -1,5 +1,5 @@
 import {describe, expect, it} from 'vitest'
-import {Gate} from '../../../../src/embedded/broker/partition/gate.ts'
+import {Gate} from '../../../../src/broker/server/partition/gate.ts'
 
 describe('the gate before a crowded log', () => {
   it('nobody overtakes who waits, and each is let in while it is open', async () => {

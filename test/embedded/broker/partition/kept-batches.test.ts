@@ -1,6 +1,6 @@
 import {beforeEach, describe, expect, it} from 'vitest'
-import {KeptBatches} from '../../../../src/embedded/broker/partition/kept-batches.ts'
-import {encodeBatch, readBatchHeader, stampBatch} from '../../../../src/formats/record-batch.ts'
+import {KeptBatches} from '../../../../src/broker/server/partition/kept-batches.ts'
+import {encodeBatch, readBatchHeader, stampBatch} from '../../../../src/protocol/kafka/record-batch.ts'
 
 function batch(baseOffset: number, count: number, timestamp: number): Uint8Array {
   const bytes = encodeBatch({records: Array.from({length: count}, () => ({timestamp}))})

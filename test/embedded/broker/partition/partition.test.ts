@@ -1,11 +1,11 @@
 import {beforeEach, describe, expect, it} from 'vitest'
-import type {AppendResult, PartitionRefusal} from '../../../../src/embedded/broker/backend.ts'
-import type {Group} from '../../../../src/embedded/broker/group/group.ts'
-import {PartitionReplica} from '../../../../src/embedded/broker/partition/partition.ts'
-import {type Entry, EntryType} from '../../../../src/formats/eraftpb.ts'
-import {KafkaError as E} from '../../../../src/formats/kafka/errors.ts'
-import {CONTEXT_BATCH} from '../../../../src/formats/metadata-command.ts'
-import {encodeBatch, readBatchHeader} from '../../../../src/formats/record-batch.ts'
+import type {AppendResult, PartitionRefusal} from '../../../../src/broker/server/backend.ts'
+import type {Group} from '../../../../src/broker/server/group/group.ts'
+import {PartitionReplica} from '../../../../src/broker/server/partition/partition.ts'
+import {KafkaError as E} from '../../../../src/protocol/kafka/errors.ts'
+import {encodeBatch, readBatchHeader} from '../../../../src/protocol/kafka/record-batch.ts'
+import {type Entry, EntryType} from '../../../../src/protocol/wal/eraftpb.ts'
+import {CONTEXT_BATCH} from '../../../../src/protocol/wal/metadata-command.ts'
 import {IDLE_HOST} from '../../../helpers/partition-host.ts'
 
 const NO_OP = {type: EntryType.Normal, data: new Uint8Array(0), context: new Uint8Array(0)}

@@ -1,6 +1,6 @@
 import {describe, expect, it} from 'vitest'
-import {type ProducerBatch, Producers} from '../../../../src/embedded/broker/partition/producers.ts'
-import {KafkaError as E} from '../../../../src/formats/kafka/errors.ts'
+import {type ProducerBatch, Producers} from '../../../../src/broker/server/partition/producers.ts'
+import {KafkaError as E} from '../../../../src/protocol/kafka/errors.ts'
 
 function batch(baseSequence: number, count = 1, producerEpoch = 0, producerId = 7): ProducerBatch {
   return {producerId, producerEpoch, baseSequence, count}

@@ -1,5 +1,5 @@
 import {describe, expect, it} from 'vitest'
-import {wantedLogStart} from '../../../../src/embedded/broker/partition/retention-rule.ts'
+import {wantedLogStart} from '../../../../src/broker/server/partition/retention-rule.ts'
 
 const DAY = 86_400_000
 const segment = (endOffset: number | undefined, days: number, bytes = 100) => ({

@@ -1,10 +1,10 @@
 import {beforeEach, describe, expect, it, type Mock, vi} from 'vitest'
-import {DEFAULT_SETTINGS} from '../../../../src/contracts/node-config.ts'
-import {MetadataImage} from '../../../../src/embedded/broker/metadata/image.ts'
-import type {CompactionPolicy} from '../../../../src/embedded/broker/partition/compaction-rule.ts'
-import type {PartitionReplica} from '../../../../src/embedded/broker/partition/partition.ts'
-import {Retention} from '../../../../src/embedded/broker/partition/retention.ts'
-import type {RetentionPolicy} from '../../../../src/embedded/broker/partition/retention-rule.ts'
+import {DEFAULT_SETTINGS} from '../../../../src/base/contracts/node-config.ts'
+import {MetadataImage} from '../../../../src/broker/server/metadata/image.ts'
+import type {CompactionPolicy} from '../../../../src/broker/server/partition/compaction-rule.ts'
+import type {PartitionReplica} from '../../../../src/broker/server/partition/partition.ts'
+import {Retention} from '../../../../src/broker/server/partition/retention.ts'
+import type {RetentionPolicy} from '../../../../src/broker/server/partition/retention-rule.ts'
 import {FakeClock} from '../../../helpers/fake-clock.ts'
 
 const EVERY = DEFAULT_SETTINGS['log.retention.check.interval.ms']

@@ -1,11 +1,11 @@
 import {expect, it} from 'vitest'
-import type {Group} from '../../../../src/embedded/broker/group/group.ts'
-import {AppliedState} from '../../../../src/embedded/broker/partition/applied.ts'
-import {Trimming} from '../../../../src/embedded/broker/partition/trimming.ts'
-import {encodeLogStart} from '../../../../src/embedded/formats/log-start.ts'
-import {type Entry, EntryType, NO_CONF_STATE, type Snapshot} from '../../../../src/formats/eraftpb.ts'
-import {CONTEXT_BATCH, CONTEXT_LOG_START} from '../../../../src/formats/metadata-command.ts'
-import {encodeBatch, stampBatch} from '../../../../src/formats/record-batch.ts'
+import {encodeLogStart} from '../../../../src/broker/formats/log-start.ts'
+import type {Group} from '../../../../src/broker/server/group/group.ts'
+import {AppliedState} from '../../../../src/broker/server/partition/applied.ts'
+import {Trimming} from '../../../../src/broker/server/partition/trimming.ts'
+import {encodeBatch, stampBatch} from '../../../../src/protocol/kafka/record-batch.ts'
+import {type Entry, EntryType, NO_CONF_STATE, type Snapshot} from '../../../../src/protocol/wal/eraftpb.ts'
+import {CONTEXT_BATCH, CONTEXT_LOG_START} from '../../../../src/protocol/wal/metadata-command.ts'
 
 const NOTHING = new Uint8Array(0)
 

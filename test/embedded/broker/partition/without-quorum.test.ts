@@ -1,9 +1,9 @@
 import {describe, expect, it} from 'vitest'
 import {utf8} from '../../../../src/base/bytes.ts'
-import type {Group} from '../../../../src/embedded/broker/group/group.ts'
-import {PartitionReplica} from '../../../../src/embedded/broker/partition/partition.ts'
-import {KafkaError} from '../../../../src/formats/kafka/errors.ts'
-import {encodeBatch} from '../../../../src/formats/record-batch.ts'
+import type {Group} from '../../../../src/broker/server/group/group.ts'
+import {PartitionReplica} from '../../../../src/broker/server/partition/partition.ts'
+import {KafkaError} from '../../../../src/protocol/kafka/errors.ts'
+import {encodeBatch} from '../../../../src/protocol/kafka/record-batch.ts'
 import {IDLE_HOST} from '../../../helpers/partition-host.ts'
 
 /** A replica that leads in term 1; `serving` is what its group and its quorum say of it. */

@@ -1,18 +1,18 @@
 import {deepStrictEqual} from 'node:assert'
 import {expect, test} from 'vitest'
 import {concat, fromUtf8} from '../../../../src/base/bytes.ts'
+import {decodeMessage} from '../../../../src/broker/raft/codec.ts'
+import {emptyMessage} from '../../../../src/broker/raft/messages.ts'
+import {type Message, MessageType} from '../../../../src/broker/raft/types.ts'
 import {
   encodeFrame,
   FRAME_BYTES_MAX,
   FrameKind,
   FrameReader,
   RaftFrame,
-} from '../../../../src/embedded/broker/peers/frame.ts'
-import {decodeMessage} from '../../../../src/embedded/raft/codec.ts'
-import {emptyMessage} from '../../../../src/embedded/raft/messages.ts'
-import {type Message, MessageType} from '../../../../src/embedded/raft/types.ts'
-import type {Entry} from '../../../../src/formats/eraftpb.ts'
-import {ProtobufReader} from '../../../../src/formats/protobuf.ts'
+} from '../../../../src/broker/server/peers/frame.ts'
+import {ProtobufReader} from '../../../../src/protocol/protobuf.ts'
+import type {Entry} from '../../../../src/protocol/wal/eraftpb.ts'
 
 function append(sizes: readonly number[]): Message {
   const entries: Entry[] = sizes.map((size, i) => ({

@@ -1,6 +1,6 @@
 import {describe, expect, it} from 'vitest'
 import {utf8} from '../../../../src/base/bytes.ts'
-import {encodeBeat, type NodeHeartbeat, readBeat} from '../../../../src/embedded/broker/peers/heartbeat.ts'
+import {encodeBeat, type NodeHeartbeat, readBeat} from '../../../../src/broker/server/peers/heartbeat.ts'
 
 const FULL: NodeHeartbeat = {
   i: 'one',

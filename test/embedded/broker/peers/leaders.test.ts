@@ -1,5 +1,5 @@
 import {expect, it} from 'vitest'
-import {Leaders} from '../../../../src/embedded/broker/peers/leaders.ts'
+import {Leaders} from '../../../../src/broker/server/peers/leaders.ts'
 
 it('a node is alive to clients at least as long as its followers wait for it, which is longer on a busy machine', () => {
   let now = 0

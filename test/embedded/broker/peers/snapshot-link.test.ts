@@ -1,9 +1,9 @@
 import {beforeEach, describe, expect, it} from 'vitest'
 import {SeededRandom} from '../../../../src/base/random.ts'
-import {FrameReader} from '../../../../src/embedded/broker/peers/frame.ts'
-import {IncomingSnapshot, SnapshotLink} from '../../../../src/embedded/broker/peers/snapshot-link.ts'
-import {emptyMessage} from '../../../../src/embedded/raft/messages.ts'
-import {type Message, MessageType} from '../../../../src/embedded/raft/types.ts'
+import {emptyMessage} from '../../../../src/broker/raft/messages.ts'
+import {type Message, MessageType} from '../../../../src/broker/raft/types.ts'
+import {FrameReader} from '../../../../src/broker/server/peers/frame.ts'
+import {IncomingSnapshot, SnapshotLink} from '../../../../src/broker/server/peers/snapshot-link.ts'
 import {FakeClock} from '../../../helpers/fake-clock.ts'
 import {FakeNetwork} from '../../../helpers/fake-network.ts'
 

@@ -1,6 +1,6 @@
 import {fromUtf8} from '../../../../src/base/bytes.ts'
 import type {NodeId} from '../../../../src/base/ids.ts'
-import {messageName} from '../../../../src/embedded/raft/messages.ts'
+import {messageName} from '../../../../src/broker/raft/messages.ts'
 import {
   LOCAL_APPEND_THREAD,
   LOCAL_APPLY_THREAD,
@@ -8,7 +8,7 @@ import {
   type ReadState,
   type Role,
   type SoftState,
-} from '../../../../src/embedded/raft/types.ts'
+} from '../../../../src/broker/raft/types.ts'
 import {
   type ConfState,
   decodeConfChange,
@@ -17,7 +17,7 @@ import {
   EntryType,
   type HardState,
   type Snapshot,
-} from '../../../../src/formats/eraftpb.ts'
+} from '../../../../src/protocol/wal/eraftpb.ts'
 
 /** Words for what the core hands out, as the recorded files have them. */
 

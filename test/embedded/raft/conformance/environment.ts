@@ -1,8 +1,8 @@
 import {concat, EMPTY, utf8} from '../../../../src/base/bytes.ts'
 import type {Index, NodeId, Term} from '../../../../src/base/ids.ts'
 import {SeededRandom} from '../../../../src/base/random.ts'
-import {isStorage, newMessage} from '../../../../src/embedded/raft/messages.ts'
-import {createRawNode} from '../../../../src/embedded/raft/raw-node.ts'
+import {isStorage, newMessage} from '../../../../src/broker/raft/messages.ts'
+import {createRawNode} from '../../../../src/broker/raft/raw-node.ts'
 import {
   LOCAL_APPEND_THREAD,
   LOCAL_APPLY_THREAD,
@@ -10,7 +10,7 @@ import {
   MessageType,
   type RaftOptions,
   type RawNode,
-} from '../../../../src/embedded/raft/types.ts'
+} from '../../../../src/broker/raft/types.ts'
 import {
   type ConfChange,
   ConfChangeTransition,
@@ -24,7 +24,7 @@ import {
   entrySize,
   type HardState,
   type Snapshot,
-} from '../../../../src/formats/eraftpb.ts'
+} from '../../../../src/protocol/wal/eraftpb.ts'
 import type {Directive} from './datadriven.ts'
 import {describeEntries, describeMessage, describeReady, ROLE_WORDS} from './describe.ts'
 import {emptySnapshot, MemoryLog, StorageError} from './storage.ts'

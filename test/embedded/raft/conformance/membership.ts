@@ -4,9 +4,9 @@ import {
   leaveJoint,
   type Membership,
   simple,
-} from '../../../../src/embedded/raft/conf-change.ts'
-import {Inflights} from '../../../../src/embedded/raft/inflights.ts'
-import {byNumber, describeConfiguration, NO_CONFIGURATION} from '../../../../src/embedded/raft/tracker.ts'
+} from '../../../../src/broker/raft/conf-change.ts'
+import {Inflights} from '../../../../src/broker/raft/inflights.ts'
+import {byNumber, describeConfiguration, NO_CONFIGURATION} from '../../../../src/broker/raft/tracker.ts'
 import type {Directive} from './datadriven.ts'
 import {parseChanges} from './environment.ts'
 

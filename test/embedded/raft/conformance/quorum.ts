@@ -1,13 +1,13 @@
 import type {Index, NodeId} from '../../../../src/base/ids.ts'
-import {defaultRaftParts} from '../../../../src/embedded/raft/parts.ts'
+import {defaultRaftParts} from '../../../../src/broker/raft/parts.ts'
 import {
   jointIndex,
   jointVote,
   majorityIndex,
   majorityVote,
   type VoteResult,
-} from '../../../../src/embedded/raft/quorum.ts'
-import {byNumber} from '../../../../src/embedded/raft/tracker.ts'
+} from '../../../../src/broker/raft/quorum.ts'
+import {byNumber} from '../../../../src/broker/raft/tracker.ts'
 import type {Directive} from './datadriven.ts'
 
 const {quorum} = defaultRaftParts

@@ -1,13 +1,13 @@
 import {EMPTY} from '../../../../src/base/bytes.ts'
 import type {Index, Term} from '../../../../src/base/ids.ts'
-import type {RaftStorage} from '../../../../src/embedded/raft/types.ts'
+import type {RaftStorage} from '../../../../src/broker/raft/types.ts'
 import {
   type ConfState,
   type Entry,
   type HardState,
   NO_CONF_STATE,
   type Snapshot,
-} from '../../../../src/formats/eraftpb.ts'
+} from '../../../../src/protocol/wal/eraftpb.ts'
 
 /** What a storage answers when it cannot do as told; the text is part of the recorded output. */
 export class StorageError extends Error {}

@@ -1,7 +1,7 @@
 import {appendFileSync, mkdirSync} from 'node:fs'
 import {join} from 'node:path'
 import {afterAll, beforeAll, expect, it} from 'vitest'
-import {encodeBatch, stampBatch} from '../../../../src/formats/record-batch.ts'
+import {encodeBatch, stampBatch} from '../../../../src/protocol/kafka/record-batch.ts'
 import {Home} from '../../../helpers/chronik.ts'
 import {fileName} from './volume.ts'
 

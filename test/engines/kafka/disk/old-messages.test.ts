@@ -2,11 +2,11 @@ import {gzipSync} from 'node:zlib'
 import {compressFrameSync} from 'lz4-napi'
 import {describe, expect, it} from 'vitest'
 import {crc32} from '../../../../src/base/crc32.ts'
+import type {ReadOnlyFiles} from '../../../../src/base/io/ports.ts'
 import {type KafkaSeen, walkKafka} from '../../../../src/engines/kafka/disk/segment.ts'
-import {allCodecs} from '../../../../src/formats/kafka/codecs.ts'
-import {recordsOf} from '../../../../src/formats/kafka/decoded-records.ts'
-import {FileWindow} from '../../../../src/inspect/file-window.ts'
-import type {ReadOnlyFiles} from '../../../../src/io/ports.ts'
+import {FileWindow} from '../../../../src/engines/wal/file-window.ts'
+import {allCodecs} from '../../../../src/protocol/kafka/codecs.ts'
+import {recordsOf} from '../../../../src/protocol/kafka/decoded-records.ts'
 
 const codecs = await allCodecs()
 

@@ -3,11 +3,11 @@ import {tmpdir} from 'node:os'
 import {join} from 'node:path'
 import {afterAll, describe, expect, it} from 'vitest'
 import {utf8} from '../../../../src/base/bytes.ts'
+import {nodeFiles} from '../../../../src/base/io/node/read-only-files.ts'
 import {diffReplicas} from '../../../../src/engines/kafka/disk/diff.ts'
 import {readLogDir} from '../../../../src/engines/kafka/disk/log-dir.ts'
 import {listFolder} from '../../../../src/engines/kafka/disk/volume.ts'
-import {encodeBatch, stampBatch} from '../../../../src/formats/record-batch.ts'
-import {nodeFiles} from '../../../../src/io/node/read-only-files.ts'
+import {encodeBatch, stampBatch} from '../../../../src/protocol/kafka/record-batch.ts'
 import {fileName} from './volume.ts'
 
 const root = mkdtempSync(join(tmpdir(), 'chronik-diff-'))

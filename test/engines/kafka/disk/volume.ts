@@ -1,11 +1,11 @@
 import {cpSync, readdirSync, readFileSync, renameSync, rmSync, writeFileSync} from 'node:fs'
 import {basename, join, relative} from 'node:path'
+import {nodeFiles} from '../../../../src/base/io/node/read-only-files.ts'
+import type {ReadOnlyFiles} from '../../../../src/base/io/ports.ts'
 import {METADATA_LOG} from '../../../../src/engines/kafka/disk/names.ts'
 import type {KafkaFinding} from '../../../../src/engines/kafka/disk/verify/findings.ts'
 import {verifyKafka} from '../../../../src/engines/kafka/disk/verify/index.ts'
 import {findFolders} from '../../../../src/engines/kafka/disk/volume.ts'
-import {nodeFiles} from '../../../../src/io/node/read-only-files.ts'
-import type {ReadOnlyFiles} from '../../../../src/io/ports.ts'
 
 export const fileName = (offset: number, extension = 'log'): string =>
   `${String(offset).padStart(20, '0')}.${extension}`

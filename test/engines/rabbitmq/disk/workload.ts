@@ -1,8 +1,8 @@
 import {cpSync, readFileSync, rmSync, writeFileSync} from 'node:fs'
 import {basename, join} from 'node:path'
 import type {ChannelModel, ConfirmChannel} from 'amqplib'
-import {directoriesIn} from '../../../../src/io/node/live-files.ts'
-import {timeoutClock} from '../../../../src/io/node/timeout-clock.ts'
+import {directoriesIn} from '../../../../src/base/io/node/live-files.ts'
+import {timeoutClock} from '../../../../src/base/io/node/timeout-clock.ts'
 import type {Outcome} from '../../../helpers/damage-agreement.ts'
 import {type Broker, NODE, type RealRabbitMq} from './broker.ts'
 

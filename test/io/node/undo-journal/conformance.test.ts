@@ -15,7 +15,7 @@ import {constants, tmpdir} from 'node:os'
 import {join} from 'node:path'
 import {beforeEach, describe, expect, it} from 'vitest'
 import {SeededRandom} from '../../../../src/base/random.ts'
-import {TraceControl} from '../../../../src/crash/tracer/control.ts'
+import {TraceControl} from '../../../../src/disk/tracer/control.ts'
 import {Machine, runs, type Tree, UNAVAILABLE} from './machine.ts'
 
 const PAGE = 4_096

@@ -1,7 +1,7 @@
 import {spawnSync} from 'node:child_process'
 import {constants} from 'node:os'
 import {describe, expect, it} from 'vitest'
-import {TraceControl} from '../../../../src/crash/tracer/control.ts'
+import {TraceControl} from '../../../../src/disk/tracer/control.ts'
 import {Machine, runs, UNAVAILABLE} from './machine.ts'
 
 const PRELUDE = `

@@ -1,6 +1,6 @@
 import {beforeEach, expect, it} from 'vitest'
-import {compileLibrary} from '../../../../src/crash/tracer/library.ts'
-import {onPath} from '../../../../src/io/node/on-path.ts'
+import {onPath} from '../../../../src/base/io/node/on-path.ts'
+import {compileLibrary} from '../../../../src/disk/tracer/library.ts'
 import {Machine, UNAVAILABLE} from './machine.ts'
 
 beforeEach(({skip}) => skip(UNAVAILABLE.preload !== undefined, UNAVAILABLE.preload))

@@ -1,6 +1,6 @@
 import {join} from 'node:path'
 import {expect, it} from 'vitest'
-import {syncedLengths} from '../../../../src/io/node/synced-length.ts'
+import {syncedLengths} from '../../../../src/disk/power-loss/synced-length.ts'
 import {Machine, UNAVAILABLE} from './machine.ts'
 
 it('finds the fsynced length of appended, overwritten and untouched files', async ({skip}) => {

@@ -1,5 +1,5 @@
 import {messageOf} from '../../../../base/errors.ts'
-import type {ReadOnlyFiles} from '../../../../io/ports.ts'
+import type {ReadOnlyFiles} from '../../../../base/io/ports.ts'
 import {type Batch, isLegacyWrapper, LogFile, lastOffsetOf, SEGMENT_BYTES_MAX} from '../log-file.ts'
 import type {KafkaSeen} from '../segment.ts'
 import {readSideFile} from '../side-files.ts'

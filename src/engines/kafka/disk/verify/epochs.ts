@@ -1,4 +1,4 @@
-import type {ReadOnlyFiles} from '../../../../io/ports.ts'
+import type {ReadOnlyFiles} from '../../../../base/io/ports.ts'
 import {type EpochStart, readEpochCheckpoint} from '../files.ts'
 import {type FileCheck, type Reaction, repairs, unnoticed} from './findings.ts'
 

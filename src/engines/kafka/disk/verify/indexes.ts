@@ -1,5 +1,5 @@
-import {readMarker} from '../../../../formats/transaction-marker.ts'
-import type {ReadOnlyFiles} from '../../../../io/ports.ts'
+import type {ReadOnlyFiles} from '../../../../base/io/ports.ts'
+import {readMarker} from '../../../../protocol/kafka/transaction-marker.ts'
 import {type IndexEntry, IndexFile, type IndexKind} from '../index-files.ts'
 import {type Batch, type LogFile, lastOffsetOf} from '../log-file.ts'
 import {offsetInName} from '../names.ts'

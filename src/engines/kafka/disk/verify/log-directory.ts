@@ -1,4 +1,4 @@
-import type {ReadOnlyFiles} from '../../../../io/ports.ts'
+import type {ReadOnlyFiles} from '../../../../base/io/ports.ts'
 import {readMetaProperties, readOffsetCheckpoint} from '../files.ts'
 import {areSiblings, CLEAN_SHUTDOWN_FILE, hasEntry, type LogDir} from '../log-dir.ts'
 import {isKafkaUuid, METADATA_LOG, parsePartitionName} from '../names.ts'

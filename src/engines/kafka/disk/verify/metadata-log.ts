@@ -1,4 +1,4 @@
-import type {ReadOnlyFiles} from '../../../../io/ports.ts'
+import type {ReadOnlyFiles} from '../../../../base/io/ports.ts'
 import {missingQuorumField, readPartitionMetadata, readQuorumState} from '../files.ts'
 import {isOnlyNode, type LogDir} from '../log-dir.ts'
 import {offsetInName} from '../names.ts'

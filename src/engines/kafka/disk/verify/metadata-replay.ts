@@ -1,7 +1,7 @@
 // Kafka does not notice that metadata records are missing, until a later record refers to something that they created.
 
-import type {DecodedRecord} from '../../../../formats/kafka/decoded-records.ts'
-import type {ReadOnlyFiles} from '../../../../io/ports.ts'
+import type {ReadOnlyFiles} from '../../../../base/io/ports.ts'
+import type {DecodedRecord} from '../../../../protocol/kafka/decoded-records.ts'
 import {LogFile, lastOffsetOf} from '../log-file.ts'
 import {offsetInName} from '../names.ts'
 import {type Entry, type Folder, latestSnapshot, segmentsOf} from '../volume.ts'

@@ -1,4 +1,4 @@
-import type {ReadOnlyFiles} from '../../../../io/ports.ts'
+import type {ReadOnlyFiles} from '../../../../base/io/ports.ts'
 import type {LogDir} from '../log-dir.ts'
 import {offsetInName, parsePartitionName} from '../names.ts'
 import {readProducerSnapshot} from '../side-files.ts'

@@ -1,6 +1,6 @@
 import {viewOf} from '../../../../base/bytes.ts'
-import {FileWindow} from '../../../../inspect/file-window.ts'
-import type {ReadOnlyFiles} from '../../../../io/ports.ts'
+import type {ReadOnlyFiles} from '../../../../base/io/ports.ts'
+import {FileWindow} from '../../../wal/file-window.ts'
 import type {LogDir} from '../log-dir.ts'
 import {type Batch, isLegacyWrapper, lastOffsetOf} from '../log-file.ts'
 import {offsetInName} from '../names.ts'

@@ -1,6 +1,6 @@
 // A directory that Kafka has renamed to `*-stray`. It never deletes or serves one.
 import {join} from 'node:path'
-import type {ReadOnlyFiles} from '../../../../io/ports.ts'
+import type {ReadOnlyFiles} from '../../../../base/io/ports.ts'
 import {readPartitionMetadata} from '../files.ts'
 import {ifValid, isOnlyNode, type LogDir} from '../log-dir.ts'
 import {parsePartitionName} from '../names.ts'

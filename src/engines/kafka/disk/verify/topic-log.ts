@@ -1,4 +1,4 @@
-import type {ReadOnlyFiles} from '../../../../io/ports.ts'
+import type {ReadOnlyFiles} from '../../../../base/io/ports.ts'
 import {readPartitionMetadata} from '../files.ts'
 import {isCompacted, type LogDir} from '../log-dir.ts'
 import {parsePartitionName} from '../names.ts'

@@ -1,5 +1,5 @@
 // The checksum of a batch does not cover its offset, but the batches around it show what that was.
-import type {ReadOnlyFiles} from '../../../../io/ports.ts'
+import type {ReadOnlyFiles} from '../../../../base/io/ports.ts'
 import {LogFile} from '../log-file.ts'
 import {offsetInName} from '../names.ts'
 import type {Entry} from '../volume.ts'

@@ -1,0 +1,276 @@
+import type {GroupName} from '../ids.ts'
+import type {AttachedOptions} from './attached.ts'
+import type {SharedProxies} from './node-config.ts'
+import type {WorkloadName} from './workload-names.ts'
+
+/** The name of a built-in engine or of an engine file. */
+export type EngineName = string
+
+/**
+ * Faults that not every engine supports. Killing, stopping, pausing, and damaging files of a stopped node work for all.
+ */
+export type EngineFault =
+  | 'links'
+  | 'client-links'
+  | 'disk'
+  | 'clock'
+  | 'power-loss'
+  | 'crash-points'
+  | 'plants'
+  | 'members'
+
+/** What an engine or a cluster may offer besides faults. */
+export type Capability =
+  /** Role and term of each node in the metadata group, while it runs. */
+  | 'raft-state'
+  /** Which node leads that group, from its state, its own claim or the traffic. Otherwise the leader is guessed. */
+  | 'leader'
+  /** Each node reports that state itself, rather than the leader for all of them. */
+  | 'per-node-state'
+  /** That state includes the commit index. */
+  | 'commit-index'
+  /** Every partition is a Raft group whose state the nodes report. */
+  | 'partition-raft'
+  /** Leader, replicas and ISR of each partition. */
+  | 'partition-leaders'
+  /** Whether a node has caught up, from its Raft state or from the ISR. */
+  | 'replica-state'
+  /** Term and vote that a node has after a restart. */
+  | 'recovered-state'
+  /** Term and vote, read from a data directory. */
+  | 'disk-reader'
+  /** The entries of the Raft logs, read from a data directory. */
+  | 'disk-entries'
+  /** The records of clients, read from a data directory. */
+  | 'disk-records'
+  /** A list of the files that may be damaged. */
+  | 'damage'
+  /** The broker keeps records in order, at offsets. A queue or a key-value store does not. */
+  | 'offsets'
+  /** A read leaves the records in the broker. That of a queue consumes them. */
+  | 'repeatable-reads'
+  /** Clients speak Kafka's protocol. */
+  | 'kafka-protocol'
+  /** Writes with acks=all. */
+  | 'acks-all'
+  /** Idempotent producers. */
+  | 'idempotence'
+  /** Consumer groups and their committed offsets. */
+  | 'groups'
+  | 'transactions'
+  | 'compaction'
+  | 'create-topics'
+  | 'delete-topics'
+  | 'create-partitions'
+  | 'delete-records'
+  /** The nodes run chronik's own broker, so its settings, limits, file layout and state hashes are known. */
+  | 'internals'
+  /** The exact response to every request is known: that of Apache Kafka. */
+  | 'conformance'
+  /** The engine describes its calls and its state, for `verify restart`. */
+  | 'generated-calls'
+  /** At least two brokers. */
+  | 'peers'
+  /** At least three brokers, so that partitions stay writable when one fails. */
+  | 'broker-failover'
+  /** At least three brokers and three controllers, combined or not, so that any one node may fail. */
+  | 'failover'
+
+/** The metadata group of an engine file that does not name it. */
+export const DEFAULT_METADATA_GROUP: GroupName = '__metadata/0'
+
+/** What an engine promises, and how its state may change. Checks and displays use it. */
+export interface EngineContract {
+  /** The group that stores topics and brokers. */
+  metadataGroup: GroupName
+  /** What an acknowledged write with acks=all promises to a client. */
+  acknowledged: string
+  rules: EngineRules
+  /** The faults that this engine does not support, each with the reason. */
+  cannot: Partial<Record<EngineFault, string>>
+  /** The capabilities that this engine does not offer, each with a short reason: `no disk reader`. */
+  lacks?: Partial<Record<Capability | WorkloadName, string>>
+  /** Glob patterns, relative to a node's data directory, of the files that may be damaged. */
+  damage?: readonly string[]
+  /** Broker settings that make rolls, snapshots and other maintenance frequent. */
+  maintenanceSettings?: Readonly<Record<string, string>>
+  /** They also make it fsync more often, so the crash search traces one script without them. */
+  maintenanceAddsFsyncs?: boolean
+  hasGeneratedCalls?: boolean
+  /** The most nodes of a new cluster. Absent: 9. */
+  maxNodes?: number
+  minNodes?: number
+  /** Brokers and controllers can run as separate nodes (`--controllers`). */
+  separateControllers?: boolean
+  /**
+   * The broker is part of chronik: it supports the client's API versions and `--security`, and tracks its own unsynced
+   * writes.
+   */
+  bundled?: true
+  /** Its nodes use little CPU and memory, so `explore` runs more clusters in parallel. */
+  lightweight?: boolean
+}
+
+/** The flat form that clusters and reports store. */
+export interface EngineRules extends BrokerRules, DurabilityRules, QuirkRules {}
+
+/** Limits and permitted behaviour that any broker may declare. */
+export interface BrokerRules {
+  /** The time limit (ms) for an election after a kill, or after the start of all nodes, even on a busy machine. */
+  leaderWithinMs: number
+  /** A leader that is cut off from the majority does not step down until it sees a higher term (no CheckQuorum). */
+  leadsWithoutQuorum?: boolean
+  /**
+   * A follower copies the leader's commit index even if its own is higher, as in RabbitMQ's Ra. A leader's commit index
+   * only grows, so a follower's may then fall once in each term.
+   */
+  followerCommitMayFall?: boolean
+  /** A node that begins a pre-vote stores a vote for itself in its current term, in which it then does not campaign. */
+  preVoteStoresOwnVote?: boolean
+  /**
+   * After an election, clients may get a lower high watermark than before, and an older committed offset of a consumer
+   * group. `checks/promise/permissions.ts` has the limits and sources of this exception.
+   */
+  highWatermarkMayLag: boolean
+  /** A read returns every record that was acknowledged before it began, so a stale read fails H10. */
+  linearizableReads?: boolean
+  /**
+   * False: a follower always catches up from the log, so the crash search can pass without seeing a snapshot. Default:
+   * true.
+   */
+  sendsSnapshots?: boolean
+  /**
+   * A node serves reads from its own copy. Otherwise it may forward them, so chronik also makes each node the leader
+   * when it compares the replicas.
+   */
+  localReads?: boolean
+  /** Recovery may truncate the log at a damaged entry, and fetch the rest from the leader. */
+  cutsAndFetchesAgain: boolean
+  /** DescribeConfigs returns every setting of a broker, so chronik reads them back. */
+  describesConfigs?: boolean
+  /**
+   * The broker promises Apache Kafka's exact responses, so `verify conformance` applies. That suite starts it with
+   * these properties, which must allow short sessions and store ACLs.
+   */
+  conformsWith?: Record<string, string>
+}
+
+/** Derived from the `durability` of an engine definition. */
+export interface DurabilityRules {
+  /** Records are acknowledged before they are fsynced, unless `syncsOnlyWith` is set and in force. */
+  acksBeforeFsync?: boolean
+  /** The same holds for the creation of a topic, so a power loss may remove whole topics. */
+  createsBeforeFsync?: boolean
+  /** acks=all waits for every in-sync replica, of which there are min.insync.replicas or more, not for a majority. */
+  acksFromIsr?: boolean
+  syncsOnlyWith?: FsyncSetting
+  safeSettings?: readonly SafeSetting[]
+}
+
+/** The behaviour of single built-in brokers. */
+export interface QuirkRules {
+  /** The HardState on disk includes the commit index. */
+  commitOnDisk: boolean
+  /** Partitions are not Raft groups that chronik decodes: only the frames of their logs are checked. */
+  opaqueTopics: boolean
+  /** A node has caught up only when it is in the ISR of all its partitions. */
+  catchesUpByIsr?: boolean
+  /** An isolated node keeps naming the leaders that it last knew, so its clients may be unable to write. */
+  cutOffNodesMislead: boolean
+  /** Kafka: a candidate that wins deletes its own vote from the disk in the same term. */
+  winnerForgetsItsVote: boolean
+  /** NATS: from this release on, terms and votes are fsynced although its other metadata is not. */
+  fsyncsVotesSince?: string
+  /**
+   * Kafka: records whose deletion was acknowledged may reappear after a crash, because log start offsets are
+   * checkpointed once a minute (`log.flush.start.offset.checkpoint.interval.ms`). See `checks/promise/permissions.ts`.
+   */
+  logStartMayFall?: boolean
+  /** A size limit counts up to this many bytes for each record, beside its value. Default: 256; at most 4,096. */
+  recordOverheadBytes?: number
+  /**
+   * chronik-server: each broker lists only itself in Metadata, and knows only the topics that were created through it.
+   * The leader of the metadata group rejects writes. Clients therefore get the address of one follower, unless the
+   * brokers do list each other, as those of a later release may.
+   */
+  brokersStandAlone?: boolean
+  /** The acks of the labs' workload. */
+  loadAcks: '1' | 'all'
+}
+
+/** A broker setting that makes it fsync before it acknowledges. */
+export interface FsyncSetting {
+  /** As given with `--set`, or in the configuration of a topic. */
+  name: string
+  /** Its name in the broker's configuration, if that differs. */
+  brokerName?: string
+  value: string
+  /** The first release in which it has that effect. */
+  since?: string
+}
+
+export interface SafeSetting {
+  name: string
+  /** The safe value. A number is a minimum count of replicas. */
+  safe: string | number
+  /** What another value endangers. `last-replica`: records, but only once the ISR has shrunk. */
+  protects: 'records' | 'last-replica' | 'offsets' | 'transactions'
+  /** What can happen with another value. */
+  risk: string
+}
+
+/** The options of the `kafka` engine. */
+export interface KafkaOptions {
+  /** From `--kafka-home`: a distribution, or a directory of jars. */
+  kafkaHome?: string
+  /** From CHRONIK_KAFKA_JVM_OPTS: these replace chronik's JVM options. */
+  jvmOptions?: string[]
+}
+
+/** What the user configured for an engine that is not part of chronik; stored with the cluster. */
+export interface EngineOptions extends KafkaOptions {
+  /** The version in `--engine NAME@VERSION`. */
+  release?: string
+  /** The path given with `--binary`. */
+  binary?: string
+  /** The broker's own settings, from `--set` and `--config`. */
+  properties?: Record<string, string>
+  /** The names given with `--set`, the path given with `--config`, and the engine's notes on them. */
+  origin?: {set: string[]; file?: string; notes: string[]} & Partial<FileOrigin>
+  /** From `verify upgrade --to`: what an upgraded node runs instead. */
+  upgrade?: Pick<EngineOptions, 'release' | 'binary' | 'kafkaHome'>
+  /** attached: where its nodes are, and what may be done to them. */
+  attached?: AttachedOptions
+  file?: EngineFile
+}
+
+/** What chronik understood of the file of `--config`. */
+export interface FileOrigin {
+  /** Printed before the cluster starts. */
+  summary: string[]
+  /** Why the result may not hold in production. */
+  warnings: string[]
+  /** Where the user changes settings, such as `under spec.kafka.config in kafka.yaml`. */
+  place: string
+  /** For each NAME=VALUE that chronik may advise, the same in the syntax of the file. */
+  spelled: Record<string, string>
+}
+
+/** What is stored of an engine file, so that only the commands that call its functions have to load it. */
+export interface EngineFile {
+  path: string
+  contract: EngineContract
+  ports: EnginePorts
+}
+
+export interface EnginePorts {
+  /** The first client port to try; the Raft ports are `raftOffset` above. */
+  kafka: number
+  raftOffset: number
+  /** Distance between the ports of two nodes. */
+  step: number
+  /** Further ports of a node, relative to its client port. */
+  more: number[]
+  /** Absent: each node can be configured with a separate proxy address for each peer. */
+  doors?: SharedProxies
+}

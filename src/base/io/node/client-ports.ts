@@ -1,0 +1,28 @@
+import {randomUUID} from 'node:crypto'
+import type {Credentials, SaslLogin} from '../../credentials.ts'
+import type {Clock, Network} from '../ports.ts'
+import {nodeClock} from './clock.ts'
+import {nodeNetwork} from './network.ts'
+import {clientTlsOptions, tlsNetworkWith} from './tls.ts'
+
+/** What a Kafka client needs besides the addresses of a cluster. Empty for an unsecured embedded cluster. */
+export interface Access extends Credentials {
+  /** Set for third-party brokers. `malformed` receives responses that cannot be decoded. */
+  foreign?: {malformed?(what: string): void}
+}
+
+interface Ports extends Pick<Access, 'foreign'> {
+  clock: Clock
+  network: Network
+  login?: SaslLogin & {nonce(): string}
+}
+
+/** The ports of a client in this process. */
+export function clientPorts({tls, login, foreign}: Access): Ports {
+  return {
+    clock: nodeClock,
+    network: tls ? tlsNetworkWith(clientTlsOptions(tls)) : nodeNetwork,
+    login: login && {...login, nonce: randomUUID},
+    foreign,
+  }
+}

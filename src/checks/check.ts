@@ -1,0 +1,84 @@
+import {type Need, unmetNeed} from '../base/contracts/capabilities.ts'
+import {messageOf} from '../base/errors.ts'
+import {byTopic} from './by-topic.ts'
+import type {About, Evidence, EvidenceSet} from './evidence.ts'
+import {type Judgement, notApplicable, notOffered, unknown, type Verdict} from './verdict.ts'
+
+/** What a check examines. `processes` alone says nothing about a broker's data. */
+export type EvidenceSource = 'client history' | 'Raft state' | 'disk contents' | 'processes'
+
+export interface Check<Id extends string = string, Name extends string = string> {
+  /** For reports and `--json`. */
+  id: Id
+  /** For labs. */
+  name: Name
+  title: string
+  /** The condition under which it passes, in Markdown, for docs/checks.md. */
+  description: string
+  source: EvidenceSource
+  /** It is not applicable on a cluster that lacks one of these. */
+  needs: readonly Need[]
+  /** It is unknown if one of these is empty. */
+  evidence: ReadonlyArray<keyof EvidenceSet>
+  /** A pure function, so that stored runs can be checked again. */
+  judge(evidence: Evidence, about: About): Judgement
+}
+
+/** The evidence that is empty while nothing has happened. Any other kind is missing because it was not collected. */
+const ACTIVITY: ReadonlyArray<keyof EvidenceSet> = ['history', 'calls', 'changes', 'topicOrders']
+
+/** Keeps the id and the name as literal types. Register the result in checks/all.ts. */
+export function defineCheck<const Id extends string, const Name extends string>(
+  check: Check<Id, Name>,
+): Check<Id, Name> {
+  return check
+}
+
+/** Runs one check. Missing evidence, or an error in the check, is unknown and never a pass. */
+export function runCheck(c: Check, evidence: Evidence, about: About, again: string): Verdict {
+  return {check: c.id, title: c.title, again, ...judgeIfOffered(c, evidence, about)}
+}
+
+function judgeIfOffered(c: Check, evidence: Evidence, about: About): Judgement {
+  const unmet = unmetNeed(about.lacks, c.needs)
+  if (!unmet) return judgeSafely(c, evidence, about)
+  // An anomaly that clients observed counts, whatever the broker says it supports.
+  const observed = c.source === 'client history' ? judgeSafely(c, evidence, about) : undefined
+  return observed && (observed.result === 'fail' || observed.loss) ? observed : notOffered(unmet)
+}
+
+function judgeSafely(c: Check, evidence: Evidence, about: About): Judgement {
+  if (about.lacking?.[c.id] !== undefined)
+    return withNeeds(unknown({expected: c.title, seen: 'no evidence'}), about, [c.id])
+  const missing = c.evidence.filter(kind => evidence[kind].length === 0)
+  if (missing.length > 0) {
+    const parts = {
+      expected: `evidence: ${c.evidence.join(', ')}`,
+      seen: `missing: ${missing.join(', ')}`,
+      because: `no evidence was collected for ${missing.join(' and ')}`,
+    }
+    const isOfActivity = missing.every(kind => ACTIVITY.includes(kind))
+    return withNeeds(isOfActivity ? nothingToCheck(parts, about) : unknown(parts), about, missing)
+  }
+  try {
+    return c.judge(byTopic(evidence), about)
+  } catch (error) {
+    return unknown({expected: c.title, seen: 'the check threw an error', because: messageOf(error)})
+  }
+}
+
+/**
+ * For a check of something that has not happened, such as a transaction. That is unknown, unless the run has had no
+ * time for it. Do not use it for what has happened and could not be read.
+ */
+export function nothingToCheck(parts: Parameters<typeof unknown>[0], {isCutShort}: About): Judgement {
+  return isCutShort ? notApplicable(`the time ended too early: ${parts.seen}`) : unknown(parts)
+}
+
+/** Adds to an unknown result what an attached cluster would need to supply these kinds of evidence. */
+export function withNeeds(judgement: Judgement, {lacking}: About, kinds: readonly string[]): Judgement {
+  const needs = [...new Set(kinds.flatMap(kind => lacking?.[kind] ?? []))]
+  if (needs.length === 0) return judgement
+  const cause = `it would need ${needs.join(', and ')}`
+  return {...judgement, because: [judgement.because, cause].filter(Boolean).join('; '), cause}
+}

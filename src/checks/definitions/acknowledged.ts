@@ -1,0 +1,283 @@
+import {brokersOf} from '../../base/contracts/layout.ts'
+import type {MembersInForce} from '../../base/contracts/node-state.ts'
+import {formatMembers} from '../../base/format-members.ts'
+import type {GroupName, Index, NodeId, Term} from '../../base/ids.ts'
+import {distinct, some} from '../../base/lists.ts'
+import {majorityOf} from '../../base/majority.ts'
+import {count} from '../../base/plural.ts'
+import {formatCount} from '../../base/units.ts'
+import {defineCheck} from '../check.ts'
+import {wasDamaged} from '../damage.ts'
+import type {About, DiskReading, Evidence, EvidenceSet, GroupReading, Operation, PushedChange} from '../evidence.ts'
+import {permittedLoss} from '../promise/assess.ts'
+import {Permissions} from '../promise/permissions.ts'
+import {replicasOf} from '../replicas.ts'
+import {wasDeleted} from '../topic-orders.ts'
+import {wasSeenDeleted} from '../topics-gone.ts'
+import {fail, type Judgement, notApplicable, pass, unknown} from '../verdict.ts'
+import {changeCite, nodeWords} from '../words.ts'
+import {newestCopies, termAt} from './disk.ts'
+
+export const acknowledgedOnQuorum = defineCheck({
+  id: 'D7',
+  name: 'acknowledged-on-quorum',
+  title: 'acknowledged records and committed entries are on a quorum of disks',
+  description:
+    'Every acknowledged record, and every entry reported as committed, is in the files of a quorum. Only a power loss tests whether it was fsynced.',
+  source: 'disk contents',
+  needs: ['disk-reader', 'disk-records'],
+  evidence: ['disks', 'history'],
+  judge: (e, about) => committedShort(e, about) ?? onDisks(e, about, -1),
+})
+
+/**
+ * Finds an entry that a node reported as committed before the disks were copied, but that no quorum of voters holds.
+ */
+function committedShort(evidence: Evidence, about: About): Judgement | undefined {
+  const {changes, disks, readings, topicOrders} = evidence
+  if (about.engine?.rules.opaqueTopics) return undefined
+  const copies = newestCopies(disks)
+  const cutMs = Math.min(...copies.map(c => c.copiedAtMs))
+  const reported = new Map<GroupName, PushedChange>()
+  for (const c of changes)
+    if (c.atMs < cutMs && c.commit > (reported.get(c.group)?.commit ?? 0)) reported.set(c.group, c)
+  const short: Array<{change: PushedChange; term?: Term; on: NodeId[]; voters: NodeId[]}> = []
+  const seen = membersSeen(readings)
+  for (const [group, change] of reported) {
+    const [members, ...others] = seen.get(group)?.values() ?? []
+    // After a membership change the required quorum is unknown, and a recreated log has no earlier entries.
+    if (!members || others.length > 0 || members.votersOutgoing?.length || wasDeleted(group, topicOrders)) continue
+    const {voters} = members
+    const logs = copies.map(c => ({node: c.node, log: c.groups.find(g => g.group === group)}))
+    const there = logs.find(l => l.log !== undefined)?.log
+    if (!there) continue
+    const term = termOfCommitted(change, changes)
+    const has = ({log}: (typeof logs)[number]): boolean => log !== undefined && holds(log, change.commit, term)
+    const on = logs.filter(l => voters.includes(l.node) && has(l)).map(l => l.node)
+    // Entries may have been lost in damaged bytes, or be on a disk that was not copied.
+    const isBroken = ({log, node}: (typeof logs)[number]): boolean =>
+      (log?.damage.length ?? 0) > 0 || log?.rebuilding === true || wasDamaged(evidence, node, {fromMs: change.atMs})
+    const lacking = logs.filter(l => voters.includes(l.node) && !has(l) && !isBroken(l))
+    // If a user deleted the topic, a node that was down at the time still has its log.
+    if (voters.length - lacking.length < majorityOf(voters.length) && !wasSeenDeleted(there, readings))
+      short.push({change, term, on, voters})
+  }
+  if (short.length === 0) return undefined
+  const words = ({change, term, on, voters}: (typeof short)[number]): string =>
+    `${change.group}: n${change.node} reported commit ${change.commit} at term ${change.term}; of ${nodeWords(voters)} ${on.length === 0 ? 'none has' : `only ${nodeWords(on)} ${on.length === 1 ? 'has' : 'have'}`} entry ${change.commit}${term === undefined ? '' : ` of term ${term}`}`
+  return fail({
+    expected: 'every entry reported as committed before the disks were copied is stored on a quorum of voters',
+    seen: some(short.map(words)),
+    because: 'committed entries can be lost',
+    nodes: distinct(short.map(s => s.change.node)),
+    entries: short.slice(0, 1).map(({change: {group, node}}) => ({group, node})),
+    lines: short.slice(0, 3).map(s => ({label: 'disk', text: words(s)})),
+    cites: short
+      .slice(0, 3)
+      .map(({change: c}) => changeCite(c, `n${c.node} reported commit ${c.commit} of ${c.group} at term ${c.term}`)),
+  })
+}
+
+/**
+ * The term of the last entry that this node reported as committed. A serving leader has committed an entry of its own
+ * term, so every later commit in that term is of that term. Undefined: no such leader was observed.
+ */
+function termOfCommitted({group, term, commit}: PushedChange, changes: readonly PushedChange[]): Term | undefined {
+  const served = changes.some(
+    c => c.group === group && c.term === term && c.role === 'leader' && c.serving && c.commit > 0 && c.commit <= commit,
+  )
+  return served ? term : undefined
+}
+
+/** Is this entry in the log, or in the snapshot before it? Both index and term must match. */
+function holds(log: GroupReading, index: Index, term: Term | undefined): boolean {
+  if (log.lastIndex < index) return false
+  return term === undefined || index < log.firstIndex || termAt(log, index) === term
+}
+
+/** The different configurations that nodes reported for each group. */
+function membersSeen(readings: EvidenceSet['readings']): Map<GroupName, Map<string, MembersInForce>> {
+  const seen = new Map<GroupName, Map<string, MembersInForce>>()
+  for (const {live} of readings)
+    for (const g of live?.groups ?? []) {
+      const all = seen.get(g.group) ?? new Map<string, MembersInForce>()
+      seen.set(g.group, all.set(formatMembers(g), g))
+    }
+  return seen
+}
+
+/** For a leader that was never replaced. With acks=1, records may be lost if the leader never returns. */
+export const acknowledgedByLeader = defineCheck({
+  id: 'D7o',
+  name: 'acknowledged-by-leader-on-disk',
+  title: 'records acknowledged with acks=1 are on at least one disk',
+  description:
+    'Every record acknowledged with `acks=1` is on at least one disk. After a leader change, a missing one is unknown.',
+  source: 'disk contents',
+  needs: ['disk-reader', 'disk-records'],
+  evidence: ['disks', 'history'],
+  judge: (e, about) => onDisks(e, about, 1),
+})
+
+/** The offset below which records may be missing because a client requested their deletion. */
+function deletedBelow(history: EvidenceSet['history']): Map<string, number> {
+  const below = new Map<string, number>()
+  for (const {do: what, offset = 0, partition, topic} of history) {
+    const key = `${topic}/${partition}`
+    if (what === 'delete') below.set(key, Math.max(below.get(key) ?? 0, offset))
+  }
+  return below
+}
+
+/** On how many disks the records of a partition have to be, and which nodes may have them. */
+interface Holders {
+  wanted: number
+  replicas: readonly NodeId[]
+  /** A new leader may have truncated records that only the old one had. */
+  mayBeTruncated: boolean
+}
+
+/**
+ * For each record, the nodes that have it, per entry (index and term). A producer may have resent it after its first
+ * leader died, so a log can still have the first, unacknowledged entry with the same record at the same offset.
+ */
+function entriesWith(copies: readonly DiskReading[]): Map<string, Map<string, Set<NodeId>>> {
+  const found = new Map<string, Map<string, Set<NodeId>>>()
+  for (const {groups, node, records} of copies) {
+    const logs = new Map(groups.map(g => [g.group, g]))
+    for (const {group, index, offset, value} of records) {
+      const key = `${group} ${offset} ${value}`
+      const log = logs.get(group)
+      const entry = `${index} ${log && termAt(log, index)}`
+      const entries = found.get(key) ?? new Map<string, Set<NodeId>>()
+      found.set(key, entries.set(entry, (entries.get(entry) ?? new Set()).add(node)))
+    }
+  }
+  return found
+}
+
+/** Why this copy cannot show whether its node has the record; undefined: it can. */
+function whyNoProof(copy: DiskReading | undefined, o: Operation, about: About): string | undefined {
+  const group = `${o.topic}/${o.partition}`
+  const log = copy?.groups.find(g => g.group === group)
+  if (!copy || log?.rebuilding) return 'too few disks were copied or contain a complete log'
+  // A broker that the lab did not start may have more than one log directory.
+  if (!log && about.lacking) return `the directory of n${copy.node} has no log of ${group}`
+  const offset = o.offset ?? 0
+  const undecoded = copy.undecoded?.find(
+    ({batch}) => !batch || (batch.group === group && batch.from <= offset && offset <= batch.to),
+  )
+  return undecoded && `records of n${copy.node} could not be decoded: ${undecoded.why}`
+}
+
+/** A busy machine can cause that without any fault. */
+function hasChangedLeader(group: GroupName, {disks, readings}: Evidence): boolean {
+  const states = readings.flatMap(r => r.live?.partitions.filter(p => `${p.topic}/${p.partition}` === group) ?? [])
+  const leaders = new Set(states.map(p => p.leader).filter(Boolean))
+  return leaders.size > 1 || disks.some(disk => disk.groups.some(g => g.group === group && g.terms.length > 1))
+}
+
+function onDisks(evidence: Evidence, about: About, acks: -1 | 1): Judgement {
+  const {disks, history, readings, topicOrders} = evidence
+  const permissions = new Permissions(evidence, about)
+  const quorumOf = (replicas: number): number => (acks === 1 ? 1 : permissions.requiredCopies(replicas))
+  const copies = newestCopies(disks)
+  const usual = quorumOf(about.replicas)
+  const expected = `each record acknowledged (acks=${acks === -1 ? 'all' : 1}) before the disks were copied is stored on ${usual} of ${about.replicas} nodes`
+  const cutMs = Math.min(...copies.map(c => c.copiedAtMs))
+  const gone = deletedBelow(history)
+  const sends = history.filter(
+    o =>
+      o.do === 'send' &&
+      !o.table &&
+      o.result === 'ok' &&
+      o.acks === acks &&
+      o.endedAtMs !== undefined &&
+      o.endedAtMs < cutMs &&
+      (o.offset ?? 0) >= (gone.get(`${o.topic}/${o.partition}`) ?? 0) &&
+      !wasDeleted(`${o.topic}/${o.partition}`, topicOrders),
+  )
+  if (sends.length === 0 && acks === -1 && about.engine?.rules.loadAcks === '1')
+    return notApplicable("this engine's workload uses acks=1, which does not guarantee a quorum")
+  if (sends.length === 0)
+    return unknown({
+      expected,
+      seen: 'no write was acknowledged before the disks were copied',
+      because: 'no workload had run yet',
+    })
+  const found = entriesWith(copies)
+  const holdersOf = (o: Operation): ReadonlySet<NodeId> =>
+    [...(found.get(`${o.topic}/${o.partition} ${o.offset} ${o.value}`)?.values() ?? [])].reduce(
+      (a, b) => (b.size > a.size ? b : a),
+      new Set<NodeId>(),
+    )
+  const partitions = new Map<GroupName, Holders>()
+  const partitionOf = ({topic, partition}: Operation): Holders => {
+    const group = `${topic}/${partition}`
+    const known = partitions.get(group)
+    if (known) return known
+    // If no node reports the partition's replicas, any node may be one.
+    const replicas = replicasOf(readings, group)
+    const of = {
+      wanted: quorumOf(replicas?.length ?? about.replicas),
+      replicas: replicas ?? brokersOf(about),
+      mayBeTruncated: acks === 1 && hasChangedLeader(group, evidence),
+    }
+    partitions.set(group, of)
+    return of
+  }
+  const short = sends.filter(o => holdersOf(o).size < partitionOf(o).wanted)
+  const copyOf = new Map(copies.map(c => [c.node, c]))
+  const lacking: Operation[] = []
+  const gonePermitted: Operation[] = []
+  const reasons = new Set<string>()
+  let unproven: string | undefined
+  for (const o of short) {
+    const group = `${o.topic}/${o.partition}`
+    const holders = holdersOf(o)
+    const {replicas, wanted, mayBeTruncated} = partitionOf(o)
+    const sinceAck = {fromMs: o.endedAtMs ?? 0, toMs: cutMs}
+    const destroyed = permissions.withoutCopy(group, sinceAck)
+    const others = replicas.filter(n => !holders.has(n))
+    const noProof = others.map(n => whyNoProof(copyOf.get(n), o, about))
+    const excused = others.filter((n, i) => destroyed.includes(n) || noProof[i] !== undefined)
+    const whyUnproven = mayBeTruncated ? `the leader of ${group} changed` : noProof.find(why => why !== undefined)
+    const whyGone = permissions.whyCopiesAreGone(group, sinceAck)
+    if (whyGone === undefined && !mayBeTruncated && holders.size + excused.length < wanted) lacking.push(o)
+    else if (whyUnproven !== undefined) unproven ??= whyUnproven
+    else if (holders.size > 0) continue
+    else if (whyGone === undefined) lacking.push(o)
+    else {
+      gonePermitted.push(o)
+      reasons.add(whyGone)
+    }
+  }
+  const limit = about.losesUnsynced ? '' : ' (the page cache survives a kill, so this does not test fsync)'
+  if (short.length === 0)
+    return pass({expected, seen: `all ${sends.length} on ${usual} or more of ${copies.length} disks${limit}`})
+  const seen = (few: readonly Operation[]): string =>
+    `${count(few.length, 'acknowledged record')} of ${sends.length.toLocaleString('en')} on fewer disks`
+  if (lacking.length === 0 && unproven !== undefined)
+    return unknown({expected, seen: `copies of ${nodeWords(copies.map(c => c.node))}`, because: unproven})
+  if (lacking.length === 0) {
+    const what = `${formatCount(gonePermitted.length)} of ${formatCount(sends.length)}`
+    const loss = gonePermitted.length > 0 ? permittedLoss(what, [...reasons].join('; ')) : undefined
+    const because = loss?.summary ?? `${seen(short)}: injected faults destroyed some of their copies`
+    return {...notApplicable(because), expected, seen: seen(short), loss}
+  }
+  const first = lacking[0]
+  const on = [...holdersOf(first)]
+  return fail({
+    expected,
+    seen: seen(lacking),
+    because: 'a write was acknowledged without being stored on a quorum',
+    lines: [
+      {
+        label: 'client',
+        text: `operation ${first.number}: ${first.value} acknowledged at ${first.topic}/${first.partition} offset ${first.offset}`,
+      },
+      {label: 'disk', text: on.length === 0 ? 'on no disk' : `only on ${nodeWords(on)}`},
+    ],
+    cites: lacking.slice(0, 20).map(o => ({kind: 'operation', operation: o.number})),
+  })
+}

@@ -1,0 +1,334 @@
+import type {Place} from '../../base/contracts/disk-reading.ts'
+import type {GroupName, Index, NodeId, Term} from '../../base/ids.ts'
+import {distinct, some} from '../../base/lists.ts'
+import {count} from '../../base/plural.ts'
+import {defineCheck} from '../check.ts'
+import {wasDamaged} from '../damage.ts'
+import {type About, type DiskReading, type Evidence, type GroupReading, metadataGroupOf} from '../evidence.ts'
+import {wasReplaced} from '../node-changes.ts'
+import {isChangedByWorkload, wasDeleted} from '../topic-orders.ts'
+import {type Cite, fail, type Judgement, pass, unknown, type VerdictLine} from '../verdict.ts'
+import {changeCite, hardStateWords, nodeWords, placeCite, placeWords, seeCommand} from '../words.ts'
+
+interface Found {
+  node: NodeId
+  group: GroupName
+  dir: string
+  /** The evidence, if it is a location in the copy. */
+  place?: Place
+  /** The evidence, if it is a report of a node. */
+  cite?: Cite
+  words: string
+  /** chronik cannot decode it, which does not make it wrong. */
+  unsupported?: true
+}
+
+/** Checks every group on every disk, and combines what is wrong into one verdict. */
+function judgeGroups(
+  disks: readonly DiskReading[],
+  expected: string,
+  sound: (groups: GroupReading[]) => string,
+  look: (disk: DiskReading, group: GroupReading) => Found[],
+): Judgement {
+  const groups = disks.flatMap(d => d.groups)
+  if (groups.length === 0)
+    return unknown({expected, seen: 'no groups in the disk copies', because: 'the disk copies contain no log'})
+  const all = disks.flatMap(d => d.groups.flatMap(g => look(d, g)))
+  const found = all.filter(f => !f.unsupported)
+  if (found.length === 0 && all.length > 0) {
+    const seen = some(all.map(f => `n${f.node} ${f.group}: ${f.words}`))
+    return unknown({expected, seen, because: 'chronik cannot decode these records'})
+  }
+  const without = distinct(disks.flatMap(d => (d.groups.length === 0 ? [d.node] : [])))
+  if (found.length === 0 && without.length > 0)
+    return unknown({
+      expected,
+      seen: `no log of ${nodeWords(without)}`,
+      because: 'every node should have a log',
+      nodes: without,
+    })
+  if (found.length === 0) return pass({expected, seen: sound(groups)})
+  return fail({
+    expected,
+    seen: some(found.map(f => `n${f.node} ${f.group}: ${f.words}`)),
+    nodes: distinct(found.map(f => f.node)),
+    lines: [
+      ...found.slice(0, 5).map((f): VerdictLine => {
+        const where = f.place ? `   ${placeWords(f.place)}` : ''
+        return {label: 'disk', text: `n${f.node} ${f.group}  ${f.words}${where}`}
+      }),
+      ...found
+        .slice(0, 1)
+        .flatMap((f): VerdictLine[] => (f.place ? [{label: 'see', text: seeCommand(f.dir, f.place)}] : [])),
+    ],
+    cites: found.flatMap((f): Cite[] =>
+      f.place ? [placeCite(f.node, f.dir, f.place, f.words)] : f.cite ? [f.cite] : [],
+    ),
+  })
+}
+
+/** The logs that Raft writes. Of other logs, only the frames are known. */
+export function raftLogs(disks: readonly DiskReading[], about: About): DiskReading[] {
+  // An engine's own reader, which gives no entries, lists Raft groups only.
+  if (!about.engine?.rules.opaqueTopics || about.lacks?.['disk-entries']) return [...disks]
+  const metadata = metadataGroupOf(about)
+  return disks.map(d => ({...d, groups: d.groups.filter(g => g.group === metadata)}))
+}
+
+/** Without the logs that a workload recreates: two copies of one name may belong to different Raft groups. */
+export function lastingRaftLogs({disks, topicOrders}: Evidence, about: About): DiskReading[] {
+  const isLasting = ({group}: GroupReading): boolean => !isChangedByWorkload(group, topicOrders)
+  return raftLogs(disks, about).map(disk => ({...disk, groups: disk.groups.filter(isLasting)}))
+}
+
+/** The newest copy of each node. */
+export function newestCopies(disks: readonly DiskReading[]): DiskReading[] {
+  return [...new Map(disks.map(d => [d.node, d])).values()].sort((a, b) => a.node - b.node)
+}
+
+export function termAt({terms}: GroupReading, index: Index): Term | undefined {
+  return terms.findLast(run => run.from <= index)?.term
+}
+
+function total(groups: readonly GroupReading[], of: (g: GroupReading) => number): number {
+  return groups.reduce((sum, g) => sum + of(g), 0)
+}
+
+export const framesSound = defineCheck({
+  id: 'D1',
+  name: 'records-valid',
+  title: 'every record on disk is framed and checksummed',
+  description:
+    "Every record has a valid frame and checksum. Torn data appears only where a crash can leave it; after a power loss on Kafka, that is anywhere past a partition's recovery point.",
+  source: 'disk contents',
+  needs: ['disk-reader', 'disk-entries'],
+  evidence: ['disks'],
+  judge: ({disks}, {losesUnsynced}) =>
+    judgeGroups(
+      disks,
+      'no corruption; torn writes only where a crash can leave them',
+      groups => {
+        const torn = groups.flatMap(g => [...g.torn, ...g.damage.filter(d => d.unflushed)])
+        const tail =
+          torn.length === 0 ? 'no torn tail' : `${torn.reduce((n, t) => n + t.bytes, 0)} torn bytes at the end`
+        return `${count(
+          total(groups, g => g.records),
+          'record',
+        )} in ${count(groups.length, 'log')}, ${tail}`
+      },
+      (disk, group) =>
+        group.damage
+          .filter(d => !(losesUnsynced && d.unflushed))
+          .map(d => ({node: disk.node, group: group.group, dir: disk.dir, place: d, words: d.why})),
+    ),
+})
+
+export const payloadsDecode = defineCheck({
+  id: 'D2',
+  name: 'payloads-decode',
+  title: 'every payload matches its record type',
+  description: 'Every payload decodes as its declared kind and encodes to the same bytes.',
+  source: 'disk contents',
+  needs: ['disk-reader', 'disk-entries'],
+  evidence: ['disks'],
+  judge: ({disks}, about) =>
+    judgeGroups(
+      raftLogs(disks, about),
+      'each payload decodes as its declared type and re-encodes to the same bytes; no entry has term 0',
+      groups =>
+        `${count(
+          total(groups, g => g.records),
+          'record',
+        )} decoded`,
+      (disk, group) => [
+        ...group.undecodable.map(u => ({
+          node: disk.node,
+          group: group.group,
+          dir: disk.dir,
+          place: u as Place,
+          words: u.why,
+          unsupported: u.unsupported,
+        })),
+        ...group.terms
+          .filter(t => t.term === 0)
+          .map(t => ({node: disk.node, group: group.group, dir: disk.dir, words: `entry ${t.from} has term 0`})),
+      ],
+    ),
+})
+
+export const logWhole = defineCheck({
+  id: 'D3',
+  name: 'log-without-holes',
+  title: 'the log has no gaps and its terms never decrease',
+  description: 'Indexes have no gap, and terms never decrease.',
+  source: 'disk contents',
+  needs: ['disk-reader', 'disk-entries'],
+  evidence: ['disks'],
+  judge: ({disks}, about) =>
+    judgeGroups(
+      raftLogs(disks, about),
+      'contiguous indexes, non-decreasing terms, and all earlier segments present and sealed',
+      groups =>
+        `${count(
+          total(groups, g => g.entries),
+          'entry',
+          'entries',
+        )} in ${count(groups.length, 'log')}`,
+      (disk, group) => {
+        const found: Found[] = group.holes.map(h => ({
+          node: disk.node,
+          group: group.group,
+          dir: disk.dir,
+          words: `index ${h.from} to ${h.to} is missing`,
+        }))
+        for (const {file, at, bytes, why, chain} of group.damage)
+          if (chain)
+            found.push({node: disk.node, group: group.group, dir: disk.dir, place: {file, at, bytes}, words: why})
+        let term: Term = 0
+        for (const [at, run] of group.terms.entries()) {
+          // Kafka keeps entries that a snapshot covers, and those may have older terms.
+          // After a power loss, its whole log may end before the snapshot; it is then discarded at the next start.
+          const reachesSnapshot = (group.terms[at + 1]?.from ?? group.lastIndex + 1) > group.snapshot.index
+          if (reachesSnapshot) term = Math.max(term, group.snapshot.term)
+          if (run.term < term)
+            found.push({
+              node: disk.node,
+              group: group.group,
+              dir: disk.dir,
+              words: `the term decreases from ${term} to ${run.term} at index ${run.from}`,
+            })
+          term = run.term
+        }
+        const kept = group.entries + group.holes.reduce((sum, h) => sum + h.to - h.from + 1, 0)
+        if (group.lastIndex - group.firstIndex + 1 !== kept)
+          found.push({
+            node: disk.node,
+            group: group.group,
+            dir: disk.dir,
+            words: `${group.entries} entries in ${group.firstIndex} to ${group.lastIndex}`,
+          })
+        return found
+      },
+    ),
+})
+
+export const hardStateFits = defineCheck({
+  id: 'D4',
+  name: 'hard-state-fits-log',
+  title: 'the last HardState is consistent with the log',
+  description: "The last HardState's term and commit index are consistent with the log and snapshot.",
+  source: 'disk contents',
+  needs: ['disk-reader', 'disk-entries'],
+  evidence: ['disks'],
+  judge: ({disks}, about) =>
+    judgeGroups(
+      raftLogs(disks, about),
+      'its term is at least that of every entry, and its commit index is between the snapshot index and the last index',
+      groups => `${count(groups.length, 'HardState')} consistent`,
+      (disk, group) => {
+        const {hardState} = group
+        const at = {node: disk.node, group: group.group, dir: disk.dir}
+        if (!hardState) return group.entries > 0 ? [{...at, words: `${group.entries} entries and no HardState`}] : []
+        const newest = group.terms.reduce((most, t) => Math.max(most, t.term), group.snapshot.term)
+        const why: string[] = []
+        if (hardState.term < newest) why.push(`entries of term ${newest}`)
+        const {commit} = hardState
+        if (commit !== undefined && commit > group.lastIndex) why.push(`last index ${group.lastIndex}`)
+        if (commit !== undefined && commit < group.snapshot.index) why.push(`snapshot index ${group.snapshot.index}`)
+        return why.length === 0
+          ? []
+          : [{...at, place: hardState, words: `${hardStateWords(hardState)} conflicts with ${why.join(', ')}`}]
+      },
+    ),
+})
+
+/** Compares the votes on disk with the voters that new leaders reported. */
+export const oneVoteATerm = defineCheck({
+  id: 'D5',
+  name: 'one-vote-per-term',
+  title: 'each node votes at most once per term and persists its vote',
+  description:
+    "No node ever stored two votes for one term, and every vote that a leader counted is on the voter's disk.",
+  source: 'disk contents',
+  needs: ['disk-reader'],
+  evidence: ['disks'],
+  judge: (e, about) => {
+    const elections = e.changes.filter(c => c.votes)
+    let given = 0
+    return judgeGroups(
+      lastingRaftLogs(e, about),
+      'at most one vote per node and term, across all HardStates and all votes counted by leaders; terms never decrease',
+      groups => {
+        const records = count(
+          total(groups, g => g.votes.length),
+          'vote record',
+        )
+        const reported = given > 0 ? `; ${count(given, 'vote')} counted by a leader, each persisted` : ''
+        return `${records} in ${count(groups.length, 'log')}${reported}`
+      },
+      (disk, group) => {
+        const counted = votesGiven({...e, changes: elections}, disk, group)
+        given += counted.length
+        const isPreVote = ({term, vote}: {term: Term; vote: NodeId}): boolean =>
+          about.engine?.rules.preVoteStoresOwnVote === true &&
+          vote === disk.node &&
+          !e.changes.some(c => c.node === vote && c.group === group.group && c.term === term && c.role === 'leader')
+        return [...votesKept(disk, group, isPreVote), ...counted.flatMap(c => (c.kept ? [] : [c.found]))]
+      },
+    )
+  },
+})
+
+function votesKept(
+  {node, dir}: DiskReading,
+  group: GroupReading,
+  isPreVote: (state: GroupReading['votes'][number]) => boolean,
+): Found[] {
+  const found: Found[] = []
+  const voted = new Map<Term, NodeId>()
+  let term: Term = 0
+  for (const v of group.votes) {
+    const at = {node, group: group.group, dir, place: v as Place}
+    const before = voted.get(v.term)
+    if (v.vote !== 0 && before !== undefined && before !== v.vote && !isPreVote(v))
+      found.push({...at, words: `voted for ${before} and for ${v.vote} in term ${v.term}`})
+    if (v.vote === 0 && before !== undefined && v.term === term)
+      found.push({...at, words: `lost its vote for ${before} in term ${v.term}`})
+    if (v.term < term) found.push({...at, words: `the term decreased from ${term} to ${v.term}`})
+    if (v.vote !== 0 && before === undefined) voted.set(v.term, v.vote)
+    term = Math.max(term, v.term)
+  }
+  return found
+}
+
+/** The votes of this node that new leaders counted before this copy was taken; `kept`: is the vote in this log? */
+function votesGiven(
+  {changes, readings, topicOrders, ...faults}: Evidence,
+  {node, dir, copiedAtMs}: DiskReading,
+  group: GroupReading,
+): Array<{kept: boolean; found: Found}> {
+  // What followed damaged bytes is unknown, and a recreated log has no older votes.
+  if (group.damage.length > 0 || wasDeleted(group.group, topicOrders)) return []
+  const born = readings.findLast(
+    r => r.node === node && r.live?.groups.some(g => g.group === group.group && g.recovery?.born),
+  )
+  const bornMs = readings.find(r => r.incarnation === born?.incarnation)?.monotonicMs ?? 0
+  return changes
+    .filter(
+      c =>
+        c.role === 'leader' &&
+        c.votes?.includes(node) &&
+        c.group === group.group &&
+        c.atMs < copiedAtMs &&
+        c.atMs >= bornMs &&
+        !wasDamaged(faults, node, {fromMs: c.atMs, toMs: copiedAtMs}) &&
+        !wasReplaced(faults, node, {fromMs: c.atMs, toMs: copiedAtMs}) &&
+        // Votes from before the first HardState that is left were removed with their segment.
+        c.term > (group.votes[0]?.term ?? Number.POSITIVE_INFINITY),
+    )
+    .map(leader => {
+      const words = `voted for n${leader.node} in term ${leader.term} but did not persist the vote`
+      const kept = group.votes.some(v => v.term === leader.term && v.vote === leader.node)
+      return {kept, found: {node, group: group.group, dir, words, cite: changeCite(leader)}}
+    })
+}

@@ -1,0 +1,415 @@
+import type {LoggedState, RecoveryReport, RefusedGroup} from '../../base/contracts/node-state.ts'
+import type {NodeReading} from '../../base/contracts/supervisor-protocol.ts'
+import type {GroupName, NodeId} from '../../base/ids.ts'
+import {distinct, some} from '../../base/lists.ts'
+import {count} from '../../base/plural.ts'
+import {defineCheck, withNeeds} from '../check.ts'
+import {wasDamaged} from '../damage.ts'
+import {type About, type DiskReading, type Evidence, type GroupReading, metadataGroupOf} from '../evidence.ts'
+import {replicasOf} from '../replicas.ts'
+import {wasDeleted} from '../topic-orders.ts'
+import {lacksTopicOf, wasSeenDeleted} from '../topics-gone.ts'
+import {type Cite, type FaultyEntries, fail, type Judgement, pass, unknown, type VerdictLine} from '../verdict.ts'
+import {hardStateWords, isMetadata, nodeWords, placeCite, placeWords, seeCommand} from '../words.ts'
+import {lastingRaftLogs} from './disk.ts'
+import {
+  entriesCause,
+  entriesLines,
+  FOUND_NO_HARD_STATE,
+  hardStateCause,
+  hardStateLines,
+  logCites,
+  phantomCites,
+  type WrongRecovery,
+} from './recovered-in-log.ts'
+
+/**
+ * One group on one node: what was on its disk while it was dead, and what its next process reported of its recovery.
+ */
+interface Pair {
+  disk: DiskReading
+  onDisk: GroupReading
+  reading: NodeReading
+  /** Fields that were not reported are absent: a log file has fewer fields than a status response. */
+  report?: Partial<RecoveryReport>
+  /** The report is the node's first polled state, which may be ahead of what it recovered. */
+  isPolled: boolean
+  log?: LoggedState
+  refused?: RefusedGroup
+  /** The next process was seen to run completely, so a group that it has not opened by then will not be opened. */
+  settled: boolean
+}
+
+/** The metadata comes first, because everything else depends on it. */
+function metadataFirst(groups: readonly GroupReading[], about: About): GroupReading[] {
+  const first = metadataGroupOf(about)
+  return [...groups].sort((a, b) => Number(b.group === first) - Number(a.group === first))
+}
+
+type Needed = Evidence & {about: About}
+
+/**
+ * Pairs each disk copy with the recovery report of the next process, and lists the copies without one. A process
+ * reports its recovery for as long as it runs, and opens topic groups some time after its first response, so any
+ * response that has the group is used.
+ */
+function pairCopies(evidence: Needed): {
+  pairs: Pair[]
+  silent: Array<{node: NodeId; why: string}>
+  /** How many logs are compared only in a later copy: the node was killed again before it had opened them. */
+  postponed: number
+} {
+  const {readings, starts, topicOrders, about, exits} = evidence
+  const found: Pair[] = []
+  let postponed = 0
+  const silent: Array<{node: NodeId; why: string}> = []
+  const disks = lastingRaftLogs(evidence, about)
+  for (const disk of disks) {
+    if (disk.after === '') continue
+    const start = starts.find(s => s.node === disk.node && s.previous === disk.after)
+    // The node starts from other files than those of the copy.
+    if (wasDamaged(evidence, disk.node, {fromMs: disk.copiedAtMs, toMs: start?.orderedAtMs})) continue
+    if (!start) {
+      silent.push({node: disk.node, why: 'it was not restarted after its disk was copied'})
+      continue
+    }
+    const incarnation = readings.filter(r => r.node === disk.node && incarnationOf(r) === start.incarnation)
+    if (incarnation.length === 0 && exits.some(e => e.incarnation === start.incarnation && e.afterDamage)) continue
+    const next = disks.find(d => d.node === disk.node && d.after === start.incarnation)
+    if (incarnation.length === 0 && next && disk.groups.every(onDisk => keepsHardState(next, onDisk))) {
+      postponed += disk.groups.length
+      continue
+    }
+    if (incarnation.length === 0) {
+      const why = readings.find(r => r.incarnation === start.incarnation && r.source === 'log')?.why
+      silent.push({node: disk.node, why: why ?? 'it never responded after the restart'})
+      continue
+    }
+    for (const onDisk of metadataFirst(disk.groups, about)) {
+      const speaks =
+        // A node that was queried during its start had not logged its recovery yet.
+        incarnation.find(r => r.told?.group === onDisk.group && r.told.hardState) ??
+        incarnation.find(r => r.told?.group === onDisk.group) ??
+        incarnation.find(
+          r =>
+            r.live?.groups.some(g => g.group === onDisk.group) || r.live?.refused.some(g => g.group === onDisk.group),
+        )
+      // The group was deleted while the node was dead, or moved to another one, so it must not be opened.
+      const isGone = (): boolean => wasDeleted(onDisk.group, topicOrders) || wasSeenDeleted(onDisk, readings)
+      if (!speaks && (isGone() || isOnOtherNodes(readings, onDisk.group, disk.node))) continue
+      const reading = speaks ?? incarnation[incarnation.length - 1]
+      // Over the Kafka protocol a broker does not report which logs it has opened.
+      const settled = start.caughtUpAtMs !== undefined && about.lacking === undefined
+      if (!speaks && settled && reading.live && lacksTopicOf(reading.live, onDisk)) {
+        const why = `${onDisk.group} is no longer in its metadata, and it is not known whether a client deleted it`
+        silent.push({node: disk.node, why})
+        continue
+      }
+      // The node was killed again before it had opened this log: what it recovers at its next start is compared.
+      if (!speaks && !settled && next && keepsCommitted(next, onDisk)) {
+        postponed++
+        continue
+      }
+      if (!speaks && !settled && onDisk.entries > 0)
+        silent.push({node: disk.node, why: `it did not report ${onDisk.group} after the restart`})
+      const log = reading.told?.group === onDisk.group ? reading.told : undefined
+      const group = reading.live?.groups.find(g => g.group === onDisk.group)
+      const report = log ? reportOf(log) : (group?.recovery ?? group?.firstObserved)
+      if (group?.firstObserved && !onDisk.hardState)
+        silent.push({node: disk.node, why: "the engine's disk reader found no HardState"})
+      if (group && !report)
+        silent.push({node: disk.node, why: `it did not report what it recovered for ${onDisk.group}`})
+      found.push({
+        disk,
+        onDisk,
+        reading,
+        log,
+        report,
+        isPolled: report !== undefined && report === group?.firstObserved,
+        refused: reading.live?.refused.find(r => r.group === onDisk.group),
+        settled: settled && !group,
+      })
+    }
+  }
+  return {pairs: found, silent, postponed}
+}
+
+/** Does a later copy have this log, with at least as much committed? */
+function keepsCommitted(later: DiskReading, {group, hardState}: GroupReading): boolean {
+  return later.groups.some(g => g.group === group && (g.hardState?.commit ?? 0) >= (hardState?.commit ?? 0))
+}
+
+/** Does a later copy also have the same term and vote? Then what the node recovers from that says as much. */
+function keepsHardState(later: DiskReading, log: GroupReading): boolean {
+  const kept = later.groups.find(g => g.group === log.group)?.hardState
+  return keepsCommitted(later, log) && kept?.term === log.hardState?.term && kept?.vote === log.hardState?.vote
+}
+
+function isOnOtherNodes(readings: readonly NodeReading[], group: GroupName, node: NodeId): boolean {
+  return replicasOf(readings, group)?.includes(node) === false
+}
+
+/** The id of the process that responded, or that wrote the log. */
+function incarnationOf(r: NodeReading): string | undefined {
+  return r.live?.incarnation ?? (r.told && r.incarnation)
+}
+
+function reportOf({hardState, entries}: LoggedState): Partial<RecoveryReport> {
+  return {
+    ...(hardState ? {term: hardState.term, vote: hardState.vote, commit: hardState.commit} : {}),
+    ...(entries ? {entries: entries.entries, firstIndex: entries.firstIndex, lastIndex: entries.lastIndex} : {}),
+  }
+}
+
+interface Difference {
+  pair: Pair
+  disk: string
+  node: string
+  cause?: string
+  place?: {file: string; at: number; bytes: number}
+}
+
+/** How a check handles recoveries that are only reported in a log. */
+interface OfLogs {
+  /** The phrase that the log lacks; undefined when it is there. */
+  missing(log: LoggedState): string | undefined
+  lines(all: readonly WrongRecovery[]): VerdictLine[]
+  cause(all: readonly WrongRecovery[]): string | undefined
+  cites(p: WrongRecovery): Cite[]
+}
+
+function verdict(
+  e: Needed,
+  expected: string,
+  differs: (p: Pair) => Difference | undefined,
+  sound: (p: Pair[]) => string,
+  ofLogs: OfLogs,
+): Judgement {
+  const {pairs: all, silent, postponed} = pairCopies(e)
+  for (const {disk, log} of all) {
+    const why = log && ofLogs.missing(log)
+    if (why) silent.push({node: disk.node, why})
+  }
+  const differences = all.map(p => notOpened(p) ?? differs(p)).filter(d => d !== undefined)
+  if (differences.length > 0) {
+    const first = differences[0]
+    const seen = some(
+      differences.map(d => `n${d.pair.disk.node} ${d.pair.onDisk.group}: disk ${d.disk}, node ${d.node}`),
+    )
+    const entries = differences.filter(d => d.pair.onDisk.group === first.pair.onDisk.group).map(unrecovered)
+    const wrong = differences.map(d => d.pair).filter(isSaid)
+    if (wrong.length === differences.length)
+      return fail({
+        expected,
+        seen,
+        because: ofLogs.cause(wrong) ?? "the node's log output contradicts its disk",
+        nodes: distinct(wrong.map(p => p.disk.node)),
+        entries,
+        lines: ofLogs.lines(wrong),
+        cites: wrong.flatMap(ofLogs.cites),
+      })
+    return fail({
+      expected,
+      seen,
+      because: first.cause ?? "the node's reported state differs from its disk",
+      nodes: distinct(differences.map(d => d.pair.disk.node)),
+      entries,
+      lines: [...linesOf(first, differences), ...differences.slice(1, 6).map(otherLine)],
+      cites: differences.flatMap((d): Cite[] => [
+        ...(d.place ? [placeCite(d.pair.disk.node, d.pair.disk.dir, d.place)] : []),
+        readingCite(d.pair.reading),
+      ]),
+    })
+  }
+  if (all.length === 0 || silent.length > 0) {
+    const judgement = unknown({
+      expected,
+      seen: silent.length > 0 ? some(silent.map(s => `n${s.node}: ${s.why}`)) : 'no disk copy of a stopped node',
+      because: 'the node must report what it recovered',
+      nodes: silent.map(s => s.node),
+    })
+    return withNeeds(judgement, e.about, ['disks', 'told'])
+  }
+  return pass({
+    expected,
+    seen: postponed === 0 ? sound(all) : `${sound(all)}; ${count(postponed, 'log')} not opened before the next kill`,
+    nodes: distinct(all.map(p => p.disk.node)),
+    cites: distinct(all.map(p => p.reading)).map(readingCite),
+  })
+}
+
+function unrecovered({pair: {disk, onDisk, report}}: Difference): FaultyEntries {
+  const indexes = {from: (report?.lastIndex ?? onDisk.lastIndex) + 1, to: onDisk.lastIndex}
+  return {group: onDisk.group, node: disk.node, ...(indexes.from <= indexes.to && {indexes, note: 'not recovered'})}
+}
+
+function linesOf(d: Difference, all: readonly Difference[]): VerdictLine[] {
+  const {disk, onDisk} = d.pair
+  const checked = d.pair.isPolled ? '' : ` (${d.place?.bytes} bytes, crc ok)`
+  const where = d.place ? `   ${placeWords(d.place)}${checked}` : ''
+  const node = distinct(all.map(other => other.pair.disk.node)).length > 1 ? `n${disk.node}  ` : ''
+  const who = `${node}${isMetadata(onDisk.group) ? '' : `${onDisk.group}  `}`
+  const lines: VerdictLine[] = [
+    {label: 'disk', text: `${who}${d.disk}${where}`},
+    {label: 'node', text: `${who}${d.node}   reported after the restart`},
+  ]
+  if (d.cause) lines.push({label: 'cause', text: d.cause})
+  if (d.place && !d.pair.isPolled) lines.push({label: 'see', text: seeCommand(disk.dir, d.place)})
+  return lines
+}
+
+function otherLine(d: Difference): VerdictLine {
+  return {label: `n${d.pair.disk.node}`, text: `${d.pair.onDisk.group}  disk ${d.disk}   node ${d.node}`}
+}
+
+function isSaid(p: Pair): p is Pair & WrongRecovery {
+  return p.log !== undefined
+}
+
+function readingCite(r: NodeReading): Cite {
+  return {kind: 'reading', node: r.node, incarnation: r.incarnation, source: r.source, pushed: r.pushed}
+}
+
+/** A group that is on the disk, but not among those that the node opened. */
+function notOpened(p: Pair): Difference | undefined {
+  // A group that groups.log does not list was never created. If it holds no state, the node may create it again.
+  const unborn = p.onDisk.records === 0 && p.onDisk.damage.length === 0
+  if (p.report)
+    return p.report.born && !unborn
+      ? {pair: p, disk: inWords(p.onDisk), node: 'recreated empty, ignoring the existing log'}
+      : undefined
+  if (p.refused) {
+    if (p.onDisk.damage.length > 0 || p.onDisk.holes.length > 0) return undefined
+    return {pair: p, disk: 'valid', node: `rejected at ${p.refused.file}@${p.refused.at}: ${p.refused.why}`}
+  }
+  return p.onDisk.entries > 0 && p.settled
+    ? {pair: p, disk: inWords(p.onDisk), node: 'the group was not opened'}
+    : undefined
+}
+
+function inWords(g: GroupReading): string {
+  return g.hardState ? hardStateWords(g.hardState) : 'no HardState'
+}
+
+export const hardStateRecovered = defineCheck({
+  id: 'D8',
+  name: 'hard-state-recovered',
+  title: 'the recovered HardState matches the disk',
+  description:
+    'The recovered term, vote and commit index match the disk copy. If the node was killed again before opening a log, the next copy is used.',
+  source: 'disk contents',
+  needs: ['disk-reader', 'recovered-state'],
+  evidence: ['disks', 'readings', 'starts'],
+  judge: (e, about) =>
+    verdict(
+      {...e, about},
+      'the recovered term, vote and commit index match the disk copy taken while the node was down',
+      p => {
+        const {report, onDisk} = p
+        // A rebuilt replica starts in the term that its peers reported.
+        if (report?.term === undefined || (report.born && onDisk.rebuilding)) return undefined
+        const {term, vote, commit} = report
+        const disk: Partial<RecoveryReport> = onDisk.hardState ?? {term: 0, vote: 0, commit: 0}
+        // Only compares what the disk has and the node reports.
+        const reported: Partial<RecoveryReport> = {term, vote, commit}
+        const differs = (['term', 'vote', 'commit'] as const).some(
+          field => reported[field] !== undefined && disk[field] !== undefined && reported[field] !== disk[field],
+        )
+        if (!differs || (p.isPolled && (term > (disk.term ?? 0) || (term === disk.term && disk.vote === 0))))
+          return undefined
+        return {
+          pair: p,
+          disk: inWords(onDisk),
+          node: hardStateWords({term, vote, commit}),
+          cause: cause(p, report),
+          place: onDisk.hardState,
+        }
+      },
+      all =>
+        `${count(all.length, 'log')} of ${nodeWords(distinct(all.map(p => p.disk.node)))}: ${all.some(p => p.isPolled) ? 'the first polled state is not behind the disk' : 'disk and node agree'}`,
+      {
+        missing: log => (log.hardState ? undefined : 'it did not log which HardState it recovered'),
+        lines: hardStateLines,
+        cause: hardStateCause,
+        cites: ofOne => [
+          ...(ofOne.onDisk.hardState ? [placeCite(ofOne.disk.node, ofOne.disk.dir, ofOne.onDisk.hardState)] : []),
+          ...logCites(ofOne),
+        ],
+      },
+    ),
+})
+
+/** Why the HardState may differ, as far as the disk and the response show it. */
+function cause({onDisk}: Pair, report: Partial<RecoveryReport>): string | undefined {
+  const disk = onDisk.hardState
+  if (!disk) return 'the node reports a HardState that is not on its disk'
+  if (report.term === 0 && report.vote === 0 && report.commit === 0 && report.lastIndex === onDisk.lastIndex)
+    return `${FOUND_NO_HARD_STATE}${onDisk.alsoReadsAs ? `; this one also reads as ${onDisk.alsoReadsAs}` : ''}`
+  const sameVote = report.term === disk.term && report.vote === disk.vote
+  if (sameVote && (report.lastIndex ?? onDisk.lastIndex) < onDisk.lastIndex && report.commit === report.lastIndex)
+    return `the recovered log ends at ${report.lastIndex} but the disk has entries up to ${onDisk.lastIndex}: its newest entries were dropped`
+  // A HardState that is misread as an entry may replace the last entry. Then the log is as long as before, and only a
+  // HardState that cannot be misread was recovered.
+  if (onDisk.alsoReadsAs && (report.lastIndex !== onDisk.lastIndex || (report.commit === 0 && (disk.commit ?? 0) > 0)))
+    return `the record also reads as ${onDisk.alsoReadsAs}: recovered as a phantom entry`
+  const older = onDisk.votes.findLast(v => v.term === report.term && v.vote === report.vote && v.at !== disk.at)
+  if (older && !sameVote) return `an older HardState was recovered: ${placeWords(older)}`
+  return sameVote ? 'the commit index differs' : undefined
+}
+
+export const entriesRecovered = defineCheck({
+  id: 'D8e',
+  name: 'entries-recovered',
+  title: 'the recovered entries match the disk',
+  description: 'The recovered index range, entry and record counts, snapshot and truncated bytes match the disk copy.',
+  source: 'disk contents',
+  needs: ['disk-reader', 'disk-entries', 'recovered-state'],
+  evidence: ['disks', 'readings', 'starts'],
+  judge: (e, about) =>
+    verdict(
+      {...e, about},
+      'the first and last index, entry and record counts, snapshot index and term, and truncated bytes match the disk copy',
+      p => {
+        const {report, onDisk} = p
+        if (!report || report.born) return undefined
+        // For such an engine, P2 reports what it did about damage.
+        if (about.engine?.rules.cutsAndFetchesAgain && onDisk.damage.length > 0) return undefined
+        const cutBytes = report.cuts?.reduce((sum, c) => sum + c.bytes, 0)
+        const tornBytes = onDisk.torn.reduce((sum, t) => sum + t.bytes, 0)
+        const facts: Array<[string, number, number | undefined]> = [
+          ['snapshot', onDisk.snapshot.index, report.snapshotIndex],
+          ['snapshot term', onDisk.snapshot.term, report.snapshotTerm],
+          ['first', onDisk.firstIndex, report.firstIndex],
+          ['last', onDisk.lastIndex, report.lastIndex],
+          ['entries', onDisk.entries, report.entries],
+          ['records', onDisk.records, report.records],
+          ['torn bytes', tornBytes, cutBytes],
+        ]
+        const wrong = facts.filter(([, onDiskN, reported]) => reported !== undefined && onDiskN !== reported)
+        if (wrong.length === 0) return undefined
+        const {entries = onDisk.entries, lastIndex = onDisk.lastIndex} = report
+        const dropped = entries < onDisk.entries && lastIndex < onDisk.lastIndex
+        return {
+          pair: p,
+          disk: wrong.map(([what, n]) => `${what} ${n}`).join(', '),
+          node: wrong.map(([what, , n]) => `${what} ${n}`).join(', '),
+          cause: dropped
+            ? `entries ${lastIndex + 1} to ${onDisk.lastIndex} are valid on disk but were not recovered`
+            : undefined,
+          place: entries === onDisk.entries ? onDisk.torn[0] : undefined,
+        }
+      },
+      all =>
+        `${count(
+          all.reduce((n, p) => n + p.onDisk.entries, 0),
+          'entry',
+          'entries',
+        )} in ${count(all.length, 'log')} of ${nodeWords(distinct(all.map(p => p.disk.node)))}`,
+      {
+        missing: log => (log.entries ? undefined : 'it did not log how many entries it recovered'),
+        lines: entriesLines,
+        cause: all => all.map(entriesCause).find(cause => cause !== undefined),
+        cites: ofOne => [...phantomCites(ofOne), ...logCites(ofOne)],
+      },
+    ),
+})

@@ -1,0 +1,80 @@
+import {brokersOf} from '../../base/contracts/layout.ts'
+import {distinct, some} from '../../base/lists.ts'
+import {count} from '../../base/plural.ts'
+import {defineCheck, nothingToCheck} from '../check.ts'
+import {
+  disagreements,
+  eachOnce,
+  lastAcknowledged,
+  notCarriedOut,
+  unchangedTopics,
+  type WrongTopic,
+} from '../topic-orders.ts'
+import {fail, type Judgement, pass, unknown} from '../verdict.ts'
+import {nodeWords} from '../words.ts'
+import {newestMetadata} from './newest-metadata.ts'
+
+export const metadataEqual = defineCheck({
+  id: 'L9',
+  name: 'same-topics',
+  title: 'all nodes have the same topics',
+  description: 'All nodes list the same topics, apart from concurrent changes.',
+  source: 'client history',
+  needs: ['kafka-protocol'],
+  evidence: ['metadata'],
+  judge: ({metadata, topicOrders}, about) => {
+    const expected = `the same topics with the same ids and partitions on ${nodeWords(brokersOf(about))}`
+    const asked = newestMetadata(metadata, brokersOf(about), expected)
+    if ('missing' in asked) return asked.missing
+    const responses = [...asked.newest.values()]
+    const names = unchangedTopics(topicOrders, responses)
+    if (names.length === 0)
+      return unknown({expected, seen: 'no topic on any node', because: 'there is nothing to compare'})
+    const wrong = disagreements(topicOrders, responses)
+    if (wrong.length > 0) return failed(wrong, {expected})
+    const nodes = responses.map(m => m.node).sort((a, b) => a - b)
+    return pass({expected, seen: `${count(names.length, 'topic')} on ${nodeWords(nodes)}`})
+  },
+})
+
+export const topicsAsOrdered = defineCheck({
+  id: 'L9a',
+  name: 'topics-as-requested',
+  title: 'topic creations and deletions reach every node',
+  description:
+    'Topics whose creation was acknowledged exist on every node with their partitions. Deleted topics exist on none.',
+  source: 'client history',
+  needs: ['kafka-protocol'],
+  evidence: ['metadata', 'topicOrders'],
+  judge: ({metadata, topicOrders}, about) => {
+    const expected = `each topic whose creation was acknowledged exists on ${nodeWords(brokersOf(about))} with all its partitions, and no deleted topic exists`
+    const asked = newestMetadata(metadata, brokersOf(about), expected)
+    if ('missing' in asked) return asked.missing
+    const responses = [...asked.newest.values()]
+    const sure = lastAcknowledged(topicOrders, responses)
+    if (sure.length === 0)
+      return nothingToCheck(
+        {expected, seen: 'no topic request was acknowledged', because: 'there is nothing to compare'},
+        about,
+      )
+    const wrong = notCarriedOut(topicOrders, responses)
+    if (wrong.length > 0) return failed(wrong, {expected, because: 'the broker acknowledged the request'})
+    const open = eachOnce(topicOrders).filter(
+      o => o.through !== 0 && (o.result === 'info' || o.result === 'open'),
+    ).length
+    const there = sure.filter(o => o.do !== 'delete').length
+    return pass({
+      expected,
+      seen: `${count(there, 'topic')} present, ${sure.length - there} deleted${open > 0 ? `; ${count(open, 'request')} without a response may have taken effect` : ''}`,
+    })
+  },
+})
+
+function failed(wrong: readonly WrongTopic[], words: {expected: string; because?: string}): Judgement {
+  return fail({
+    ...words,
+    seen: some(wrong.map(w => w.text)),
+    nodes: distinct(wrong.map(w => w.node)),
+    lines: wrong.slice(0, 5).map(w => ({label: 'node', text: w.text})),
+  })
+}

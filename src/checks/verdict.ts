@@ -1,0 +1,225 @@
+import type {Signature} from '../base/contracts/accepted-findings.ts'
+import type {Need, UnmetNeed} from '../base/contracts/capabilities.ts'
+import type {CrashFinding} from '../base/contracts/crash-search.ts'
+import type {KillTrace} from '../base/contracts/kill-trace.ts'
+import type {Limit} from '../base/contracts/limits.ts'
+import type {RestartCounts, RestartFinding} from '../base/contracts/restart-case.ts'
+import type {WorkItem} from '../base/contracts/work.ts'
+import type {EventNumber} from './evidence.ts'
+
+/** The result of a check. `unknown`: the required events did not happen, or were not recorded. */
+export type Result = 'pass' | 'fail' | 'unknown' | 'not applicable'
+
+/** The evidence for a verdict. */
+export type Cite =
+  /** A location on a disk. `file` is relative to the run folder if a copy was taken; `bytes` is 0 if unknown. */
+  | {kind: 'place'; node?: number; file: string; at: number; bytes: number; note?: string}
+  /** A line of events.jsonl. */
+  | {kind: 'event'; event: EventNumber; note?: string}
+  /** An operation of history.jsonl. */
+  | {kind: 'operation'; operation: number; note?: string}
+  /** A status response of a node. */
+  | {kind: 'reading'; node: number; incarnation: string; source: string; pushed: boolean; note?: string}
+
+/** One line of a verdict with its columns: `disk  term 3 vote 1 commit 31   wal_0_0.log@3496`. */
+export interface VerdictLine {
+  label: string
+  text: string
+  /** It says where the failure happened, such as the lab's line, and not what was found. */
+  context?: true
+}
+
+/** Lines that belong together. Only the first one shows the label. */
+export function labelled(label: string, texts: readonly string[] = []): VerdictLine[] {
+  return texts.map((text, at) => ({label: at === 0 ? label : '', text}))
+}
+
+/** Data that clients wrote and that is gone. */
+export interface DataLoss {
+  /** The injected faults exceed what the engine promises to survive. */
+  permitted: boolean
+  /** `LOST 2,000 of 2,000 (permitted: no fsync before the ack; flush.messages=1 prevents it)` */
+  summary: string
+}
+
+/** A replica that a failure concerns, with the Raft `indexes` or the record's `offset` if the check knows them. */
+export interface FaultyEntries {
+  group: string
+  node: number
+  indexes?: {from: number; to: number}
+  offset?: number
+  note?: string
+}
+
+export interface Verdict {
+  /** The check's id. `E`: a comparison that the lab made itself; `H`: all checks of the client history in one. */
+  check: string
+  title: string
+  result: Result
+  /** The nodes in the verdict, sorted. */
+  nodes: number[]
+  expected: string
+  seen: string
+  because: string
+  /** Details for display, in this order: disk, node, cause, see. */
+  lines: VerdictLine[]
+  cites: Cite[]
+  /** What the report's diagram shows. */
+  entries?: FaultyEntries[]
+  /** The calls of a workload that show its first anomaly. */
+  calls?: Array<{number: number; text: string}>
+  /** Never present with `pass`: a permitted loss has the result `not applicable`, and is shown as LOST. */
+  loss?: DataLoss
+  /** With `not applicable`: the capability or fault that the cluster does not offer. */
+  lacks?: Need
+  /** What a pass of the run does not cover because of this verdict. */
+  limit?: Limit
+  /** With `unknown`: the part of the reason that other verdicts may share. Absent: all of `because`. */
+  cause?: string
+  /** The code of the error that ended the step, if this verdict reports one. */
+  errorCode?: string
+  /** For a bug that `crash-points` found: its class, the site to blame, and what selects its crash states. */
+  crash?: CrashFinding
+  /** For `verify restart`: a bug that it found, or the totals of its search. */
+  restart?: RestartFinding
+  restartCounts?: RestartCounts
+  /** With `not applicable`: it would be a failure on another file system than the run's, and is shown as WARN. */
+  warning?: true
+  /** With `warning`: the reason for which `--accepted` lists this failure. It is shown as ACCEPTED. */
+  accepted?: string
+  /** What an entry in that list must name. Absent: it cannot be accepted. */
+  signature?: Signature
+  /** Present if it stands for more failures than `signature` covers: the entries that accept them all. */
+  acceptedBy?: Signature[]
+  /** For a loss on tracked disks: the kills that may have caused it. */
+  kills?: KillTrace[]
+  /** For a workload that failed: the first anomaly of each kind, and the methods whose effects that kind has undone. */
+  anomalies?: Array<{kind: string; text: string; undone?: string[]}>
+  /** For a crash search: its required work, which takes the place of this verdict in the run's list. */
+  work?: WorkItem[]
+  /** With `unknown`: the flags accept all of its open work, so it is shown as PARTIAL. */
+  partial?: true
+  /** With `E`: what it examined, if chronik collected that. */
+  source?: 'client history'
+  /** The command that repeats it. */
+  again: string
+}
+
+/** What a check returns. The runner adds the check's id and how to repeat it. */
+export type Judgement = Omit<Verdict, 'check' | 'title' | 'again'>
+
+/** Why a check is unknown when its wait was shortened. */
+export const STALLED = 'the cluster stalled after an earlier failure, and was not waited for again'
+
+/** Why a check is unknown when an interrupt may have made it fail. */
+export const INTERRUPTED = 'the run was interrupted before this was decided'
+
+/** A result as it is displayed. */
+export type Outcome = Result | 'lost' | 'warning' | 'accepted' | 'partial'
+
+/** A verdict, a step or a run. */
+export type WithResult = Pick<Verdict, 'result' | 'loss' | 'warning' | 'accepted' | 'partial'> & {
+  checks?: readonly WithResult[]
+}
+
+/** A permitted loss is shown as LOST, never as PASS. A step that has nothing but warnings is shown as WARN. */
+export function outcomeOf({result, loss, warning, accepted, partial, checks}: WithResult): Outcome {
+  if (result === 'not applicable' && accepted) return 'accepted'
+  const unknowns = checks?.filter(c => c.result === 'unknown') ?? []
+  if (result === 'unknown' && (partial || (unknowns.length > 0 && unknowns.every(c => c.partial)))) return 'partial'
+  if (result === 'not applicable' && (warning || (!loss && checks?.some(c => c.warning)))) return 'warning'
+  return loss && (result === 'pass' || result === 'not applicable') ? 'lost' : result
+}
+
+/** A failure, an accepted finding or a warning: they are shown with all of their evidence. */
+export function isViolation(verdict: WithResult): boolean {
+  return verdict.result === 'fail' || ['warning', 'accepted'].includes(outcomeOf(verdict))
+}
+
+/** What a warning lost would be lost only on another file system, so it is no loss of the run. */
+export function lossOf({loss, warning}: Pick<Verdict, 'loss' | 'warning'>): DataLoss | undefined {
+  return warning ? undefined : loss
+}
+
+const RANK: Record<Result, number> = {fail: 3, unknown: 2, pass: 1, 'not applicable': 0}
+
+/** The worst result wins: fail, then unknown, then pass. No result, or only "not applicable", is unknown. */
+export function worst(results: readonly Result[]): Result {
+  let found: Result = 'not applicable'
+  for (const result of results) if (RANK[result] > RANK[found]) found = result
+  return found === 'not applicable' ? 'unknown' : found
+}
+
+type Counted = Pick<Verdict, 'result' | 'loss' | 'lacks' | 'warning'> & Partial<Pick<Verdict, 'check'>>
+
+/** An injected fault (P0) is not a pass if every check of its effect needs something that the cluster lacks. */
+export function nothingApplies(checks: readonly Counted[]): boolean {
+  const isVoid = (c: Counted): boolean => c.result === 'not applicable' || (c.check === 'P0' && c.result === 'pass')
+  return checks.some(c => c.lacks) && checks.every(c => isVoid(c) && !lossOf(c))
+}
+
+/** `endedEarly`: the checks that were not reached might have failed, so the result is at best unknown. */
+type Ending = {endedEarly?: boolean}
+
+/** The worst result of a step's checks. It is "not applicable" when all are, or when a loss was permitted. */
+export function worstOfStep(checks: readonly Counted[], {endedEarly}: Ending = {}): Result {
+  if (endedEarly) return worst([worstOfStep(checks), 'unknown'])
+  if (checks.length > 0 && checks.every(c => c.result === 'not applicable')) return 'not applicable'
+  if (nothingApplies(checks)) return 'not applicable'
+  const result = worst(checks.map(c => c.result))
+  return result === 'pass' && checks.some(lossOf) ? 'not applicable' : result
+}
+
+/** The loss to show for several verdicts, steps or runs: the first that is not permitted, or else the first. */
+export function worstLoss(all: ReadonlyArray<Pick<Verdict, 'loss' | 'warning'>>): DataLoss | undefined {
+  const losses = all.flatMap(one => lossOf(one) ?? [])
+  return losses.find(loss => !loss.permitted) ?? losses[0]
+}
+
+interface Parts {
+  expected: string
+  seen: string
+  because?: string
+  nodes?: number[]
+  lines?: VerdictLine[]
+  cites?: Cite[]
+  entries?: FaultyEntries[]
+}
+
+export function pass(parts: Parts): Judgement {
+  return judgement('pass', parts)
+}
+
+export function fail(parts: Parts): Judgement {
+  return judgement('fail', parts)
+}
+
+export function unknown(parts: Parts): Judgement {
+  return judgement('unknown', parts)
+}
+
+export function notApplicable(because: string): Judgement {
+  return judgement('not applicable', {expected: '', seen: '', because})
+}
+
+/** The check does not apply, and the last line names that as a limit of the run's verdict. */
+export function notTested(limit: Limit): Judgement {
+  return {...notApplicable(limit.why), limit}
+}
+
+export function notOffered({need, reason}: UnmetNeed): Judgement {
+  return {...notApplicable(reason), lacks: need}
+}
+
+function judgement(result: Result, p: Parts): Judgement {
+  return {
+    result,
+    nodes: p.nodes ?? [],
+    expected: p.expected,
+    seen: p.seen,
+    because: p.because ?? '',
+    lines: p.lines ?? [],
+    cites: p.cites ?? [],
+    ...(p.entries && {entries: p.entries}),
+  }
+}

@@ -1,0 +1,24 @@
+// Turns the verdicts of a run into its list of required work.
+import type {WorkItem} from '../base/contracts/work.ts'
+import {type Judgement, lossOf, nothingApplies, type Verdict} from './verdict.ts'
+
+type Listed = Pick<Judgement, 'result' | 'loss' | 'lacks' | 'warning' | 'work'> &
+  Partial<Pick<Verdict, 'check' | 'title'>>
+
+/** A verdict is one item, unless it has a list of its own. */
+export function workOf(verdicts: readonly Listed[]): WorkItem[] {
+  if (nothingApplies(verdicts)) return verdicts.map(verdict => itemOf({...verdict, result: 'not applicable'}))
+  return verdicts.flatMap(verdict => {
+    const [own, {work = []}] = [itemOf(verdict), verdict]
+    const has = (result: WorkItem['result']): boolean => work.some(item => item.result === result)
+    // A list replaces its verdict only if it leads to the same result without the run's other checks.
+    return has(own.result) && (own.result === 'fail' || has('pass')) ? work : [...work, own]
+  })
+}
+
+/** A permitted loss keeps the promise. */
+function itemOf(verdict: Listed): WorkItem {
+  const {result, title: name = ''} = verdict
+  if (result === 'unknown') return {kind: 'check', name, result: 'open', reason: 'no verdict'}
+  return {kind: 'check', name, result: result === 'not applicable' && lossOf(verdict) ? 'pass' : result}
+}

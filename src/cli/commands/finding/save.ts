@@ -1,0 +1,75 @@
+import {existsSync, readFileSync, writeFileSync} from 'node:fs'
+import {join} from 'node:path'
+import {Flags, type Interfaces} from '@oclif/core'
+import {EXIT, type ExitCode, environmentError, UsageError} from '../../../base/errors.ts'
+import {regressionTestOf} from '../../../base/io/node/finding-files.ts'
+import {makeFolder} from '../../../base/io/node/make-folder.ts'
+import {oneLine} from '../../../base/one-line.ts'
+import {shellArgument} from '../../../lab/request.ts'
+import {BaseCommand} from '../../base.ts'
+import {type StoredFinding, storedFinding} from '../../stored-finding.ts'
+
+const FOLDER = 'crash-tests'
+/** The name comes from report.json, so it must not lead out of the run folder. */
+const FINDING_FOLDER = /^[\w-]+\/[\w-]+$/
+const NAME_OF_LAB = /(?<=\bname: ["'])[\w-]+(?=["'])/
+
+export default class FindingSave extends BaseCommand {
+  static override summary = 'Copy the regression test of a finding into your project.'
+  static override description = 'Run it in the directory in which the search was started, like the test itself.'
+  static override usage = '[RUN] NUMBER [--to DIR]'
+  static override examples = ['chronik finding save 2.1', `chronik verify ${FOLDER}`]
+  static override strict = false
+  static override flags = {
+    to: Flags.string({helpValue: 'DIR', default: FOLDER, summary: "the folder of the project's tests"}),
+  }
+
+  protected async execute({to}: Interfaces.InferredFlags<typeof FindingSave.flags>): Promise<ExitCode> {
+    const finding = storedFinding(this.words, 'chronik finding save --help')
+    if (to === '') throw new UsageError('The name of the folder is empty.')
+    const {file, isNew} = save(testOf(finding), nameOf(finding), to)
+    if (this.asJson) this.json({run: finding.report.run, number: finding.verdict.number, file})
+    else this.out(oneLine(isNew ? `Saved ${file}` : `${file} has this test already.`))
+    const {engine} = finding.report.request ?? {}
+    this.next(oneLine(`chronik verify ${shellArgument(to)}${engine ? ` --engine ${shellArgument(engine)}` : ''}`))
+    return EXIT.ok
+  }
+}
+
+function testOf({dir, verdict: {crash, restart, number}}: StoredFinding): string {
+  const folder = (crash ?? restart)?.dir ?? ''
+  const path = join(dir, regressionTestOf(folder))
+  if (!FINDING_FOLDER.test(folder) || !existsSync(path))
+    throw new UsageError(`The run has no regression test for ${number}.`, 'chronik report show')
+  return readFileSync(path, 'utf8')
+}
+
+/** `not-synced-wal-log`. The number that a finding has in its run means nothing in a project. */
+function nameOf({verdict: {crash, restart}}: StoredFinding): string {
+  const words = crash ? [crash.cause ?? crash.harm ?? 'crash', crash.file ?? ''] : ['restart', restart?.kind ?? '']
+  return (
+    words
+      .join(' ')
+      .toLowerCase()
+      .match(/[a-z\d]+/g) ?? []
+  ).join('-')
+}
+
+/** It never replaces a file. */
+function save(source: string, name: string, folder: string): {file: string; isNew: boolean} {
+  try {
+    makeFolder(folder)
+    for (let nth = 1; ; nth++) {
+      const unique = nth === 1 ? name : `${name}-${nth}`
+      const file = join(folder, `${unique}.ts`)
+      const contents = source.replace(NAME_OF_LAB, unique)
+      if (!existsSync(file)) {
+        writeFileSync(file, contents, {flag: 'wx'})
+        return {file, isNew: true}
+      }
+      if (readFileSync(file, 'utf8') === contents) return {file, isNew: false}
+    }
+  } catch (error) {
+    throw environmentError(error, folder) ?? error
+  }
+}

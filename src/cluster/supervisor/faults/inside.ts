@@ -1,0 +1,203 @@
+import type {Requester} from '../../../base/contracts/action.ts'
+import type {ActionOutcome, Fact} from '../../../base/contracts/fact.ts'
+import type {DiskFaults, InsideRequest} from '../../../base/contracts/inside.ts'
+import {ChronikError, EXIT} from '../../../base/errors.ts'
+import type {NodeId} from '../../../base/ids.ts'
+import {timeoutClock} from '../../../base/io/node/timeout-clock.ts'
+import {formatCount, formatDuration} from '../../../base/units.ts'
+import {describeOperation} from '../../../disk/tracer/sites.ts'
+import type {Action} from '../../faults/catalogue.ts'
+import {type NodeHandle, notRunning} from '../processes/node-handle.ts'
+import {type ArmedRules, diskRules} from './file-rules.ts'
+import type {Fault, FaultList} from './list.ts'
+
+/** The tolerance between two readings of the wall clock on one machine. */
+const CLOCK_MS = 1_000
+/** How long an action waits for a file operation that confirms its fault. */
+const FIRST_HIT = {withinMs: 1_000, everyMs: 10}
+const REFRESH_MS = 100
+
+type Evidence = {seen: string} | {missing: string}
+
+/**
+ * Clock and disk faults of running nodes. They end with the node's process. The embedded broker applies and measures
+ * them itself. In another broker, the file operations that a fault affects confirm it.
+ */
+export class InsideFaults {
+  readonly #faults: FaultList
+  readonly #node: (id: NodeId) => NodeHandle
+  /** Faults whose heal request is in flight. */
+  readonly #ending = new Set<Fault>()
+  readonly #armed = new Map<Fault, ArmedRules>()
+  #refreshing: NodeJS.Timeout | undefined
+
+  constructor(faults: FaultList, node: (id: NodeId) => NodeHandle) {
+    this.#faults = faults
+    this.#node = node
+  }
+
+  async begin(
+    who: readonly NodeHandle[],
+    action: Extract<Action, {do: 'clock' | 'disk'}>,
+    by: Requester,
+  ): Promise<ActionOutcome> {
+    const request: InsideRequest =
+      action.do === 'clock' ? {call: 'clock', byMs: action.byMs} : {call: 'disk', trouble: action.trouble}
+    const what = request.call === 'clock' ? `wall clock ${moved(request.byMs)}` : describeDisk(request.trouble)
+    if (request.call === 'disk') requireSupport(request.trouble, who)
+    const done: ActionOutcome = {did: [], facts: []}
+    // In parallel, because confirming a slow disk takes as long as its delay.
+    const begun = who.map(n => {
+      const {node} = n.config
+      const fault = this.#faults.begin(
+        {kind: action.do, what: `n${node} ${what}`, nodes: [node], forMs: action.forMs},
+        by,
+        () => ({inside: request}),
+      )
+      // Confirmed per node, so that one node's refusal leaves no other fault unconfirmed.
+      const confirming = this.#apply(n, fault, request).catch((error: unknown) => {
+        this.#faults.healed(fault, 'the node did not apply it')
+        throw error
+      })
+      return {node, fault, confirming}
+    })
+    const reported = await Promise.allSettled(begun.map(b => b.confirming))
+    for (const [i, {node, fault}] of begun.entries()) {
+      const result = reported[i]
+      if (result.status === 'rejected') throw result.reason
+      const seen = result.value
+      done.did.push({
+        node,
+        outcome: 'missing' in seen ? 'unconfirmed' : 'applied',
+        effect: action.do === 'clock' ? 'clock moved' : `disk ${what}`,
+        event: fault.event,
+        ...('missing' in seen ? {note: 'not confirmed'} : {}),
+      })
+      done.facts.push(
+        {fact: 'fault', name: fault.name, kind: fault.kind, what: fault.what, forMs: action.forMs},
+        'seen' in seen ? {fact: 'proof', seen: seen.seen} : {fact: 'no proof', seen: seen.missing},
+      )
+    }
+    return done
+  }
+
+  async #apply(n: NodeHandle, fault: Fault, request: InsideRequest): Promise<Evidence> {
+    if (request.call !== 'disk' || !n.fileRules) {
+      const seen = await this.#report(n.config.node, request.call)
+      this.#faults.proven(fault, 'seen' in seen ? seen.seen : undefined, 'missing' in seen ? seen.missing : '')
+      return seen
+    }
+    if (!n.running) throw notRunning(n)
+    const rules = n.fileRules.injectDisk(request.trouble)
+    this.#armed.set(fault, rules)
+    this.#refreshing ??= setInterval(() => this.refresh(), REFRESH_MS).unref()
+    await timeoutClock.until(() => rules.status().fired > 0 || !n.running, FIRST_HIT)
+    this.refresh()
+    if (fault.proof) return {seen: fault.proof}
+    const missing = n.running ? 'armed, but no file operation has matched yet' : 'its process exited'
+    this.#faults.proven(fault, undefined, missing)
+    return {missing}
+  }
+
+  /** Updates how often the faults of external brokers have fired, and confirms each the first time. */
+  refresh(): void {
+    for (const [fault, rules] of this.#armed) {
+      const {fired, first} = rules.status()
+      fault.fired = fired
+      if (!this.#faults.named(fault.name)) this.#armed.delete(fault)
+      else if (fired > 0 && fault.state !== 'in force')
+        this.#faults.proven(fault, `it hit ${first ? describeOperation(first) : 'a file operation'}`)
+    }
+    if (this.#armed.size > 0) return
+    clearInterval(this.#refreshing)
+    this.#refreshing = undefined
+  }
+
+  async heal(fault: Fault, call: InsideRequest['call']): Promise<Fact> {
+    const [node] = fault.nodes
+    const rules = this.#armed.get(fault)
+    if (rules) {
+      rules.disarm()
+      this.refresh()
+      const how = `it affected ${formatCount(rules.status().fired)} of n${node}'s file operations`
+      this.#faults.healed(fault, how)
+      return {fact: 'healed', name: fault.name, how}
+    }
+    if (!this.#node(node).running) {
+      this.#faults.healed(fault, 'its process exited')
+      return {fact: 'healed', name: fault.name, how: `n${node} is not running`}
+    }
+    this.#ending.add(fault)
+    try {
+      const seen = await this.#report(node, call)
+      const how = 'seen' in seen ? seen.seen : `requested, but ${seen.missing}`
+      this.#faults.healed(fault, how)
+      return {fact: 'healed', name: fault.name, how}
+    } finally {
+      this.#ending.delete(fault)
+    }
+  }
+
+  /** Sends a node all its faults of this kind, and checks its measurement. */
+  async #report(node: NodeId, call: InsideRequest['call']): Promise<Evidence> {
+    const requests = this.#faults
+      .all()
+      .filter(f => !this.#ending.has(f))
+      .flatMap(f =>
+        f.nodes.includes(node) && 'inside' in f.undo && f.undo.inside.call === call ? [f.undo.inside] : [],
+      )
+    const n = this.#node(node)
+    if (call === 'clock') {
+      const byMs = requests.reduce((sum, o) => sum + (o.call === 'clock' ? o.byMs : 0), 0)
+      const {wallMs} = await n.inject({call: 'clock', byMs})
+      const off = wallMs - Date.now()
+      return Math.abs(off - byMs) < CLOCK_MS
+        ? {
+            seen: `n${node} reads ${new Date(wallMs).toISOString()}, ${byMs === 0 ? 'the same as this machine' : `${moved(byMs)}${byMs > 0 ? ' of' : ''} this machine's clock`}`,
+          }
+        : {missing: `n${node} reads ${new Date(wallMs).toISOString()}`}
+    }
+    const trouble: DiskFaults = Object.assign({}, ...requests.map(o => (o.call === 'disk' ? o.trouble : {})))
+    const {freeBytes, syncMs} = await n.inject({call: 'disk', trouble})
+    if (trouble.roomBytes !== undefined && freeBytes > trouble.roomBytes)
+      return {missing: `n${node} has ${freeBytes} bytes free`}
+    if (trouble.syncDelayMs !== undefined && (syncMs ?? 0) + 1 < trouble.syncDelayMs)
+      return {missing: `an fsync took ${Math.round(syncMs ?? 0)} ms`}
+    return {
+      seen: [
+        trouble.roomBytes === undefined ? '' : `${freeBytes} bytes free`,
+        syncMs === undefined ? '' : `an fsync took ${Math.round(syncMs)} ms`,
+        trouble.eio ? `the next ${trouble.eio.on} fails with EIO` : '',
+        Object.keys(trouble).length === 0 ? `n${node}'s disk is back to normal` : '',
+      ]
+        .filter(Boolean)
+        .join(', '),
+    }
+  }
+}
+
+function moved(byMs: number): string {
+  return `${formatDuration(Math.abs(byMs))} ${byMs < 0 ? 'behind' : 'ahead'}`
+}
+
+function requireSupport(faults: DiskFaults, who: readonly NodeHandle[]): void {
+  if (who.every(n => n.fileRules)) return void diskRules(faults)
+  if ((faults.file ?? faults.hold ?? faults.writeDelayMs) === undefined) return
+  const message = 'Not supported: the embedded broker has no file patterns, held calls or delayed writes.'
+  throw new ChronikError('CHRONIK_NOT_APPLICABLE', EXIT.labState, message)
+}
+
+function describeDisk({eio, file, hold, roomBytes, syncDelayMs, writeDelayMs}: DiskFaults): string {
+  return [
+    roomBytes === undefined ? '' : 'full',
+    eio
+      ? `EIO on ${eio.on}${eio.times === undefined ? '' : `, ${eio.times === 1 ? 'once' : `${eio.times} times`}`}`
+      : '',
+    syncDelayMs === undefined ? '' : `fsync delayed by ${syncDelayMs} ms`,
+    writeDelayMs === undefined ? '' : `write delayed by ${writeDelayMs} ms`,
+    hold ? `one ${hold === 'sync' ? 'fsync' : hold} held` : '',
+    file === undefined ? '' : `only ${file}`,
+  ]
+    .filter(Boolean)
+    .join(', ')
+}

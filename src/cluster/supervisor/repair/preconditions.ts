@@ -1,0 +1,44 @@
+// What a repair requires of the machine before it changes a file.
+import {statfsSync} from 'node:fs'
+import {execa} from 'execa'
+import {ChronikError, EXIT} from '../../../base/errors.ts'
+import type {GroupName} from '../../../base/ids.ts'
+import {nodeFiles} from '../../../base/io/node/read-only-files.ts'
+import {timeoutClock} from '../../../base/io/node/timeout-clock.ts'
+import {some} from '../../../base/lists.ts'
+import {formatBytes} from '../../../base/units.ts'
+import {usersIn, usersScript} from '../../../engines/remedies/users.ts'
+import {groupPlaces} from '../../../engines/wal/node.ts'
+import {snapshotPaths} from '../../../engines/wal/snapshot.ts'
+import type {NodeHandle} from '../processes/node-handle.ts'
+
+const POLL_MS = 200
+
+/** For a node that is stopped. A reader, such as `wal verify`, has `withinMs` to end. */
+export async function requireUnused({config: {node, dataDir}}: NodeHandle, withinMs: number): Promise<void> {
+  let users: string[] = []
+  await timeoutClock.until(
+    async () => {
+      const {stdout} = await execa({input: usersScript(dataDir), reject: false})`sh`
+      users = usersIn(stdout).certain.filter(pid => pid !== `${process.pid}`)
+      return users.length === 0
+    },
+    {withinMs, everyMs: POLL_MS},
+  )
+  if (users.length === 0) return
+  const message = `n${node} cannot be repaired: another process (PID ${some(users)}) uses ${dataDir}. Stop it first`
+  throw new ChronikError('CHRONIK_NO_REPAIR', EXIT.labState, message)
+}
+
+/** The damaged logs are kept, so the rebuilt ones need as much room again. */
+export function requireRoom({config: {node, dataDir}}: NodeHandle, groups: readonly GroupName[]): void {
+  const needed = groupPlaces(nodeFiles, dataDir)
+    .filter(({group}) => groups.includes(group))
+    .flatMap(({segments, snapshotDir}) => [...segments.map(({path}) => path), ...snapshotPaths(nodeFiles, snapshotDir)])
+    .reduce((sum, path) => sum + (nodeFiles.stat(path)?.size ?? 0), 0)
+  const {bavail, bsize} = statfsSync(dataDir)
+  if (bavail * bsize >= needed) return
+  const [more, free] = [needed, bavail * bsize].map(bytes => formatBytes(bytes))
+  const message = `n${node} cannot be repaired: its logs need ${more} more, and ${free} are free`
+  throw new ChronikError('CHRONIK_NO_REPAIR', EXIT.environment, message)
+}

@@ -1,0 +1,136 @@
+import type {Requester} from '../../../base/contracts/action.ts'
+import type {ActionOutcome} from '../../../base/contracts/fact.ts'
+import {outOfSync} from '../../../base/contracts/node-state.ts'
+import {UsageError} from '../../../base/errors.ts'
+import type {Index} from '../../../base/ids.ts'
+import {nodeFiles} from '../../../base/io/node/read-only-files.ts'
+import {contractOf, withRelease} from '../../../engines/index.ts'
+import {readNode} from '../../../engines/node-logs.ts'
+import {timeoutOf} from '../../faults/action-timeout.ts'
+import {isCutOff} from '../cluster-snapshot.ts'
+import {showsLeader} from '../leaders.ts'
+import type {NodeHandle} from '../processes/node-handle.ts'
+import {diedStarting, startedFact} from '../processes/started.ts'
+import {unserved} from '../served.ts'
+import {type Cluster, type Effect, onEach, unchanged, type Verb} from './verb.ts'
+
+const CAUGHT_UP_MS = 30_000
+
+/** Starts the nodes that are down, and waits until they have caught up. */
+export const start: Verb<'start'> = {
+  run: async (action, cluster, {by}) => {
+    const {who, upgrade} = action
+    const timeoutMs = timeoutOf(action)
+    const nodes = cluster.namedOr(who, n => !n.running)
+    if (upgrade) for (const n of nodes) markUpgraded(n, cluster)
+    const started = await onEach(nodes, n => startOne(n, cluster, by, timeoutMs))
+    return served(started, cluster, timeoutMs)
+  },
+}
+
+function markUpgraded(n: NodeHandle, {spec, journal}: Cluster): void {
+  const {node} = n.config
+  const target = spec.engineOptions?.upgrade
+  if (!target || n.running) throw new UsageError(`n${node} can be upgraded only while it is down, in verify upgrade.`)
+  n.isUpgraded = true
+  journal.add('node', `n${node} is upgraded to ${withRelease(spec.engine, target.release)}`, {node})
+}
+
+/** Waits for partition leaders, because a client of any partition may run next. */
+export async function served(done: ActionOutcome, cluster: Cluster, timeoutMs = CAUGHT_UP_MS): Promise<ActionOutcome> {
+  // A node that has not caught up has used up the action's time limit.
+  const groups = await cluster.waitingFor(
+    'a leader of every partition',
+    unserved(cluster, isLate(done) ? 0 : timeoutMs),
+  )
+  return groups.length === 0 ? done : {...done, facts: [...done.facts, {fact: 'unserved', groups}]}
+}
+
+/** Has a node that was started failed to catch up in time? */
+export function isLate({facts}: ActionOutcome): boolean {
+  return facts.some(f => f.fact === 'started' && f.is.now === 'up' && !f.is.caughtUp && !f.is.noQuorum)
+}
+
+export async function startOne(
+  n: NodeHandle,
+  cluster: Cluster,
+  by: Requester,
+  timeoutMs = CAUGHT_UP_MS,
+): Promise<Effect> {
+  const {node, dataDir} = n.config
+  const {metadataGroup: group, journal} = cluster
+  await awaitUpOrDown(n, cluster, {startsIfUnsure: true})
+  if (n.running) return unchanged(n)
+  // Read by the independent WAL reader, before the node can change its files.
+  const stored = n.isTraced ? undefined : readNode(nodeFiles, dataDir, {only: group}).find(g => g.group === group)
+  const onDisk = stored?.hardState
+  const begunMs = performance.now()
+  const event = journal.add('node', `n${node} start by ${by.name} (pid ${by.pid})`, {node})
+  const line = await cluster.waitingFor(`n${node} to start`, cluster.boot(n))
+  if ('failed' in line) throw diedStarting(n, line.failed)
+  const upMs = Math.round(performance.now() - begunMs)
+  const known = cluster.losses.forGood.length
+  const losses = cluster.losses.started(n, stored)
+  const end = await cluster.waitingFor(`n${node} to catch up`, cluster.until(catchUpResult(n, cluster), timeoutMs))
+  const afterMs = Math.round(performance.now() - begunMs)
+  losses.push(...cluster.losses.forGood.slice(known).filter(loss => loss.node === node))
+  return {
+    effect: {
+      node,
+      outcome: 'applied',
+      effect: 'started',
+      ...(n.id ? {pid: n.id.pid} : {}),
+      afterMs,
+      event: event.number,
+    },
+    facts: [
+      startedFact(n, group, {end, upMs, afterMs, onDisk}),
+      ...losses.map(loss => ({fact: 'loss' as const, ...loss})),
+    ],
+  }
+}
+
+export function awaitUpOrDown(n: NodeHandle, cluster: Cluster, options: {startsIfUnsure: boolean}): Promise<void> {
+  return cluster.waitingFor(`n${n.config.node} to respond or to exit`, n.awaitUpOrDown(options))
+}
+
+/** Do network partitions without a duration keep it from a quorum? Their `heal` would wait for this action. */
+function isCutOffUntilHealed(n: NodeHandle, {faults, quorum, voters}: Cluster): boolean {
+  const untimed = faults.all().filter(fault => fault.endsWallMs === undefined)
+  const reachable = voters.filter(other => other.running && !other.paused).map(other => other.config.node)
+  return isCutOff(n.config.node, reachable, quorum, untimed)
+}
+
+/** Whether it has caught up, or cannot. Undefined: it is still catching up. */
+function catchUpResult(
+  n: NodeHandle,
+  cluster: Cluster,
+): () => 'caught up' | 'gone' | 'refused' | 'no quorum' | undefined {
+  const {metadataGroup: group} = cluster
+  // The commit index when it started; a later one may never be reached under load.
+  let target: Index | undefined
+  const {catchesUpByIsr} = contractOf(cluster.spec).rules
+  // A partition without a leader may be waiting for a node that is still down.
+  const isInIsr = (): boolean =>
+    n.live !== undefined &&
+    !n.live.topicsUnknown &&
+    outOfSync(n.live).every(p => p.leader === 0 && cluster.nodes.some(other => !other.running))
+  return () => {
+    if (!n.running) return 'gone'
+    // Waiting does not help a node with a damaged log.
+    if (n.otherDisk || n.live?.refused.some(r => r.group === group)) return 'refused'
+    // Without a quorum, no leader can be elected.
+    if (cluster.hasLostQuorum || isCutOffUntilHealed(n, cluster)) return 'no quorum'
+    if (catchesUpByIsr && !isInIsr()) return undefined
+    if (!showsLeader(cluster.spec)) return 'caught up'
+    const leader = cluster.leader(group)
+    const own = n.group(group)
+    const theirs = leader?.node.group(group)
+    if (!leader || !own || !theirs || own.term !== leader.term) return undefined
+    target ??= theirs.commit
+    // A log can be as long as its leader's, and end in entries that were never committed. Apache Kafka does not report
+    // their terms; its replicas truncate such entries before they fetch.
+    const has = own.lastTerm === undefined ? own.synced : Math.min(own.synced, own.commit)
+    return has >= target ? 'caught up' : undefined
+  }
+}

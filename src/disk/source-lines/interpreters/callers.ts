@@ -1,0 +1,47 @@
+// Gives the operations of a run with hooks their stacks in Python, Node.js or Java.
+import {basename} from 'node:path'
+import type {CallStack} from '../../../base/contracts/source-lines.ts'
+import type {InterpreterHooks} from '../../tracer/interpreter-hooks.ts'
+import type {FileOperation} from '../../tracer/records.ts'
+import type {Caller} from './frames.ts'
+import {nodeFrames} from './node-calls.ts'
+import {pythonCallers} from './python-stacks.ts'
+
+/** If libuv is a library of its own, its threads have no frame of Node.js. */
+const INTERPRETER = /^(lib)?(python[\d.]*[a-z]*|node(js)?|uv)(\.so.*)?$/
+const JDK = /^lib(java|nio)\.so$/
+
+/** Does its native stack show that Python or Node.js may have made it? */
+export function isOfInterpreter({stack}: FileOperation): boolean {
+  return hasModule(stack, INTERPRETER)
+}
+
+/** Only the preloaded library can ask the JVM, so under the tracer such a stack ends at the JDK's native code. */
+export function lacksJavaFrames({stack, mappedBy}: FileOperation): boolean {
+  return hasModule(stack ?? mappedBy, JDK)
+}
+
+/**
+ * Returns the native frames of an operation up to the first one of Python or Node.js, which is included. Those before
+ * it belong to an extension, such as the C++ code of a database.
+ */
+export function extensionFramesOf({stack}: FileOperation): CallStack['frames'] {
+  const frames = stack?.frames ?? []
+  return frames.slice(0, frames.findIndex(frame => 'module' in frame && INTERPRETER.test(basename(frame.module))) + 1)
+}
+
+function hasModule(stack: CallStack | undefined, name: RegExp): boolean {
+  return stack?.frames.some(frame => 'module' in frame && name.test(basename(frame.module))) === true
+}
+
+/** Reads the logs of the hooks. Their run must have ended. */
+export function callersOf(operations: readonly FileOperation[], {dir}: InterpreterHooks): Map<FileOperation, Caller> {
+  const [ofPython, ofNode] = [pythonCallers(dir), nodeFrames(dir, operations)]
+  return new Map(
+    operations.map(operation => {
+      const ofJvm = (operation.stack ?? operation.mappedBy)?.frames.filter(frame => 'runtime' in frame)
+      const frames = ofJvm?.length ? ofJvm : ofNode.get(operation)
+      return [operation, ofPython.get(operation.beganMs) ?? {frames: frames ?? []}]
+    }),
+  )
+}

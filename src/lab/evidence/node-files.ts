@@ -1,0 +1,243 @@
+import {
+  closeSync,
+  constants,
+  cpSync,
+  mkdirSync,
+  mkdtempSync,
+  openSync,
+  readdirSync,
+  readFileSync,
+  readSync,
+  rmSync,
+  statSync,
+  truncateSync,
+  unlinkSync,
+  writeFileSync,
+  writeSync,
+} from 'node:fs'
+import {dirname, join, relative, resolve, sep} from 'node:path'
+import picomatch from 'picomatch'
+import {ChronikError, EXIT} from '../../base/errors.ts'
+import type {GroupName, NodeId} from '../../base/ids.ts'
+import {nodeFiles} from '../../base/io/node/read-only-files.ts'
+import {FileWindow} from '../../engines/wal/file-window.ts'
+import type {GroupPlace} from '../../engines/wal/group.ts'
+import {groupPlaces} from '../../engines/wal/node.ts'
+import {walk} from '../../engines/wal/walk.ts'
+import type {DamageableFile, FileRecord, NodeFiles} from './node-files-api.ts'
+
+/** Blocks are shared where the file system can do that. */
+const CLONE = {recursive: true, verbatimSymlinks: true, mode: constants.COPYFILE_FICLONE}
+
+/** Deleted topics and backups of truncated tails, which the broker never reads again. */
+const ASIDE = /\.deleted-[^/]+\/|\/cut\//
+
+const KINDS: ReadonlySet<string> = new Set(['BatchMark', 'Entry', 'HardState', 'ConfState', 'SnapshotMarker'])
+
+/** A change to one file, or without `file` to all of them. */
+export interface FileDamage {
+  what: 'cut' | 'tear' | 'flip' | 'lost file' | 'wipe' | 'damage'
+  file?: string
+  at?: number
+}
+
+/** The data directory of a stopped node. `dataDir` throws if the node is running. */
+export class DeadNodeFiles implements NodeFiles {
+  readonly #node: NodeId
+  readonly #dataDir: () => string
+  readonly #may: boolean
+  readonly #patterns: readonly string[]
+  readonly #damaged: (damage: FileDamage) => void
+  readonly #saved: () => {restored(file?: string): void}
+
+  constructor(o: {
+    node: NodeId
+    dataDir(): string
+    may: boolean
+    patterns?: readonly string[]
+    damaged(damage: FileDamage): void
+    /** Called for a backup. Restoring it undoes the damage since then. */
+    saved(): {restored(file?: string): void}
+  }) {
+    this.#node = o.node
+    this.#dataDir = o.dataDir
+    this.#may = o.may
+    this.#patterns = o.patterns ?? []
+    this.#damaged = o.damaged
+    this.#saved = o.saved
+  }
+
+  async save(groups?: readonly GroupName[]): Promise<{restore(): Promise<void>}> {
+    const dataDir = this.#dataDir()
+    const folders = groups?.map(group => relative(dataDir, this.#placeOf(group).dir)) ?? ['.']
+    const copy = mkdtempSync(`${dataDir}.saved-`)
+    for (const folder of folders) cpSync(join(dataDir, folder), join(copy, folder), CLONE)
+    const backup = this.#saved()
+    return {
+      restore: async () => {
+        this.#mine()
+        for (const folder of folders) rmSync(join(this.#dataDir(), folder), {recursive: true, force: true})
+        cpSync(copy, dataDir, CLONE)
+        if (!groups) forgetUnsynced(dataDir)
+        backup.restored()
+      },
+    }
+  }
+
+  all(): Array<{file: string; bytes: number}> {
+    return filesIn(this.#dataDir())
+  }
+
+  damageable(): DamageableFile[] {
+    return damageableFiles(this.#dataDir(), this.#patterns)
+  }
+
+  indexOf(file: string, text: string): number {
+    return readFileSync(this.#path(file, 0)).indexOf(text)
+  }
+
+  async saveFile(file: string): Promise<{restore(): Promise<void>}> {
+    const content = readFileSync(this.#path(file, 0))
+    const backup = this.#saved()
+    return {
+      restore: async () => {
+        const path = resolve(this.#dataDir(), file)
+        mkdirSync(dirname(path), {recursive: true})
+        writeFileSync(path, content)
+        backup.restored(file)
+      },
+    }
+  }
+
+  records(): FileRecord[] {
+    const dataDir = this.#dataDir()
+    const found: FileRecord[] = []
+    for (const {group, segments} of groupPlaces(nodeFiles, dataDir))
+      for (const [segment, {path, bytes: size}] of segments.entries())
+        for (const seen of walk(new FileWindow(nodeFiles, path, size))) {
+          if (seen.seen !== 'record') continue
+          const {at, bytes, content: said} = seen
+          found.push({
+            group,
+            file: path.slice(dataDir.length + 1),
+            segment,
+            at,
+            bytes,
+            kind: KINDS.has(said.kind) ? (said.kind as FileRecord['kind']) : 'other',
+            ...(said.kind === 'Entry' ? {index: said.index} : {}),
+          })
+        }
+    return found
+  }
+
+  cut(file: string, at: number): Promise<void> {
+    return this.truncate(file, at)
+  }
+
+  async truncate(file: string, at: number): Promise<void> {
+    const path = this.#path(file, at)
+    truncateSync(path, at)
+    this.#damaged({what: 'cut', file, at})
+  }
+
+  async tear(group: GroupName, bytes: number): Promise<boolean> {
+    const dataDir = this.#dataDir()
+    const [last] = this.#placeOf(group).segments.slice(-1)
+    const ends = [...walk(new FileWindow(nodeFiles, last.path, last.bytes))]
+    if (ends.length === 0 || ends.some(seen => seen.seen !== 'record')) return false
+    const file = last.path.slice(dataDir.length + 1)
+    const path = this.#path(file, 0)
+    const begun = Buffer.alloc(bytes)
+    const fd = openSync(path, 'r+')
+    try {
+      // Reuses the file's first batch. At the end of the file its mark has the wrong position, as that of a torn batch
+      // may.
+      const got = readSync(fd, begun, 0, bytes, 0)
+      writeSync(fd, begun, 0, got, last.bytes)
+    } finally {
+      closeSync(fd)
+    }
+    this.#damaged({what: 'tear', file, at: last.bytes})
+    return true
+  }
+
+  async wipe(): Promise<void> {
+    this.#mine()
+    const dataDir = this.#dataDir()
+    for (const name of readdirSync(dataDir)) rmSync(join(dataDir, name), {recursive: true})
+    forgetUnsynced(dataDir)
+    this.#damaged({what: 'wipe'})
+  }
+
+  async drop(file: string): Promise<void> {
+    unlinkSync(this.#path(file, 0))
+    this.#damaged({what: 'lost file', file})
+  }
+
+  async flip(file: string, at: number): Promise<void> {
+    const path = this.#path(file, at)
+    const fd = openSync(path, 'r+')
+    try {
+      const byte = Buffer.alloc(1)
+      readSync(fd, byte, 0, 1, at)
+      byte[0] ^= 1
+      writeSync(fd, byte, 0, 1, at)
+    } finally {
+      closeSync(fd)
+    }
+    this.#damaged({what: 'flip', file, at})
+  }
+
+  /** The location of a group's log, which has at least one segment. */
+  #placeOf(group: GroupName): GroupPlace {
+    const place = groupPlaces(nodeFiles, this.#dataDir()).find(p => p.group === group)
+    if (place && place.segments.length > 0) return place
+    throw new ChronikError('CHRONIK_LAB', EXIT.usage, `n${this.#node} has no log of ${group}`)
+  }
+
+  #mine(): void {
+    if (!this.#may)
+      throw new ChronikError(
+        'CHRONIK_LAB',
+        EXIT.usage,
+        'files can be damaged only in a scratch cluster; run the lab without -c',
+      )
+  }
+
+  /** Resolves a file, which must be in the node's directory and longer than `at`. */
+  #path(file: string, at: number): string {
+    this.#mine()
+    const dataDir = this.#dataDir()
+    const path = resolve(dataDir, file)
+    if (!path.startsWith(dataDir + sep))
+      throw new ChronikError('CHRONIK_LAB', EXIT.usage, `${file} is not in the directory of n${this.#node}`)
+    const {size} = statSync(join(path))
+    if (at < 0 || at >= size)
+      throw new ChronikError('CHRONIK_LAB', EXIT.usage, `${file} has ${size} bytes: there is no byte ${at}`)
+    return path
+  }
+}
+
+/** The journal of unsynced writes names files by inode number, and new files may get those numbers. */
+function forgetUnsynced(dataDir: string): void {
+  rmSync(`${dataDir}.unsynced`, {recursive: true, force: true})
+}
+
+function filesIn(dataDir: string): Array<{file: string; bytes: number}> {
+  return readdirSync(dataDir, {recursive: true, withFileTypes: true})
+    .filter(entry => entry.isFile())
+    .map(entry => join(entry.parentPath, entry.name))
+    .filter(path => !ASIDE.test(path.slice(dataDir.length)))
+    .sort()
+    .map(path => ({file: path.slice(dataDir.length + 1), bytes: statSync(path).size}))
+}
+
+export function damageableFiles(dataDir: string, patterns: readonly string[]): DamageableFile[] {
+  const matchers = patterns.map(pattern => ({pattern, matches: picomatch(pattern, {dot: true, posix: true})}))
+  return filesIn(dataDir).flatMap(({bytes, file}) => {
+    const pattern = matchers.find(m => m.matches(file))?.pattern
+    // node.json is chronik's own record of the node's identity.
+    if (pattern === undefined || bytes === 0 || file === 'node.json') return []
+    return {file, bytes, pattern, modifiedMs: statSync(join(dataDir, file)).mtimeMs}
+  })
+}

@@ -1,0 +1,155 @@
+// What a run was asked to do, as data. The report stores it, and the rerun command is rendered from it.
+
+import type {FileSystemModel} from '../base/contracts/power-loss.ts'
+import {echoRedactor, type Redaction, redactArguments, redactText, redactWord} from '../base/secrets.ts'
+import {shellWord} from '../base/shell-word.ts'
+import {formatRate} from '../base/units.ts'
+import type {PromiseName} from '../checks/promise/names.ts'
+
+/**
+ * The flags of `verify` that decide what is tested, in camel case. A field here and a flag in src/cli/verify/flags.ts
+ * are all that an option needs to reach the suite host, the report, the rerun command and `--rerun-failed`.
+ */
+export interface RunOptions {
+  nodes?: number
+  controllers?: number
+  /** `NAME[@VERSION]` or an engine file. Absent: the embedded broker. */
+  engine?: string
+  binary?: string
+  kafkaHome?: string
+  /** A list only if `--config` was repeated. */
+  config?: string | readonly string[]
+  set?: readonly string[]
+  to?: string
+  acks?: 'all' | '1'
+  incidents?: string
+  noRerun?: boolean
+  /** A duration, as it was typed. */
+  for?: string
+  /** Files of workloads that the crash search traces too. */
+  workload?: readonly string[]
+  /** The shell commands that the crash search tests instead of a cluster, and the time limit of each. */
+  setup?: string
+  run?: string
+  check?: string
+  adapter?: string
+  commandTimeout?: string
+  /** The file of accepted findings. */
+  accepted?: string
+  /** The crash search may pass although its test accepts an emptied disk. */
+  allowDataLoss?: boolean
+  /** A file that is moved in from outside the simulated disk comes from the same file system. */
+  sameFileSystem?: boolean
+  /** The crash search uses none of its speed-ups. */
+  noShortcuts?: boolean
+  /** Only the brief form of the suite. */
+  brief?: boolean
+  /** Only the rapid faults of `raft`, until the leader has changed so many times. */
+  leaderChanges?: number
+  plant?: string
+  powerLoss?: boolean
+  /** The model of every power loss of the run. */
+  fileSystem?: FileSystemModel
+  /** Absent: the engine's own. */
+  promise?: PromiseName
+  /** Writes per second. */
+  rate?: number
+  seed?: string
+  /** A partial result exits 0. */
+  allowPartial?: boolean
+  /** A warning fails the run. */
+  strict?: boolean
+}
+
+export interface RunRequest extends RunOptions {
+  /** A built-in suite, or the path of a lab as it was typed. */
+  suite: string
+  seed: string
+  /** The name or directory of an existing cluster. Both absent: a temporary one. */
+  cluster?: string
+  dir?: string
+  /** `verify app`: the values of its own flags, and the service's command. */
+  app?: {flags: Record<string, string[]>; command: string[]}
+}
+
+export const COMMAND_PARTS = ['setup', 'run', 'check', 'adapter'] as const
+
+/** Do these options give the search a program to run, instead of a cluster? */
+export function hasCommand({run, adapter}: Pick<RunOptions, 'run' | 'adapter'>): boolean {
+  return (run ?? adapter) !== undefined
+}
+
+const SHORT_FLAGS: Readonly<Record<string, string>> = {nodes: '-n', cluster: '-c'}
+/** The flags of `verify app` whose values are NAME=VALUE. */
+const PAIR_FLAGS: ReadonlySet<string> = new Set(['env', 'header'])
+
+/** `powerLoss` is `--power-loss`. */
+export function longFlag(option: string): string {
+  return `--${option.replace(/[A-Z]/g, letter => `-${letter.toLowerCase()}`)}`
+}
+
+/** The arguments that give these options. */
+export function optionArguments(options: RunOptions): string[] {
+  return Object.entries(options).flatMap(([name, value]) => {
+    const flag = SHORT_FLAGS[name] ?? longFlag(name)
+    if (value === undefined || typeof value === 'boolean') return value ? [flag] : []
+    return [value].flat().flatMap(one => [flag, name === 'rate' ? formatRate(one) : String(one)])
+  })
+}
+
+/** The request as it may be written out, and the secrets that were removed from it. */
+export function redactRequest(request: RunRequest): Redaction<RunRequest> {
+  const secrets: string[] = []
+  const take = <T>({shown, secrets: found}: Redaction<T>): T => {
+    secrets.push(...found)
+    return shown
+  }
+  const set = request.set?.map(pair => take(redactWord(pair)))
+  const flags = Object.entries(request.app?.flags ?? {}).map(
+    ([name, values]) =>
+      [name, values.map(value => take(PAIR_FLAGS.has(name) ? redactWord(value) : redactText(value)))] as const,
+  )
+  const words = take(redactArguments(request.app?.command ?? []))
+  const commands = COMMAND_PARTS.flatMap(part => (request[part] ? [[part, take(redactText(request[part]))]] : []))
+  // A secret may be repeated where nothing marks it as one.
+  const redact = echoRedactor(secrets) ?? String
+  const app = request.app && {
+    flags: Object.fromEntries(flags.map(([name, values]) => [name, values.map(redact)])),
+    command: words.map(redact),
+  }
+  const shown = Object.fromEntries(commands.map(([part, text]) => [part, redact(text)]))
+  const inValue = (pair: string): string => pair.replace(/(?<==).*/s, value => redact(value))
+  return {shown: {...request, ...shown, set: set?.map(inValue), app}, secrets}
+}
+
+/** The command that repeats a run, without its secrets. */
+export function rerunCommand(request: RunRequest, {hasSeed = true} = {}): string {
+  const {suite, seed, app, ...options} = redactRequest(request).shown
+  // A suite of `verify all --for` is repeated without a time limit.
+  if (options.for === undefined) options.allowPartial = undefined
+  const appFlags = Object.entries(app?.flags ?? {}).flatMap(([name, values]) => values.flatMap(v => [`--${name}`, v]))
+  // A command has no seed.
+  if (suite === 'crash-points' && hasCommand(options) && !options.powerLoss)
+    return `chronik crash ${optionArguments(options).map(shellArgument).join(' ')}`
+  const words = [
+    suite,
+    ...optionArguments(options),
+    ...appFlags,
+    ...(hasSeed ? ['--seed', seed] : []),
+    ...(app ? ['--', ...app.command] : []),
+  ]
+  return `chronik verify ${words.map(shellArgument).join(' ')}`
+}
+
+/** Up to version 0.6.0, `crash` stored `strict` although the user had not given it, and its command left it out. */
+export function withoutImpliedStrict(request: RunRequest, again: string): RunRequest {
+  const {strict, ...typed} = request
+  return strict && again === rerunCommand(typed) ? typed : request
+}
+
+/** Quotes an argument for a shell. Unlike in the first word of a command, NAME=VALUE needs no quotes. */
+export function shellArgument(word: string): string {
+  // A command of several lines must stay on one, to be copied from a terminal.
+  if (word.includes('\n')) return `$'${word.replace(/[\\']/g, '\\$&').replaceAll('\n', '\\n')}'`
+  return /^\w[\w./@:=+-]*$/.test(word) ? word : shellWord(word)
+}

@@ -1,0 +1,89 @@
+// Leaves the cluster after a lab: an existing one is healed and released, and a temporary one is removed.
+import {mkdirSync} from 'node:fs'
+import {copyFile} from 'node:fs/promises'
+import {join} from 'node:path'
+import {conclude} from '../../checks/conclusion.ts'
+import {type DataLoss, worstLoss} from '../../checks/verdict.ts'
+import {workOf} from '../../checks/work-of-verdicts.ts'
+import type {SupervisorClient} from '../../cluster/supervisor/client.ts'
+import {takeDown} from '../../cluster/supervisor/take-down.ts'
+import type {LabCluster} from '../../lab/cluster.ts'
+import type {CreatedTopics} from '../../lab/created-topics.ts'
+import type {HostEnd} from '../hosting.ts'
+import type {HostedRun} from '../resolved-run.ts'
+import type {LabParts} from './parts.ts'
+
+/** The wait for a temporary cluster and its folder to be removed. The removal continues by itself after that. */
+const LEAVE_MS = 60_000
+
+const RUNNING: ReadonlySet<string> = new Set(['starting', 'up', 'paused', 'refused'])
+
+export type LeftCluster = Pick<HostEnd, 'stopped' | 'notGivenBack'>
+
+/** The result of the run, and `loss`, decide what is kept for inspection. */
+export async function leaveCluster(parts: LabParts, loss: DataLoss | undefined): Promise<LeftCluster> {
+  const {context, run, signal} = parts
+  const {client, cluster} = parts.opened
+  const {result, isPartial} = conclude([...workOf(context.verdicts), ...context.leftOpen], {
+    hasTimeLimit: run.request.for !== undefined || run.endsAtWallMs !== undefined,
+    isShard: run.shard !== undefined,
+  })
+  // After a failure the topics stay for inspection, until the next run on this cluster.
+  if (run.cluster) return releaseCluster(client, result === 'fail' ? undefined : parts.createdTopics)
+  const hasLoss = worstLoss([{loss}, ...context.verdicts]) !== undefined
+  const keep = (result !== 'pass' && !isPartial) || hasLoss || run.keepAlways === true || signal.aborted
+  return {stopped: await stopTemporaryCluster(run, client, cluster, {keep})}
+}
+
+/**
+ * Heals and releases an existing cluster. One that cannot be healed from here is not released: its supervisor then
+ * heals it, as it does when this process exits.
+ */
+async function releaseCluster(client: SupervisorClient, createdTopics?: CreatedTopics): Promise<LeftCluster> {
+  try {
+    await client.act({do: 'heal', start: true})
+    // The next run deletes any topic that remains.
+    await createdTopics?.remove().catch(() => undefined)
+    await client.release()
+    return {stopped: 0}
+  } catch {
+    return {stopped: 0, notGivenBack: true}
+  } finally {
+    client.close()
+  }
+}
+
+/** Stops a temporary cluster, and keeps its logs and data if they are wanted. Returns how many nodes ran. */
+async function stopTemporaryCluster(
+  run: HostedRun,
+  client: SupervisorClient,
+  cluster: LabCluster,
+  {keep}: {keep: boolean},
+): Promise<number> {
+  try {
+    const running = cluster.snapshot().nodes.filter(n => RUNNING.has(n.state)).length
+    await keepLogs(run.runDir, cluster)
+    if (keep) {
+      // The nodes are killed, so that the files are what a crash would leave.
+      await client.act({do: 'kill', who: {role: 'all'}}).catch(() => undefined)
+      await keepLogs(run.runDir, cluster)
+      try {
+        cluster.nodeDisks.keep()
+      } catch {
+        // A full disk must not cost the verdict.
+      }
+    }
+    await takeDown(client, 'kill', LEAVE_MS).catch(() => undefined)
+    return running
+  } catch {
+    client.close()
+    return 0
+  }
+}
+
+/** Copies the nodes' output for the reports. For a passed run it is deleted once they are written. */
+async function keepLogs(runDir: string, cluster: LabCluster): Promise<void> {
+  mkdirSync(join(runDir, 'nodes'), {recursive: true, mode: 0o700})
+  for (const [id, logFile] of cluster.logFiles)
+    await copyFile(logFile, join(runDir, 'nodes', `n${id}.log`)).catch(() => undefined)
+}

@@ -1,0 +1,72 @@
+import {WORKLOAD_NAMES} from '../../base/contracts/workload-names.ts'
+import {isFault} from '../../lab/schedule/model.ts'
+import {verdictsOf} from '../../report/report.ts'
+import {checkIdOf} from '../../workloads/calls/workload-check.ts'
+import {kindOf} from './fault-kinds.ts'
+import type {RunResult} from './runner.ts'
+import type {TestCase} from './test-case.ts'
+
+type Counts = Record<string, number>
+
+const REASONS_MAX = 20
+
+/** What the runs of a search have done and seen. */
+export class Coverage {
+  /** A schedule counts once, with its repeats. `repeated`: it has passed only when it was repeated. */
+  readonly runs = {total: 0, passed: 0, repeated: 0, failed: 0, inconclusive: 0, permittedLoss: 0}
+  /** Those that began. */
+  incidents = 0
+  /** Those under rapid faults. */
+  leaderChanges = 0
+  readonly states = new Set<string>()
+  /** Faults that took effect, triggers that fired, and runs by workload. */
+  readonly faults: Counts = {}
+  readonly triggers: Counts = {}
+  readonly workloads: Counts = {}
+  /** Why runs were inconclusive, or had to be repeated. */
+  readonly reasons: Counts = {}
+
+  /** `last`: the run that decides the schedule, which is `first` or a repeat. */
+  add({incidents}: TestCase, first: RunResult, last: RunResult): void {
+    const outcome = last.symptoms.length > 0 ? 'failed' : last.report.result === 'pass' ? 'passed' : 'inconclusive'
+    const {report, states, steps} = outcome === 'passed' ? last : first
+    this.runs.total++
+    this.runs[outcome]++
+    if (report.loss?.permitted) this.runs.permittedLoss++
+    this.incidents += new Set(steps.map(step => step.incident)).size
+    this.leaderChanges += report.rapidFaults?.leaderChanges ?? 0
+    for (const {state} of states) this.states.add(state)
+    for (const result of steps) {
+      const step = incidents[result.incident][result.step]
+      if (step.on && result.timedOutMs === undefined) count(this.triggers, step.on)
+      const faults = step.do === 'rapid' ? report.rapidFaults?.faults : 1
+      if (isFault(step) && result.skipped === undefined) count(this.faults, kindOf(step, result.nodes.length), faults)
+    }
+    const verdicts = verdictsOf(report)
+    // A workload that the broker does not support is left out, and its check is then not applicable.
+    for (const [name, check] of Object.entries({
+      writes: 'H1',
+      groups: 'H11',
+      compaction: 'H12',
+      transactions: 'H13',
+      background: 'L9a',
+      ...Object.fromEntries(WORKLOAD_NAMES.map(name => [name, checkIdOf(name)])),
+    }))
+      if (verdicts.some(v => v.check === check && !v.lacks)) count(this.workloads, name)
+    if (outcome === 'failed' || first.report.result === 'pass') return
+    if (outcome === 'passed') this.runs.repeated++
+    this.#addReason(first)
+  }
+
+  #addReason({report}: RunResult): void {
+    const verdicts = verdictsOf(report)
+    const open = verdicts.find(v => v.result === 'fail') ?? verdicts.find(v => v.result === 'unknown')
+    const reason =
+      report.error?.message ?? `${open?.result === 'fail' ? 'unconfirmed timeout' : 'unknown'}: ${open?.title}`
+    count(this.reasons, reason in this.reasons || Object.keys(this.reasons).length < REASONS_MAX ? reason : 'other')
+  }
+}
+
+function count(counts: Counts, key: string, times = 1): void {
+  counts[key] = (counts[key] ?? 0) + times
+}

@@ -1,0 +1,42 @@
+import {type Lacks, type Need, withDisksOf} from '../../base/contracts/capabilities.ts'
+import {UsageError} from '../../base/errors.ts'
+import {
+  FAULT_NAMES,
+  FAULTS,
+  type FaultName,
+  faultNamed,
+  parseFaults,
+  whyUnsupported,
+} from '../../cluster/faults/catalogue.ts'
+import type {ScheduleStep} from '../../lab/schedule/model.ts'
+
+/**
+ * The faults in a `--faults` list. `default` stands for those that the engine supports by itself and promises to
+ * survive. Those that need intercepted file operations are drawn only on request, which keeps the released seeds.
+ */
+export function chooseFaults(
+  list: string,
+  {fsyncs, fsyncsVotes, lacks}: {fsyncs: boolean; fsyncsVotes: boolean; lacks: Lacks},
+): FaultName[] {
+  const promised = FAULTS.filter(f => f.isPromised?.({fsyncsRecords: fsyncs, fsyncsVotes, isReplicated: !lacks.peers}))
+  const defaults = promised.map(fault => fault.name).filter(name => whyUnsupported(name, lacks) === undefined)
+  const chosen = parseFaults(list, defaults)
+  for (const name of chosen) {
+    const reason = whyUnsupported(name, withDisksOf({disk: 'lossy'}, lacks))
+    if (reason !== undefined) throw new UsageError(`The fault ${name} is not available: ${reason}.`)
+  }
+  return FAULT_NAMES.filter(name => chosen.includes(name))
+}
+
+/** Does this fault type need lossy disks? */
+export function needsLossyDisks(name: FaultName, has: (need: Need) => boolean): boolean {
+  return faultNamed(name).needs?.some(need => need === 'power-loss' || (need === 'disk' && !has(need))) ?? false
+}
+
+/** The type of a fault that hit this many nodes. */
+export function kindOf(step: ScheduleStep, nodes: number): string {
+  if (step.do !== 'kill') return step.do
+  if (step.at) return 'crash-point'
+  if (step.powerLoss) return nodes > 1 ? 'power-loss-many' : 'power-loss'
+  return 'kill'
+}

@@ -1,0 +1,167 @@
+import {existsSync, writeFileSync} from 'node:fs'
+import {basename, isAbsolute, join} from 'node:path'
+import type {KillTrace} from '../../base/contracts/kill-trace.ts'
+import {killsIn} from '../../report/findings.ts'
+import type {Report} from '../../report/report.ts'
+import {verdictsOf} from '../../report/report.ts'
+import {several} from '../several.ts'
+import {bugReport} from './bug-report.ts'
+import {describeSchedule} from './describe.ts'
+import {labSource} from './lab-source.ts'
+import type {Runner, RunResult} from './runner.ts'
+import {asExecuted, shrink} from './shrink.ts'
+import type {Symptom} from './symptoms.ts'
+import {faultCount, type TestCase} from './test-case.ts'
+
+export interface ReduceOptions {
+  shrinkMs: number
+  replays: number
+  /** How many runs may be in progress. */
+  jobs: number
+  progress(text: string): void
+}
+
+/** A finding in `--json`. */
+export interface FindingSummary {
+  key: string
+  text: string
+  /** How many runs of the search had it. */
+  runs: number
+  originalFaults: number
+  faults: number
+  steps: string[]
+  replays: {failed: number; total: number}
+  lab: string
+  markdown: string
+  command: string
+  /** The folders of the first failed run and of a failed replay. */
+  runDirs: string[]
+  /** For a loss on tracked disks: the last file operations of the killed nodes. */
+  kills?: KillTrace[]
+}
+
+/** A failure and its smallest known test case. Its files are rewritten at each improvement, so they survive Ctrl-C. */
+export class ScheduleFinding {
+  /** Those of the first run. The first is the one that shrinking preserves. */
+  readonly symptoms: readonly Symptom[]
+  readonly #runner: Runner
+  readonly #seed: string
+  /** The path of its files, without the extension. */
+  readonly #stem: string
+  readonly #originalFaults: number
+  readonly #runDirs: string[]
+  #runs = 1
+  #testCase: TestCase
+  #evidence: {report: Report; symptoms: readonly Symptom[]}
+  #replays = {failed: 0, total: 0}
+
+  constructor(testCase: TestCase, run: Pick<RunResult, 'report' | 'symptoms' | 'dir'>, runner: Runner, outDir: string) {
+    this.symptoms = run.symptoms
+    this.#runner = runner
+    this.#seed = run.report.seed
+    this.#stem = unusedStem(join(outDir, run.symptoms[0].key))
+    this.#originalFaults = faultCount(testCase)
+    this.#runDirs = run.dir ? [run.dir] : []
+    this.#testCase = testCase
+    this.#evidence = run
+    this.#write()
+  }
+
+  get summary(): FindingSummary {
+    const {key, text} = this.#symptomIn(this.#evidence) ?? this.symptoms[0]
+    const lab = `${this.#stem}.ts`
+    // The steps of a run are not numbered like those of a finding.
+    const kills = killsIn(verdictsOf(this.#evidence.report)).map(({step: _, ...kill}) => kill)
+    return {
+      key,
+      text,
+      runs: this.#runs,
+      originalFaults: this.#originalFaults,
+      faults: faultCount(this.#testCase),
+      steps: describeSchedule(this.#testCase),
+      replays: this.#replays,
+      lab,
+      markdown: `${this.#stem}.md`,
+      command: this.#runner.command(isAbsolute(lab) ? lab : `./${lab}`, this.#seed),
+      runDirs: this.#runDirs,
+      ...(kills.length > 0 && {kills}),
+    }
+  }
+
+  /** Another run of the search has it too. */
+  countRun(): void {
+    this.#runs++
+  }
+
+  /** Shrinks the test case, and then measures how often it fails in runs that took no part in choosing it. */
+  async reduce(o: ReduceOptions): Promise<void> {
+    const untilMs = performance.now() + o.shrinkMs
+    let attempts = 0
+    const failures = new Map<string, RunResult>()
+    await shrink(this.#testCase, {
+      jobs: o.jobs,
+      isOver: () => this.#runner.isInterrupted || performance.now() >= untilMs,
+      fails: async candidate => {
+        o.progress(`shrinking: ${this.#originalFaults} faults -> ${faultCount(this.#testCase)}, attempt ${++attempts}`)
+        const result = await this.#runner.run(candidate, this.#seed)
+        if (this.#symptomIn(result)) failures.set(JSON.stringify(candidate), result)
+        return this.#symptomIn(result) !== undefined
+      },
+      improved: testCase => {
+        const result = failures.get(JSON.stringify(testCase)) as RunResult
+        this.#testCase = asExecuted(testCase, result.steps)
+        this.#evidence = result
+        this.#write()
+      },
+    })
+    const smallest = this.#testCase
+    await this.#replay(smallest, o)
+    const {failed, total} = this.#replays
+    if (2 * failed >= total || o.shrinkMs === 0 || smallest.incidents.length === 0) return
+    // A race that one attempt seldom wins gets several attempts per run.
+    const times = 3 * failed >= total ? 2 : 3
+    await this.#replay({...smallest, incidents: Array.from({length: times}, () => smallest.incidents).flat()}, o)
+  }
+
+  /** Adopts the test case if it is the current one, or fails more often. */
+  async #replay(testCase: TestCase, {jobs, progress, replays}: ReduceOptions): Promise<void> {
+    let [failed, total, kept] = [0, 0, this.#runDirs.length]
+    const keep = (result: RunResult): boolean => this.#symptomIn(result) !== undefined && kept++ < 2
+    const replay = async (_: unknown, at: number): Promise<void> => {
+      progress(`replay ${at + 1} of ${replays}`)
+      const result = await this.#runner.run(testCase, this.#seed, keep)
+      if (result.report.interrupted) return
+      if (result.dir) this.#runDirs.push(result.dir)
+      total++
+      if (this.#symptomIn(result)) failed++
+      if (testCase !== this.#testCase && failed <= this.#replays.failed) return
+      if (this.#symptomIn(result)) this.#evidence = result
+      this.#testCase = testCase
+      this.#replays = {failed, total}
+      this.#write()
+    }
+    await several(Array.from({length: replays}), jobs, () => this.#runner.isInterrupted, replay)
+  }
+
+  #symptomIn({symptoms}: {symptoms: readonly Symptom[]}): Symptom | undefined {
+    return symptoms.find(symptom => symptom.key === this.symptoms[0].key)
+  }
+
+  #write(): void {
+    const {summary} = this
+    const name = basename(this.#stem)
+    // These files are made to be sent elsewhere, so they do not name the folder.
+    const command = this.#runner.command(`./${name}.ts`, this.#seed)
+    const source = labSource(name, this.#testCase, [`Finding: ${summary.text}`, `Run it: ${command}`])
+    writeFileSync(summary.lab, source)
+    const {report} = this.#evidence
+    writeFileSync(summary.markdown, bugReport({...summary, command, name, report, source, testCase: this.#testCase}))
+  }
+}
+
+function unusedStem(wanted: string): string {
+  for (let n = 1; ; n++) {
+    const stem = n === 1 ? wanted : `${wanted}-${n}`
+    if (!existsSync(`${stem}.ts`) && !existsSync(`${stem}.md`)) return stem
+  }
+}

@@ -1,0 +1,42 @@
+import {existsSync, readFileSync} from 'node:fs'
+import {join} from 'node:path'
+import {messageOf, UsageError} from '../../base/errors.ts'
+import {oneLine} from '../../base/one-line.ts'
+import type {ActionRecord} from '../../cluster/faults/action-record.ts'
+import type {LabOptions, LoadSpec} from '../../lab/api.ts'
+import {scheduleError} from '../../lab/schedule/validate.ts'
+import {SCHEDULE_FILE} from '../runs.ts'
+import {recordedIncidents} from './recorded.ts'
+import type {TestCase} from './test-case.ts'
+
+/** The part of plan.json that says what the lab did. */
+interface Plan {
+  replay?: {actions: ActionRecord[]; load?: LoadSpec; cluster?: LabOptions['cluster']}
+}
+
+/** The schedule of a run of `explore`, or the recorded actions of another lab. Undefined if the run has neither. */
+export function storedTestCase(dir: string): TestCase | undefined {
+  try {
+    const testCase = read<TestCase>(dir, SCHEDULE_FILE) ?? fromPlan(read<Plan>(dir, 'plan.json') ?? {})
+    const error = testCase && scheduleError(testCase)
+    if (error !== undefined) throw new Error(error)
+    return testCase && {...testCase, cluster: {...testCase.cluster}}
+  } catch (error) {
+    throw new UsageError(`Cannot read the actions of the run in ${dir}: ${oneLine(messageOf(error))}`)
+  }
+}
+
+function fromPlan({replay}: Plan): TestCase | undefined {
+  if (!replay) return undefined
+  const {actions, cluster, load} = replay
+  return {
+    cluster: {settings: cluster?.settings, disk: cluster?.disk},
+    load,
+    incidents: recordedIncidents(actions, Number.POSITIVE_INFINITY),
+  }
+}
+
+function read<T>(dir: string, file: string): T | undefined {
+  const path = join(dir, file)
+  return existsSync(path) ? (JSON.parse(readFileSync(path, 'utf8')) as T) : undefined
+}

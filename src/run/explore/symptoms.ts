@@ -1,0 +1,90 @@
+import {describeCpuShare} from '../../base/units.ts'
+import {CHECK_IDS, releasedName} from '../../checks/definitions/index.ts'
+import type {NumberedVerdict} from '../../lab/results.ts'
+import {incidentStepId} from '../../lab/schedule/model.ts'
+import {failuresIn} from '../../report/findings.ts'
+import {type Report, verdictsOf} from '../../report/report.ts'
+import {checkIdOf} from '../../workloads/calls/workload-check.ts'
+import {shortened} from './describe.ts'
+
+/** One way in which a run failed. Runs that share a key have the same finding. */
+export interface Symptom {
+  /** Also the name of the lab file. */
+  key: string
+  text: string
+  kind: (typeof KINDS)[number]
+  /** The first incident after which it was seen, from 0. Undefined: only at the end of the run. */
+  incident?: number
+  /** The workload whose check found it. */
+  workload?: string
+}
+
+/** By severity. `node`: the state or the files of a node. `timeout`: a slow machine can cause that too. */
+const KINDS = ['loss', 'crash', 'client', 'node', 'timeout'] as const
+
+const WORKLOAD = checkIdOf('')
+const LOSS: ReadonlySet<string> = new Set(['H', 'H1', 'H2', 'H7'])
+/** E: the only assertion of a schedule that can fail is that the cluster recovers. */
+const RECOVERY: ReadonlySet<string> = new Set(['E', 'L8', 'L8r', 'L8w'])
+const CONVERGENCE: ReadonlySet<string> = new Set(['L9', 'L9a', 'H14'])
+
+/** Data loss first, timeouts last. */
+export function symptomsOf(report: Report): Symptom[] {
+  // The recovery check measures for itself how busy the machine was during its wait.
+  const wasBusy = describeCpuShare(report.tookMs, report.machine.withheldMs ?? 0) !== undefined
+  const failures = failuresIn(verdictsOf(report))
+    .flat()
+    .filter(v => !(wasBusy && CONVERGENCE.has(v.check)))
+  const all = failures
+    .flatMap(verdict => {
+      const symptoms = verdict.check.startsWith(WORKLOAD) ? workloadSymptoms(verdict) : [symptomOf(verdict, report)]
+      return symptoms.map(symptom => ({...symptom, incident: incidentOf(verdict, report)}))
+    })
+    .sort((a, b) => KINDS.indexOf(a.kind) - KINDS.indexOf(b.kind))
+  return all.filter((symptom, at) => all.findIndex(other => other.key === symptom.key) === at)
+}
+
+/** Groups the symptoms of a run by their likely cause. Workloads share no data, but a loss or a crash affects all. */
+export function byCause(symptoms: readonly Symptom[]): Symptom[][] {
+  if (symptoms.some(({kind}) => kind === 'loss' || kind === 'crash')) return [[...symptoms]]
+  const workloads = new Set(symptoms.map(symptom => symptom.workload))
+  return [...workloads].map(workload => symptoms.filter(symptom => symptom.workload === workload))
+}
+
+/** Those that may become findings. A loss stands for all others, and the first check of a kind for the rest. */
+export function leading(symptoms: readonly Symptom[]): Symptom[] {
+  if (symptoms[0].kind === 'loss') return [symptoms[0]]
+  return symptoms.filter(({kind, workload}, at) => workload !== undefined || kind !== symptoms[at - 1]?.kind)
+}
+
+/** One for each kind of anomaly. */
+function workloadSymptoms({anomalies, check, seen, title}: NumberedVerdict): Symptom[] {
+  const workload = check.slice(WORKLOAD.length)
+  return (anomalies ?? [{kind: 'check', text: seen}]).map(({kind, text}) => ({
+    key: `fails-${workload}-${kind.replace(/\W+/g, '-')}`,
+    text: `${title}: ${shortened(text)}`,
+    kind: 'client',
+    workload,
+  }))
+}
+
+function incidentOf(verdict: NumberedVerdict, {steps}: Report): number | undefined {
+  const {id} = steps.find(step => step.checks.includes(verdict)) ?? {}
+  return [...steps.keys()].find(incident => incidentStepId(incident) === id)
+}
+
+function symptomOf({check, loss, seen, title}: NumberedVerdict, {records}: Report): Symptom {
+  const text = `${title}: ${shortened(seen)}`
+  if (loss && LOSS.has(check)) {
+    const lost = records?.lost ? `${records.lost} of ${records.acknowledged} acknowledged records lost` : loss.summary
+    return {key: 'lost-records', text: lost, kind: 'loss'}
+  }
+  if (RECOVERY.has(check)) return {key: 'no-recovery', text, kind: 'timeout'}
+  if (check === CHECK_IDS['replicas-agree']) return {key: 'replicas-diverge', text, kind: 'loss'}
+  if (check === 'P5') return {key: 'node-crash', text: shortened(seen), kind: 'crash'}
+  return {
+    key: `fails-${releasedName(check) ?? 'history'}`,
+    text: `${check} ${text}`,
+    kind: CONVERGENCE.has(check) ? 'timeout' : check.startsWith('H') ? 'client' : 'node',
+  }
+}

@@ -1,0 +1,108 @@
+// What the suite host needs for any lab, whether it runs on a cluster or on a command.
+import {writeSync} from 'node:fs'
+import type {AcceptedList} from '../base/contracts/accepted-findings.ts'
+import type {CrashProgram} from '../base/contracts/crash-search.ts'
+import {ChronikError, EXIT} from '../base/errors.ts'
+import {timeoutClock} from '../base/io/node/timeout-clock.ts'
+import {echoRedactor} from '../base/secrets.ts'
+import {parseDuration} from '../base/units.ts'
+import {hasCommand, rerunCommand} from '../lab/request.ts'
+import type {HostLine} from '../lab/run-events.ts'
+import {messageInPlace} from '../lab/source-location.ts'
+import {LabStopped, type StepRecorder} from '../lab/step-recorder.ts'
+import type {SearchHost} from '../search/crash/search.ts'
+import {listForProgram} from './accepted-program.ts'
+import {secretsOf} from './redaction.ts'
+import type {HostedRun} from './resolved-run.ts'
+
+export type HostEnd = Omit<Extract<HostLine, {say: 'end'}>, 'say'>
+
+/** A finding's lab has its own size, length and commands, and fails for its bug even if that is accepted. */
+const SET_BY_LAB = {
+  for: undefined,
+  nodes: undefined,
+  setup: undefined,
+  run: undefined,
+  check: undefined,
+  adapter: undefined,
+  commandTimeout: undefined,
+  accepted: undefined,
+  allowDataLoss: undefined,
+}
+
+/** All times and limits of a run use this clock, which excludes the time spent waiting for a CPU. */
+export function now(): number {
+  return timeoutClock.now()
+}
+
+/** Connects a search to its run. `recorder` is a function, because a lab's context is built after its search. */
+export function searchHostOf(
+  run: HostedRun,
+  signal: AbortSignal,
+  recorder: () => StepRecorder,
+  command?: CrashProgram,
+): Omit<SearchHost, 'known'> {
+  const {request, runDir, endsAtWallMs, jobs, shard, failFast, passedSearches} = run
+  return {
+    signal,
+    runDir,
+    forMs: request.for === undefined ? undefined : parseDuration(request.for),
+    endsAtWallMs,
+    fileSystem: request.fileSystem,
+    allowsDataLoss: request.allowDataLoss,
+    sameFileSystem: request.sameFileSystem,
+    noShortcuts: request.noShortcuts,
+    jobs,
+    shard,
+    failFast,
+    accepted: acceptedOf(run, command),
+    passedSearches,
+    rerun: suite => rerunCommand({...request, suite, ...SET_BY_LAB}, {hasSeed: !hasCommand(request)}),
+    redact: echoRedactor(secretsOf(run, process.env)),
+    judged: (...verdict) => recorder().foundElsewhere(...verdict),
+    show: (...verdict) => recorder().show(...verdict),
+    note: text => recorder().note(text),
+    time: (name, ms) => recorder().time(name, ms),
+    emit,
+  }
+}
+
+/** The regression test of a cluster has its size and settings in its lab, so its flags do not name its program. */
+function acceptedOf({accepted, lab, request}: HostedRun, command?: CrashProgram): AcceptedList | undefined {
+  const isNamedByFlags = command !== undefined || !lab.foreign
+  return accepted && isNamedByFlags ? listForProgram(accepted, {...request, ...command}) : accepted
+}
+
+/** The lab's own failure is already a verdict; only what is no verdict ends the run with an error. */
+export function isVerdict(thrown: unknown): boolean {
+  const codes = ['CHRONIK_NOT_SEEN', 'CHRONIK_LAB', 'CHRONIK_LOAD_NOT_BEGUN', 'CHRONIK_UNUSABLE']
+  return thrown instanceof ChronikError && codes.includes(thrown.code)
+}
+
+export function aborted(signal: AbortSignal): Promise<never> {
+  return new Promise((_, reject) => {
+    const stop = (): void => reject(new LabStopped('interrupted'))
+    if (signal.aborted) stop()
+    else signal.addEventListener('abort', stop, {once: true})
+  })
+}
+
+export function errorOf(thrown: unknown): {code: string; message: string; exitCode: number; next?: string} {
+  if (thrown instanceof ChronikError) return thrown.toShape()
+  return {code: 'CHRONIK_LAB_FAILED', message: messageInPlace(thrown), exitCode: EXIT.unknown}
+}
+
+/** Writes an event. It is synchronous, so that the event is written even if the process exits next. */
+export function emit(line: HostLine): void {
+  const bytes = Buffer.from(`${JSON.stringify(line)}\n`)
+  for (let at = 0; at < bytes.length; ) {
+    try {
+      at += writeSync(3, bytes, at)
+    } catch (error) {
+      const {code} = error as NodeJS.ErrnoException
+      if (code === 'EAGAIN') continue
+      if (code === 'EPIPE' || code === 'EBADF') return
+      throw error
+    }
+  }
+}

@@ -1,0 +1,140 @@
+// Provides the servers of `verify restart`, with the user's engine and settings.
+
+import type {ServerPlan} from '../base/contracts/restart-case.ts'
+import {ChronikError, EXIT, UsageError} from '../base/errors.ts'
+import {scratch} from '../cluster/supervisor/up.ts'
+import type {Engine} from '../engines/engine.ts'
+import {engineOf, maxNodesOf, releaseOf} from '../engines/index.ts'
+import {splitSettings} from '../engines/settings.ts'
+import type {Lab} from '../lab/api.ts'
+import type {EngineCalls, Server, Servers} from '../search/restart/server.ts'
+import {TemporaryServer} from '../search/restart/temporary-server.ts'
+import {lackedForSync} from './promise.ts'
+import type {HostedRun} from './resolved-run.ts'
+import {scratchRequest} from './temporary-cluster.ts'
+
+/** Each idle server keeps a supervisor, which saves the start of another. */
+const IDLE_MAX = 4
+
+type Settings = ServerPlan['settings']
+
+export class RestartServers implements Servers {
+  readonly calls: EngineCalls
+  readonly sizes: readonly number[]
+  readonly servesWithinMs: number
+  readonly controlMinMs = 1_000
+  readonly release: string | undefined
+  whyNoPowerLoss: string | undefined
+  readonly #run: HostedRun
+  readonly #lab: Lab
+  readonly #engine: Engine
+  readonly #all = new Set<TemporaryServer>()
+  readonly #idle: Array<{key: string; server: TemporaryServer}> = []
+
+  private constructor(run: HostedRun, lab: Lab, engine: Engine, calls: EngineCalls, release: string | undefined) {
+    this.#run = run
+    this.#lab = lab
+    this.#engine = engine
+    this.calls = calls
+    this.release = release
+    const {minNodes = 1, rules, cannot} = engine.contract
+    const possible = [1, 3].filter(n => n <= maxNodesOf(run) && (n >= minNodes || calls.standalone))
+    this.sizes = possible.filter(n => n === (run.request.nodes ?? n))
+    if (this.sizes.length === 0 || run.request.controllers)
+      throw new UsageError(
+        `On this engine, ${lab.about.name} runs on ${possible.join(' or ')} nodes, without --controllers.`,
+      )
+    this.servesWithinMs = 2 * rules.leaderWithinMs
+    const settings = {...this.#syncSetting, ...run.engineOptions?.properties}
+    const lacked = run.request.promise === 'synced' ? undefined : lackedForSync(rules, settings, release)
+    this.whyNoPowerLoss = cannot['power-loss'] ?? (lacked && `without ${lacked}, a power loss may remove data`)
+  }
+
+  static async of(run: HostedRun, lab: Lab): Promise<RestartServers> {
+    const engine = await engineOf(run)
+    const calls = (await engine.definition?.generatedCalls?.(run.engineOptions ?? {})) as EngineCalls | undefined
+    for (const name of ['connect', 'state'] as const)
+      if (typeof calls?.[name] !== 'function') throw new UsageError(`generatedCalls() must return ${name}().`)
+    const unexplained = calls?.ignored?.find(({path, reason}) => !(path instanceof RegExp) || !reason)
+    if (unexplained)
+      throw new UsageError('Each ignored field of generatedCalls needs a RegExp as its path, and a reason.')
+    if (calls?.replay && typeof calls.replay.hasHappened !== 'function')
+      throw new UsageError('The replay of generatedCalls needs hasHappened().')
+    if (calls?.copies && (typeof calls.copies.behind !== 'function' || !Number.isFinite(calls.copies.catchUpMs)))
+      throw new UsageError('The copies of generatedCalls need behind() and catchUpMs.')
+    const servers = new RestartServers(run, lab, engine, calls as EngineCalls, await releaseOf(run))
+    // Writes are tracked only on Linux.
+    if (process.platform !== 'linux') servers.whyNoPowerLoss ??= 'it needs Linux'
+    return servers
+  }
+
+  /** What makes the broker promise to survive a power loss, unless the user has decided that. */
+  get #syncSetting(): Settings {
+    const sync = this.#engine.contract.rules.syncsOnlyWith
+    if (!sync) return {}
+    const given = this.#run.engineOptions?.properties ?? {}
+    const {name, brokerName = name, value} = sync
+    return name in given || brokerName in given ? {} : {[brokerName]: value}
+  }
+
+  async open(plan: ServerPlan, signal: AbortSignal): Promise<Server> {
+    const isLossy = plan.restarts.includes('power loss')
+    if (isLossy && this.whyNoPowerLoss !== undefined)
+      throw new ChronikError('CHRONIK_LAB', EXIT.usage, `The case has a power loss, but ${this.whyNoPowerLoss}.`)
+    const settings = isLossy ? {...without(plan.settings, this.#syncSetting), ...this.#syncSetting} : plan.settings
+    // A cluster's monitors, and the record of unsynced writes, would remember the earlier use.
+    const key = plan.nodes === 1 && !isLossy ? JSON.stringify(settings) : undefined
+    const at = this.#idle.findIndex(idle => idle.key === key)
+    const server =
+      at >= 0 ? this.#idle.splice(at, 1)[0].server : await this.#create({...plan, settings}, isLossy, key, signal)
+    await server.start()
+    return server
+  }
+
+  async close(): Promise<void> {
+    await Promise.all([...this.#all].map(server => this.#remove(server)))
+  }
+
+  async #create(
+    {nodes, settings}: ServerPlan,
+    isLossy: boolean,
+    key: string | undefined,
+    signal: AbortSignal,
+  ): Promise<TemporaryServer> {
+    const run = this.#run
+    const drawn = splitSettings(this.#engine, without(settings, run.engineOptions?.properties ?? {}))
+    const request = scratchRequest(run, this.#lab, isLossy, drawn.properties)
+    const size = {nodes, controllers: 0, standalone: this.calls.standalone}
+    const cluster = await scratch(
+      {...request, ...size, settings: {links: 'direct', ...drawn.settings, ...request.settings}, wait: false, signal},
+      run.who,
+    )
+    const server = new TemporaryServer(cluster, {
+      engine: this.#engine,
+      fileSystem: run.request.fileSystem,
+      release: used => this.#release(used, key),
+    })
+    this.#all.add(server)
+    return server
+  }
+
+  async #release(server: TemporaryServer, key: string | undefined): Promise<void> {
+    if (key === undefined || (await server.exit())) return this.#remove(server)
+    await server.wipe()
+    this.#idle.push({key, server})
+    const oldest = this.#idle.length > IDLE_MAX ? this.#idle.shift() : undefined
+    if (oldest) await this.#remove(oldest.server)
+  }
+
+  async #remove(server: TemporaryServer): Promise<void> {
+    if (this.#all.delete(server)) await server.remove()
+  }
+}
+
+/** A broker may accept a setting with and without the name of its block. */
+function without(settings: Settings, others: Settings): Settings {
+  const isSame = (a: string, b: string): boolean => `.${a}`.endsWith(`.${b}`) || `.${b}`.endsWith(`.${a}`)
+  return Object.fromEntries(
+    Object.entries(settings).filter(([name]) => !Object.keys(others).some(other => isSame(name, other))),
+  )
+}

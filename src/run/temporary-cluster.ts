@@ -1,0 +1,60 @@
+// The temporary clusters of a run.
+import type {NodeSettings} from '../base/contracts/node-config.ts'
+import {startLimitMs} from '../cluster/supervisor/start-limit.ts'
+import {scratch, type UpRequest} from '../cluster/supervisor/up.ts'
+import {contractOf} from '../engines/index.ts'
+import type {Lab} from '../lab/api.ts'
+import type {NewCluster} from '../lab/new-cluster.ts'
+import type {ClusterVariant} from '../search/crash/subjects/cluster/routed-subject.ts'
+import type {HostedRun} from './resolved-run.ts'
+import {scratchSize} from './suites.ts'
+
+/** Frequent rolls and snapshots. */
+const TRACED_SETTINGS: Partial<NodeSettings> = {
+  'segment.bytes': 65_536,
+  'snapshot.interval.entries': 8,
+}
+
+/** `properties`: broker settings that the user's override. */
+export function scratchRequest(
+  run: HostedRun,
+  lab: Lab,
+  powerLoss: boolean,
+  properties = lab.about.needs?.includes('conformance') ? contractOf(run).rules.conformsWith : undefined,
+): Omit<UpRequest, 'place'> {
+  const {nodes, controllers} = scratchSize(lab.about, contractOf(run), run.request)
+  const {engine, engineOptions: given = {}} = run
+  const engineOptions = properties ? {...given, properties: {...properties, ...given.properties}} : given
+  return {
+    nodes,
+    controllers,
+    withinMs: startLimitMs({...run, nodes: nodes + controllers, typedMs: run.withinMs}),
+    ...(engine ? {engine, engineOptions} : {}),
+    ...(run.request.plant ? {plant: run.request.plant} : {}),
+    ...(powerLoss ? {disk: 'lossy' as const} : {}),
+    settings: {...lab.about.cluster?.settings, ...run.settings},
+    seed: run.request.seed,
+    wait: true,
+  }
+}
+
+/** A cluster for `crashStates`: formatted, and not started. */
+export function tracedCluster(
+  run: HostedRun,
+  lab: Lab,
+  variant: ClusterVariant | undefined,
+  signal: AbortSignal,
+): Promise<NewCluster> {
+  const {maintenanceSettings = {}, rules} = contractOf(run)
+  const {name, brokerName = ''} = rules.syncsOnlyWith ?? {}
+  // The user may have given the fsync setting by its other name.
+  const isGiven = (key: string): boolean => key === name && brokerName in (run.engineOptions?.properties ?? {})
+  const defaults = Object.entries(variant === 'own timing' ? {} : maintenanceSettings).filter(([key]) => !isGiven(key))
+  const request = scratchRequest(run, lab, true, defaults.length > 0 ? Object.fromEntries(defaults) : undefined)
+  const links = variant === 'proxies' ? 'relay' : 'direct'
+  const size = variant === 'single node' && {nodes: 1, controllers: 0}
+  return scratch(
+    {...request, ...size, settings: {...TRACED_SETTINGS, links, ...request.settings}, traced: true, signal},
+    run.who,
+  )
+}

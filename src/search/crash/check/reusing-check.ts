@@ -1,0 +1,86 @@
+// Checks a state in a reused process first. Only its pass counts: everything that is reported comes from a new process.
+import {asKill, lostSteps} from '../../../disk/power-loss/states/crash-state.ts'
+import {PAGE_BYTES} from '../../../disk/power-loss/states/sparse-file.ts'
+import type {Step} from '../../../disk/power-loss/states/step.ts'
+import type {CheckOptions, CheckOutcome, Subject} from '../subject.ts'
+import {type CrashState, killAt, type Timeline} from '../trace/timeline.ts'
+import type {ProcessReuse} from './process-reuse.ts'
+import {isBehindSuspicion} from './suspicious-states.ts'
+
+export async function checkReusing(
+  subject: Subject,
+  reuse: ProcessReuse,
+  state: CrashState,
+  options: CheckOptions,
+): Promise<CheckOutcome> {
+  const inNewProcess = (): Promise<CheckOutcome> => subject.check(state, {...options, reusesProcess: false})
+  if (!options.reusesProcess || !subject.stopReusedProcesses) return inNewProcess()
+  if (!reuse.isTrusted) {
+    await subject.stopReusedProcesses()
+    return inNewProcess()
+  }
+
+  const kinds = [kindOfCrash(state)]
+  if (reuse.isNew(kinds[0])) await fillCaches(subject, state, options)
+  // The trace of a reused process has no stacks, so a recovery that gets second crashes is made again.
+  let isTraceWanted = false
+  const wantsTrace = (recovery: Timeline): boolean => {
+    kinds.push(shapeOfRecovery(recovery))
+    isTraceWanted = options.wantsTrace?.(recovery) ?? false
+    return false
+  }
+  const reused = await subject.check(state, {...options, wantsTrace})
+  if (reused.result === 'pass' && reuse.acceptsPass(kinds) && !isTraceWanted && !isBehindSuspicion(state)) return reused
+  if (reused.result === 'fail' && options.isAccepted?.(reused)) return reused
+
+  let outcome = await inNewProcess()
+  if (reused.result === 'pass' && outcome.result !== 'pass') {
+    await subject.stopReusedProcesses()
+    reuse.distrust('it passed a state that a new one failed')
+    // The new process may not have started only because the reused one held a port, or a lock outside the directory.
+    if (!showsDamage(outcome)) outcome = await inNewProcess()
+  }
+  if (outcome.result !== 'pass') return outcome
+  if (reused.result === 'pass') {
+    if (reused.responses !== outcome.responses) reuse.distrust('it read other data than a new one')
+  } else if (isTimeout(reused)) reuse.noteTimeout()
+  else reuse.distrust('it failed a state that a new one passed')
+  return outcome
+}
+
+/** The site of the crash, and those of the changes that it has lost or torn. */
+function kindOfCrash(state: CrashState): string {
+  const lost = new Set(lostSteps(state).map(({step, isTorn}) => `${isTorn ? 'torn' : 'lost'} ${nameOf(step)}`))
+  return [`crash after ${state.step?.site}`, ...[...lost].sort()].join('|')
+}
+
+/** Which operations follow each other. It does not depend on how often a loop runs. */
+function shapeOfRecovery(recovery: Timeline): string {
+  const names = [...recovery.disks.keys()].flatMap(node => recovery.ownSteps(node)).map(nameOf)
+  const successions = new Set(names.map((name, at) => `${names[at - 1]} > ${name}`))
+  return ['recovery', ...[...successions].sort()].join('|')
+}
+
+/** Stores often treat large values differently. */
+function nameOf({site, operation: {kind, length}}: Step): string {
+  return kind === 'write' && length > PAGE_BYTES ? `large ${site}` : site
+}
+
+/**
+ * Lets the reused process read the data that a state lacks. If it has a cache, it then disagrees with a new process,
+ * whichever states it has checked before.
+ */
+async function fillCaches(subject: Subject, state: CrashState, {skipped}: CheckOptions): Promise<void> {
+  const {timeline, node, atMs, losses} = state
+  const next = timeline.acknowledgements().find(one => one.atMs > atMs)
+  const intact = [...(next ? [killAt(timeline, node, next.atMs)] : []), ...(losses.size > 0 ? [asKill(state)] : [])]
+  for (const one of intact) await subject.check(one, {skipped, reusesProcess: true})
+}
+
+function showsDamage(outcome: CheckOutcome): boolean {
+  return outcome.result === 'fail' && outcome.violations.some(({harm}) => harm === 'loss' || harm === 'wrong-data')
+}
+
+function isTimeout(outcome: CheckOutcome): boolean {
+  return outcome.result === 'fail' && outcome.violations.every(({anomalies}) => anomalies?.includes('hang'))
+}

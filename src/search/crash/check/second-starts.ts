@@ -1,0 +1,44 @@
+// Chooses the checks that start the program a second time, which shows whether the writes after a recovery survive.
+import {lostSteps} from '../../../disk/power-loss/states/crash-state.ts'
+import {isWrite} from '../../../disk/power-loss/states/step.ts'
+import {siteName} from '../../../disk/tracer/sites.ts'
+import {isShortAppend} from '../plan/after-error.ts'
+import type {Crash, Purpose} from '../plan/task.ts'
+import {type CrashState, isCleanStop} from '../trace/timeline.ts'
+
+/** Of the other optional states, one in so many has it. */
+const SAMPLE = 4
+
+export class SecondStarts {
+  /** The crash that has it, for each site and each way to leave a partial record there. */
+  readonly #chosen = new Map<string, Crash>()
+  #optional = 0
+
+  /** A recovery that keeps a partial record loses what it appends, so the first such state of each site has one. */
+  wants(crash: Crash, state: CrashState, {group, key}: Purpose): boolean {
+    if (isCleanStop(state) || crash.writes !== undefined) return true
+    if (state.timeline.injected) return mayKeepDamageOfFault(state)
+    // These are planned for the harm that only later writes show.
+    if (group?.needsCluster && !group.isEssential) return true
+    const isKillAfterWrite = state.losses.size === 0 && state.step !== undefined && isWrite(state.step)
+    if (group && (isKillAfterWrite || lostSteps(state).some(({isTorn}) => isTorn))) {
+      const kind = [siteName(group.site), isKillAfterWrite].join('|')
+      if (!this.#chosen.has(kind)) this.#chosen.set(kind, crash)
+      if (this.#chosen.get(kind) === crash) return true
+    }
+    return key === undefined && this.#optional++ % SAMPLE === 0
+  }
+}
+
+/**
+ * A short append leaves a partial record, at least until the program has removed it. The end of the run also has any
+ * other damage that the program has not repaired. Most checks after an error are kills at the end, so on several nodes,
+ * where a start takes longest, those need a partial record too.
+ */
+function mayKeepDamageOfFault({timeline, atMs, step, losses, cuts}: CrashState): boolean {
+  const failed = timeline.failedStep
+  if (!failed) return true
+  const isAtEnd = atMs === timeline.endedAtMs
+  if (isAtEnd && (cuts.size === 1 || losses.size > 0)) return true
+  return losses.size === 0 && (isAtEnd || step === failed.step) && isShortAppend(timeline, failed)
+}

@@ -1,0 +1,57 @@
+// Says which part of a program has made an operation: for which kind of request, and through which functions.
+import {CALLER_SEPARATOR} from '../../../base/contracts/accepted-findings.ts'
+import {partitionPoint, type Step} from '../../../disk/power-loss/states/step.ts'
+import {linesOf} from '../../../disk/source-lines/lookup.ts'
+import {knownInterpreterStack} from '../diagnosis/interpreter-stacks.ts'
+import type {SentRequest, Timeline} from '../trace/timeline.ts'
+
+/** A commit of etcd is 14 frames below its compaction. */
+const DEPTH = 16
+/** A function without a symbol is shown as an address, which changes with each build. */
+const ADDRESS = /\+0x[\da-f]+$/
+/** Compilers and the JVM number anonymous functions. */
+const GENERATED_NUMBER = /0x[\da-f]+|(?<=\$|\.func)\d+/g
+
+const requestsOfRun = new WeakMap<Timeline, SentRequest[]>()
+
+/**
+ * The kind of the request that was in progress: its name for an adapter, and the next word that a command prints.
+ * Undefined for a server, whose threads and clients overlap.
+ */
+export function requestDuring(timeline: Timeline, step: Step): string | undefined {
+  if (!timeline.requestOf) return undefined
+  const run = runOf(timeline, step)
+  const atMs = step.operation.endedMs
+  if (run.requestsBy) {
+    const requests = requestsOfRun.get(run) ?? run.requestsBy(Infinity).map(withoutArguments)
+    requestsOfRun.set(run, requests)
+    const sent = requests.at(partitionPoint(requests, ({endedMs}) => endedMs < atMs))
+    return sent && sent.beganMs <= atMs ? sent.request : '(read)'
+  }
+  if (run.origin) return '(check)'
+  // An error changes what is printed next, but not what the command was doing.
+  const nth = run.responsesBy(atMs)
+  const hasSameOutput = run.injected && nth <= run.responsesBy(run.failedStep?.step.operation.endedMs ?? Infinity)
+  const printing = (hasSameOutput && run.injected?.source) || run
+  const next = printing.acknowledgements().at(nth)
+  return (next && printing.requestOf?.(next, [])) || '(no word)'
+}
+
+/** The names of the program's own functions, the innermost first. Undefined: none is known. */
+export function callPathOf(timeline: Timeline, step: Step): string | undefined {
+  const {operation} = step
+  const stack = knownInterpreterStack(runOf(timeline, step), operation) ?? operation.stack ?? operation.mappedBy
+  const names = (stack ? linesOf(stack).frames : []).map(frame => frame.function).filter(name => !ADDRESS.test(name))
+  const distinct = new Set(names.map(name => name.replace(GENERATED_NUMBER, '')))
+  return [...distinct].slice(0, DEPTH).join(CALLER_SEPARATOR) || undefined
+}
+
+/** A recovery inherits the steps that were not durable at the first crash. */
+function runOf(timeline: Timeline, step: Step): Timeline {
+  const {origin} = timeline
+  return origin && step.operation.endedMs <= origin.atMs ? runOf(origin.timeline, step) : timeline
+}
+
+function withoutArguments({request, beganMs, endedMs}: SentRequest): SentRequest {
+  return {request: request.split(' ', 1)[0], beganMs, endedMs}
+}

@@ -1,0 +1,169 @@
+// Keeps the folders of a search's findings up to date while it runs, so that they outlast a process that dies.
+
+import {existsSync} from 'node:fs'
+import {join} from 'node:path'
+import {isDeepStrictEqual} from 'node:util'
+import type {AcceptedList} from '../../../base/contracts/accepted-findings.ts'
+import {
+  CRASH_STATES_DIR,
+  type FileAtCrash,
+  type KnownFinding,
+  type OriginalProgram,
+} from '../../../base/contracts/crash-search.ts'
+import {systemCode} from '../../../base/errors.ts'
+import {regressionTestOf, removeFinding} from '../../../base/io/node/finding-files.ts'
+import {some} from '../../../base/lists.ts'
+import {describeCause} from '../diagnosis/causes.ts'
+import {changedFiles} from './changed-files.ts'
+import {type Finding, shownOf} from './finding.ts'
+import type {Findings} from './findings.ts'
+import {writeFinding, writeLab} from './folder.ts'
+import {knownAs} from './known.ts'
+import {groupedByEntry, groupedByFix, type SameFix} from './same-fix.ts'
+import type {Severity} from './severity.ts'
+import {type TitledJudgement, verdictOf} from './verdict.ts'
+
+export interface ReporterOptions {
+  runDir: string
+  known: readonly KnownFinding[]
+  accepted?: AcceptedList
+  /** The command that runs a lab. */
+  rerun(lab: string): string
+  /** Removes the run's secrets from a text. Absent: it has none. */
+  redact?(text: string): string
+}
+
+/** One finding as the user knows it. It keeps its folder and its number when a milder example replaces it. */
+export interface Entry {
+  /** Its verdict, as far as the search has got. */
+  verdict: TitledJudgement
+  /** The finding that the verdict shows. It is absent as long as the failure has no complete diagnosis. */
+  shows?: Finding
+}
+
+interface Saved extends Entry {
+  findings: SameFix
+  /** Relative to the run folder. */
+  dir: string
+  /** False if its files could not be written. */
+  hasFiles: boolean
+  files: FileAtCrash[]
+}
+
+export class FindingReporter {
+  readonly #findings: Findings
+  readonly #severity: Severity
+  readonly #options: ReporterOptions
+  /** The complete findings. Those that have since been merged into another one keep their place. */
+  readonly #saved: Saved[] = []
+  /** The failures without a complete diagnosis. Their folders come last, and give way to any new finding. */
+  #provisional: Saved[] = []
+  #original: OriginalProgram | undefined
+
+  constructor(findings: Findings, severity: Severity, options: ReporterOptions) {
+    this.#findings = findings
+    this.#severity = severity
+    this.#options = options
+  }
+
+  /** Writes what has changed, and returns all entries, the most serious first. */
+  update(original: OriginalProgram, {isLast = false} = {}): Entry[] {
+    const isStale = isLast || !isDeepStrictEqual(original, this.#original)
+    this.#original = original
+    const all = this.#findings.all.filter(finding => !this.#severity.isNote(finding))
+    const {incomplete, diagnosed} = this.#findings
+    const isComplete = (one: Finding): boolean => !incomplete.has(one) && (diagnosed.includes(one) || !!one.isRepaired)
+    const current: Saved[] = []
+    for (const group of this.#grouped(all.filter(isComplete))) current.push(this.#saveComplete(group, current))
+    this.#saveProvisional(all.filter(one => !isComplete(one)))
+    const entries = [...current, ...this.#provisional]
+    if (isStale) for (const saved of entries) saved.verdict = this.#present(saved)
+    const rankOf = ({findings}: Saved): number => Math.min(...findings.map(one => all.indexOf(one)))
+    return entries.sort((a, b) => rankOf(a) - rankOf(b))
+  }
+
+  /** The findings that get one sentence instead of a verdict. */
+  get notes(): string[] {
+    const causes = this.#findings.all.flatMap(one =>
+      one.culprit && this.#severity.isNote(one) ? describeCause(one.culprit) : [],
+    )
+    return causes.length > 0 ? [`Only --file-system posix would fail because ${some([...new Set(causes)])}.`] : []
+  }
+
+  #grouped(all: readonly Finding[]): SameFix[] {
+    const {accepted} = this.#options
+    const resultOf = (finding: Finding): unknown => [this.#severity.whyWarning(finding), finding.isUnconfirmed]
+    return accepted ? groupedByEntry(all, accepted, resultOf) : groupedByFix(all, resultOf)
+  }
+
+  /** `taken`: the entries that other groups have. */
+  #saveComplete(findings: SameFix, taken: readonly Saved[]): Saved {
+    const hasBugOf = (saved: Saved): boolean =>
+      saved.findings.some(one => findings.some(other => this.#findings.areSameBug(one, other)))
+    const known = this.#saved.find(saved => !taken.includes(saved) && hasBugOf(saved))
+    if (known && isSameList(known.findings, findings)) return known
+    if (known) {
+      removeFinding(join(this.#options.runDir, known.dir))
+      return Object.assign(known, this.#write(findings, known.dir), {shows: findings[0]})
+    }
+    this.#saveProvisional([])
+    const saved = {...this.#write(findings, this.#newDir(findings[0])), shows: findings[0]}
+    this.#saved.push(saved)
+    return saved
+  }
+
+  #saveProvisional(all: readonly Finding[]): void {
+    const known = this.#provisional.map(({findings}) => findings[0])
+    if (isSameList(known, all)) return
+    for (const {dir} of this.#provisional.splice(0)) removeFinding(join(this.#options.runDir, dir))
+    for (const finding of all) this.#provisional.push(this.#write([finding], this.#newDir(finding)))
+  }
+
+  #newDir(finding: Finding): string {
+    for (let number = this.#saved.length + this.#provisional.length + 1; ; number++) {
+      const dir = `${CRASH_STATES_DIR}/${number}-${shownOf(finding).culprit?.cause ?? 'crash'}`
+      // A lab may search more than once.
+      if (!existsSync(join(this.#options.runDir, dir))) return dir
+    }
+  }
+
+  #write(findings: SameFix, dir: string): Saved {
+    const {runDir, redact = String} = this.#options
+    const options = {...this.#options, known: this.#knownAs(findings)}
+    const hasFiles = isWritten(() => writeFinding(findings, join(runDir, dir), options))
+    const saved = {findings, dir, hasFiles, files: changedFiles(shownOf(findings[0]), redact)}
+    return {...saved, verdict: this.#present(saved)}
+  }
+
+  #knownAs(findings: SameFix): KnownFinding | undefined {
+    return findings.map(finding => knownAs(finding, this.#options.known)).find(Boolean)
+  }
+
+  /** The lab is written again whenever the search has learnt more about the program. */
+  #present({findings, dir, hasFiles, files}: Omit<Saved, 'verdict'>): TitledJudgement {
+    const [finding] = findings
+    const {runDir, rerun, accepted} = this.#options
+    const original = this.#original
+    const path = join(runDir, dir)
+    const hasLab = hasFiles && isWritten(() => writeLab(finding, path, original))
+    const saved = hasLab ? {dir, rerun: rerun(regressionTestOf(path))} : undefined
+    const whyWarning = this.#severity.whyWarning(finding)
+    const cells = findings.flatMap(one => this.#findings.cellsOf(one))
+    return verdictOf(findings, {known: this.#knownAs(findings), original, saved, whyWarning, accepted, files, cells})
+  }
+}
+
+function isSameList(one: readonly Finding[], other: readonly Finding[]): boolean {
+  return one.length === other.length && one.every((finding, at) => finding === other[at])
+}
+
+/** A full disk must not cost the verdict. */
+function isWritten(write: () => void): boolean {
+  try {
+    write()
+    return true
+  } catch (error) {
+    if (systemCode(error) === undefined) throw error
+    return false
+  }
+}

@@ -1,0 +1,105 @@
+// Groups the findings that one change to the program would cure. In case of doubt, they stay apart.
+import type {AcceptedList} from '../../../base/contracts/accepted-findings.ts'
+import type {SourceFrame} from '../../../base/contracts/source-lines.ts'
+import {covers} from '../../../checks/accepted-findings.ts'
+import {isFaultOfRecovery} from '../diagnosis/causes.ts'
+import {faultRankOf} from '../diagnosis/milder-faults.ts'
+import {harmKindOf} from '../subject.ts'
+import {explanationOf} from './advice.ts'
+import {ownFramesOf} from './code.ts'
+import {type Finding, shownOf} from './finding.ts'
+import {isBeforeFirstAcknowledgement, keyWithoutCallers, signatureOf} from './signature.ts'
+
+/** The first has the mildest fault. It is reported, and names the others. */
+export type SameFix = [Finding, ...Finding[]]
+
+/** What decides whether two findings have the same fix. */
+interface Traits {
+  remedy: string
+  file: string
+  harm: string
+  /** Where the guilty operation was made. They are empty if that is not known. */
+  stack: string
+  line: string
+  function: string
+  /** Present if the recovery is at fault: where it handles that file. */
+  recoveryLine?: string
+}
+
+const traits = new WeakMap<Finding, Traits>()
+
+/** Keeps the order. `resultOf`: findings with different results stay apart, so a warning cannot stand for a failure. */
+export function groupedByFix(findings: readonly Finding[], resultOf: (finding: Finding) => unknown): SameFix[] {
+  const groups: SameFix[] = []
+  const hasSameResult = (a: Finding, b: Finding): boolean => JSON.stringify(resultOf(a)) === JSON.stringify(resultOf(b))
+  for (const finding of findings) {
+    const group = groups.find(all => hasSameResult(all[0], finding) && all.some(one => haveSameFix(one, finding)))
+    if (group) group.push(finding)
+    else groups.push([finding])
+  }
+  return groups.map(mildestFirst)
+}
+
+function haveSameFix(one: Finding, other: Finding): boolean {
+  if ([one, other].every(({example}) => example?.undecided === 'clean stop'))
+    return harmKindOf(one) === harmKindOf(other) && requestNamesOf(one) === requestNamesOf(other)
+  const a = traitsOf(shownOf(one))
+  const b = traitsOf(shownOf(other))
+  if (!a || !b || a.remedy !== b.remedy) return false
+  const hasSameStack = a.stack !== '' && a.stack === b.stack
+  // One line of the writer can leave files that two different parts of the recovery get wrong.
+  if (a.recoveryLine !== undefined) return hasSameStack && a.harm === b.harm && a.recoveryLine === b.recoveryLine
+  // The truncation and the writes of one rewrite are on different lines.
+  const hasSamePlace = a.remedy === 'replace the file' ? a.function === b.function : a.line === b.line
+  return hasSameStack || (a.file === b.file && hasSamePlace)
+}
+
+function traitsOf(finding: Finding): Traits | undefined {
+  const {state, culprit} = finding
+  if (!culprit || traits.has(finding)) return traits.get(finding)
+  const {remedy} = explanationOf(state, culprit)
+  const frames = ownFramesOf(finding, 'guilty')
+  const textOf = (some: readonly SourceFrame[]): string => (some.length > 0 ? JSON.stringify(some) : '')
+  const isOfRecovery = isFaultOfRecovery(culprit) && remedy === culprit.cause
+  traits.set(finding, {
+    remedy,
+    file: culprit.file,
+    harm: harmKindOf(finding),
+    stack: textOf(frames),
+    line: textOf(frames.slice(0, 1)),
+    function: textOf(frames.slice(0, 1).map(frame => ({...frame, line: undefined}))),
+    recoveryLine: isOfRecovery ? textOf(ownFramesOf(finding, 'recovery').slice(0, 1)) : undefined,
+  })
+  return traits.get(finding)
+}
+
+function requestNamesOf(finding: Finding): string {
+  const {timeline, atMs} = shownOf(finding).state
+  return (timeline.requestsBy?.(atMs) ?? []).map(({request}) => request.split(' ')[0]).join(' ')
+}
+
+/** A failure that puts no data at stake does not stand for one that does. */
+function mildestFirst(group: SameFix): SameFix {
+  const isEarly = (finding: Finding): number => Number(isBeforeFirstAcknowledgement(shownOf(finding).state))
+  const rankOf = (finding: Finding): number => faultRankOf(shownOf(finding).state)
+  return group.sort((a, b) => isEarly(a) - isEarly(b) || rankOf(a) - rankOf(b))
+}
+
+/**
+ * A list of accepted findings has an entry for each file and harm. So with one, findings are grouped only if they
+ * differ in their callers alone, and the same entry accepts them, or none does.
+ */
+export function groupedByEntry(
+  findings: readonly Finding[],
+  {entries}: AcceptedList,
+  resultOf: (finding: Finding) => unknown,
+): SameFix[] {
+  const groups = new Map<unknown, SameFix>()
+  for (const finding of findings) {
+    const signature = signatureOf(finding)
+    const entry = signature && entries.findIndex(one => one.reason !== '' && covers(one, signature))
+    const key = signature ? JSON.stringify([keyWithoutCallers(signature), entry, resultOf(finding)]) : finding
+    if (!groups.get(key)?.push(finding)) groups.set(key, [finding])
+  }
+  return [...groups.values()].map(mildestFirst)
+}

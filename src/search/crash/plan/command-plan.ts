@@ -1,0 +1,198 @@
+// The plan of a command, whose checks take milliseconds.
+
+import {PAGE_BYTES} from '../../../disk/power-loss/states/sparse-file.ts'
+import {siteOf} from '../../../disk/tracer/sites.ts'
+import {killAt, MAIN_SCRIPT, type Occurrence, type Timeline} from '../trace/timeline.ts'
+import {atEndOfErrorRun, withDeviations} from './after-error.ts'
+import type {Context} from './contexts.ts'
+import {everythingLost} from './crashes.ts'
+import {asWarnings, type Distinction, eachKind} from './each-kind.ts'
+import {eachPair} from './each-pair.ts'
+import {allRequired, everyState, STATE_KINDS} from './every-state.ts'
+import {afterFailedFsync, afterIncompleteWrite} from './inherited-damage.ts'
+import {errorGroups, errorsAt} from './injections.ts'
+import {markLikelyFailures} from './likely-failures.ts'
+import {neighboursOf} from './regression.ts'
+import type {Planner} from './search-plan.ts'
+import {coversSite, type PlanOptions, type Task, type TaskGroup, type TimelinePlan} from './task.ts'
+
+/** A trace with more states is long. */
+const STATES_MAX = 3_000
+/**
+ * Each state of a short run has a recovery, and each of its errors a run. Such a trace gets every state if it has no
+ * more than this number, divided by that of the states of the run.
+ */
+const SECOND_STATES_MAX = 20_000
+/** Further errors of one kind count as repetitions. The first operations often have no record to lose yet. */
+const ERRORS_OF_A_KIND = 3
+
+const byContext: Distinction = ({key}) => [key]
+const byUnsynced: Distinction = ({unsyncedSites, atStake}) => [atStake, ...unsyncedSites.toSorted()]
+const byDeviation: Distinction = ({deviation, neighbours}) => [deviation, deviation === 'new order' && neighbours[0]]
+const byPlace: Distinction = ({place, isLarge, atStake}) => [atStake, place, isLarge]
+
+export const COMMAND_PLAN: Planner = {
+  priorityOf: () => 'required',
+  optional: 'none',
+  checks: {samples: false, sensitivityStatesMax: 40, hasDigests: true},
+  workers: {perCpu: 1.5, tracesInLimitMin: 0, waitsForFirstCheck: true, sharedScripts: 'all'},
+  withSelector: {regressionKeeps: 'all'},
+  advice:
+    'let --run print a line after each change that must be durable, and let --check read those lines from its standard input and fail unless it finds each change; make sure that the run turns on the log or the syncs of the library',
+  plan(timeline, sites, options) {
+    const {failedStep, origin, injected} = timeline
+    if (!failedStep && !origin) return ofRun(timeline, sites, options)
+    const run = (injected?.source ?? origin?.timeline) as Timeline
+    const ofEachKind = failedStep
+      ? ofErrorRun(timeline, failedStep, sites, options)
+      : ofRecovery(timeline, sites, options)
+    // The extent is about one or two faults in a row. A third one is always tried once for each kind.
+    if (run.origin || run.injected) return {groups: ofEachKind}
+    const all = allRequired(everyState(timeline, options), SECOND_STATES_MAX / stateCountOf(run, options))
+    if (!all) return {groups: ofEachKind, extent: 'each kind of state'}
+    const others = ofEachKind.filter(({kind}) => !STATE_KINDS.some(one => one === kind))
+    return {groups: [...others, ...all], extent: 'every state'}
+  },
+}
+
+export const ADAPTER_PLAN: Planner = {
+  ...COMMAND_PLAN,
+  advice: 'let the adapter keep the store in the directory that open names, and read from the store itself',
+  plan(timeline, sites, options) {
+    const {failedStep, origin, script} = timeline
+    if (failedStep) return {groups: ofErrorRun(timeline, failedStep, sites, options)}
+    if (origin) return {groups: ofRecovery(timeline, sites, options)}
+    if (script === MAIN_SCRIPT) return ofRun(timeline, sites, options)
+    return {groups: ofLongScript(timeline, sites, options), extent: 'each kind of state'}
+  },
+}
+
+const stateCounts = new WeakMap<Timeline, number>()
+
+/** The number of states of a short run. It is infinite for a long one. */
+function stateCountOf(run: Timeline, options: PlanOptions): number {
+  const countOf = (groups?: TaskGroup[]): number => groups?.flatMap(({required}) => required).length ?? Infinity
+  const count = stateCounts.get(run) ?? countOf(allRequired(everyState(run, options), STATES_MAX))
+  stateCounts.set(run, count)
+  return count
+}
+
+function ofRun(timeline: Timeline, sites: readonly Context[][], options: PlanOptions): TimelinePlan {
+  const all = everyState(timeline, options)
+  const warnings = asWarnings(posix => everyState(timeline, posix), options)
+  const small = allRequired(all, STATES_MAX)
+  if (small)
+    return {
+      groups: markLikelyFailures(timeline, [...small, ...everyError(timeline), ...warnings]),
+      extent: 'every state',
+    }
+  const ofWholeDisks = allRequired(all.filter(coversSite), STATES_MAX)
+  const whole = ofWholeDisks ? undefined : byContext
+  const kinds = {kill: whole, 'everything lost': whole, 'one change lost': byContext, 'one change kept': byContext}
+  const groups = [
+    ...(ofWholeDisks ?? [...atAcknowledgements(timeline, options), ...eachPair(timeline, sites, options, 'required')]),
+    ...eachKind(timeline, sites, options, {...kinds, isThorough: true}).map(one => ({...one, optional: undefined})),
+    ...sites.flatMap(contexts => errorGroups(timeline, contexts, ({neighbours}) => neighbours.slice(0, 2))),
+    ...all.filter(one => !ofWholeDisks || !coversSite(one)),
+    ...warnings,
+  ]
+  return {groups: markLikelyFailures(timeline, groups), extent: 'each kind of state'}
+}
+
+/** A long script repeats the main one, except at its rolls, flushes and merges, and in its wide requests. */
+function ofLongScript(timeline: Timeline, sites: readonly Context[][], options: PlanOptions): TaskGroup[] {
+  const widePhases = new Set(timeline.phases.flatMap(({name, isWide}) => (isWide ? name : [])))
+  const wideSites = sites.map(all => all.filter(({phase}) => widePhases.has(phase))).filter(all => all.length > 0)
+  const inWideRequests = eachKind(timeline, wideSites, options, {kill: byContext, 'everything lost': byContext})
+  return [
+    ...atAcknowledgements(timeline, options),
+    ...eachPair(timeline, sites, options, 'required'),
+    ...inWideRequests.filter(coversSite).map(group => ({...group, optional: undefined})),
+    ...atEachSite(timeline, sites, options),
+  ]
+}
+
+/** Most recoveries repeat each other, so they count as one long trace. */
+function ofRecovery(timeline: Timeline, sites: readonly Context[][], options: PlanOptions): TaskGroup[] {
+  return [
+    ...afterFailedFsync(timeline, options),
+    ...afterIncompleteWrite(timeline, options),
+    ...atEachSite(timeline, sites, options),
+  ]
+}
+
+function atEachSite(timeline: Timeline, sites: readonly Context[][], options: PlanOptions): TaskGroup[] {
+  const kinds = {
+    kill: byUnsynced,
+    'everything lost': byUnsynced,
+    'one change lost': byPlace,
+    'one change kept': byPlace,
+  }
+  return [
+    ...eachKind(timeline, sites, options, {...kinds, isThorough: true}),
+    ...sites.flatMap(contexts => errorGroups(timeline, contexts, ({atStake}) => [atStake])),
+    ...asWarnings(posix => eachKind(timeline, sites, posix, {}), options),
+  ]
+}
+
+/** Single changes are tried only at the operations that the run without the error does not have. */
+function ofErrorRun(
+  timeline: Timeline,
+  failed: Occurrence,
+  sites: readonly Context[][],
+  options: PlanOptions,
+): TaskGroup[] {
+  const isRepetition = timeline.injected?.isRepetition
+  const unusual = isRepetition
+    ? withDeviations(sites, ['failed', 'new site', 'new order', 'new unsynced changes'])
+    : sites
+  const newSites = withDeviations(sites, isRepetition ? ['new site'] : ['new site', 'new order'])
+  return [
+    ...atEndOfErrorRun(timeline, failed, options),
+    ...eachKind(timeline, unusual, options, {kill: byDeviation, 'everything lost': byDeviation}),
+    ...eachKind(timeline, newSites, options, {'one change lost': byPlace, 'one change kept': byPlace}),
+  ]
+}
+
+function everyError(timeline: Timeline): TaskGroup[] {
+  const bySite = new Map<string, TaskGroup & {required: Task[]}>()
+  const counts = new Map<string, number>()
+  for (const node of timeline.disks.keys())
+    for (const step of timeline.ownSteps(node)) {
+      const kind = [step.site, ...neighboursOf(timeline, {node, step}), step.operation.length > PAGE_BYTES].join('|')
+      const earlier = counts.get(kind) ?? 0
+      counts.set(kind, earlier + 1)
+      for (const injection of errorsAt(timeline, {node, step})) {
+        const site = siteOf(step.operation)
+        const group = bySite.get(step.site) ?? {kind: 'error', site, fault: 'error', timeline, required: []}
+        bySite.set(step.site, group)
+        const action = () => ({...injection, isRepetition: earlier >= ERRORS_OF_A_KIND})
+        group.required.push({key: ['error', step.site, group.required.length].join('|'), step, action})
+      }
+    }
+  return [...bySite.values()]
+}
+
+/** Any of them may be early. Those between the same two sites are of one kind, and its first and last are tried. */
+function atAcknowledgements(timeline: Timeline, options: PlanOptions): TaskGroup[] {
+  const [[node, disk]] = timeline.disks
+  const kinds = new Map<string, [first: number, last: number]>()
+  for (const {atMs} of timeline.acknowledgements()) {
+    const cut = disk.cutAt(atMs)
+    const kind = [disk.steps[cut - 1]?.site, disk.steps[cut]?.site].join('|')
+    kinds.set(kind, [kinds.get(kind)?.[0] ?? atMs, atMs])
+  }
+  return [...kinds].flatMap(([between, moments]) =>
+    (['kill', 'power-loss'] as const).map(fault => ({
+      kind: 'acknowledgement',
+      site: siteOf(disk.steps[Math.max(0, disk.cutAt(moments[0]) - 1)].operation),
+      fault,
+      timeline,
+      required: moments.map((atMs, nth) => {
+        const kill = killAt(timeline, node, atMs)
+        const key = ['acknowledgement', fault, between, nth].join('|')
+        return {key, action: () => (fault === 'kill' ? {kill} : everythingLost(kill, options))}
+      }),
+    })),
+  )
+}

@@ -1,0 +1,109 @@
+// A recovery may keep what a first fault has damaged, and acknowledge further writes behind it. That shows only at the
+// next crash. A clean close could repair it, so this crash follows the recovery's last acknowledgement directly.
+import {lostSteps} from '../../../disk/power-loss/states/crash-state.ts'
+import {PAGE_BYTES} from '../../../disk/power-loss/states/sparse-file.ts'
+import {grows, isChange, isWrite, type Step} from '../../../disk/power-loss/states/step.ts'
+import {siteOf} from '../../../disk/tracer/sites.ts'
+import {type CrashState, cutOf, endOf, killAt, type Timeline} from '../trace/timeline.ts'
+import {everythingLost} from './crashes.ts'
+import type {PlanOptions, TaskGroup} from './task.ts'
+
+interface Damage {
+  step: Step
+  /** It is equal for the states that have the same kind of damage. */
+  form: string
+}
+
+/**
+ * The program has ended after a failed fsync, and is started again. It reads the pages from the cache, although they
+ * will never reach the disk, so the second crash is a power loss.
+ */
+export function afterFailedFsync(recovery: Timeline, options: PlanOptions): TaskGroup[] {
+  const damage = recovery.origin && failedPagesIn(recovery.origin)
+  if (!damage || options.powerLoss !== 'all-nodes') return []
+  return [groupOf(recovery, damage, 'power-loss', options)]
+}
+
+/** The second crash is a kill. The check has shown the same if the recovery changes nothing when it ends. */
+export function afterIncompleteWrite(recovery: Timeline, options: PlanOptions): TaskGroup[] {
+  const damage = recovery.origin && incompleteWriteIn(recovery.origin)
+  if (!damage) return []
+  const {node, atMs} = lastAcknowledgementOf(recovery)
+  const changesLater = recovery.ownSteps(node).some(step => isChange(step) && step.operation.endedMs > atMs)
+  return changesLater ? [groupOf(recovery, damage, 'kill', options)] : []
+}
+
+/** Equal for recoveries that get the same crashes from this module. */
+export function inheritedDamageOf(recovery: Timeline): string {
+  const {origin} = recovery
+  if (!origin) return ''
+  const {node, atMs} = lastAcknowledgementOf(recovery)
+  const later = recovery.disk(node).steps.length - recovery.disk(node).cutAt(atMs)
+  return [failedPagesIn(origin)?.form, incompleteWriteIn(origin)?.form, later].join('|')
+}
+
+/**
+ * A kill between a failed fsync and its handling would leave the same pages in the cache. No program can prevent that
+ * kill, and it is too unlikely to count, so such a state gets no second crash.
+ */
+export function interruptsHandlingOfFsync(state: CrashState): boolean {
+  const {timeline, node} = state
+  const hasLaterChanges = timeline.disk(node).steps.slice(cutOf(state, node)).some(isChange)
+  return timeline.injected !== undefined && hasLaterChanges && failedPagesIn(state) !== undefined
+}
+
+function groupOf(recovery: Timeline, damage: Damage, fault: 'kill' | 'power-loss', options: PlanOptions): TaskGroup {
+  const kind = 'inherited damage'
+  const kill = lastAcknowledgementOf(recovery)
+  const action = () => (fault === 'kill' ? {kill} : everythingLost(kill, options))
+  const required = [{key: [kind, fault, damage.form].join('|'), action}]
+  return {kind, site: siteOf(damage.step.operation), fault, timeline: recovery, required, needsCluster: true}
+}
+
+/**
+ * The trace of a reused adapter has no times of acknowledgements, but has its phases. The check of a command
+ * acknowledges nothing, so there it is the end.
+ */
+function lastAcknowledgementOf(recovery: Timeline): CrashState {
+  const {origin} = recovery
+  const end = endOf(recovery, origin?.node)
+  const last = recovery.acknowledgements().findLast(({atMs}) => atMs > (origin?.atMs ?? 0) && atMs <= end.atMs)
+  const atMs = recovery.phases.find(({isClosing}) => isClosing)?.fromMs ?? last?.atMs
+  return atMs === undefined ? end : killAt(recovery, end.node, atMs)
+}
+
+/** The next append writes the last page again, so it matters whether there are pages before that one. */
+function failedPagesIn(state: CrashState): Damage | undefined {
+  const {timeline, node, losses} = state
+  const failed = losses.has(node) ? [] : timeline.disk(node).failedWritesAt(cutOf(state, node))
+  if (failed.length === 0) return undefined
+  const pageOf = (offset: number): number => Math.floor(offset / PAGE_BYTES)
+  const fillsPage = failed.some(({operation: {at, length}}) => pageOf(at + length) > pageOf(at))
+  return {step: failed[0], form: formOf(state, failed[0], ['failed fsync', fillsPage])}
+}
+
+/** A power loss has torn the write, a full disk has cut it short, or a kill has prevented its continuation. */
+function incompleteWriteIn(state: CrashState): Damage | undefined {
+  const {timeline, node, losses} = state
+  const torn = lostSteps(state).find(({step, isTorn}) => isTorn && isWrite(step))
+  const remainder = torn && losses.get(torn.node)?.get(torn.step)
+  if (torn && remainder) {
+    const {from, to, gap, keepsSize} = remainder
+    const shape = [from === to, from > torn.step.operation.at, gap !== undefined, keepsSize && grows(torn.step)]
+    return {step: torn.step, form: formOf(state, torn.step, ['torn', ...shape])}
+  }
+  const {steps} = timeline.disk(node)
+  const cut = cutOf(state, node)
+  const last = steps.slice(0, cut).findLast(isChange)
+  if (!last || !isWrite(last) || losses.has(node)) return undefined
+  if (last.operation.isInjected) return {step: last, form: formOf(state, last, ['short'])}
+  const next = steps.at(last.index + 1)
+  const isContinued = next && isWrite(next) && next.inode === last.inode && last.index + 1 === cut
+  return isContinued ? {step: last, form: formOf(state, last, ['interrupted'])} : undefined
+}
+
+/** The first write to a file is often its header, which a recovery handles in another way than a record. */
+function formOf({timeline, atMs}: CrashState, step: Step, details: unknown[]): string {
+  const hasRecords = timeline.acknowledgements().some(one => one.atMs <= atMs)
+  return [step.site, step.operation.at > 0, hasRecords, ...details].join(' ')
+}

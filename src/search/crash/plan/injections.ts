@@ -1,0 +1,131 @@
+// Crash states that no trace contains: the program runs again, with a fault at one site.
+import {constants} from 'node:os'
+import {grows, type Step} from '../../../disk/power-loss/states/disk-history.ts'
+import type {FaultRule} from '../../../disk/tracer/control.ts'
+import type {FileOperation} from '../../../disk/tracer/records.ts'
+import {canMeetFault, isSync, pathMatcher, siteOf} from '../../../disk/tracer/sites.ts'
+import {endOf, type Injection, type Occurrence, type Timeline} from '../trace/timeline.ts'
+import type {Context} from './contexts.ts'
+import {type Actions, type Distinction, groupAt} from './each-kind.ts'
+import type {Crash, PlanOptions, TaskGroup} from './task.ts'
+
+const {EIO, ENOSPC} = constants.errno
+const NEED_SPACE = ['create', 'mkdir', 'allocate', 'mknod', 'bind', 'setxattr']
+
+type Action = Pick<FaultRule, 'action' | 'value'>
+
+/** The errors that an operation can meet. */
+export function errorsAt(source: Timeline, at: Occurrence): Injection[] {
+  return errorsFor(at.step).map(action => ({...at, source, fault: 'error', rule: ruleFor(source, at, action)}))
+}
+
+function errorsFor(step: Step): Action[] {
+  const {kind} = step.operation
+  const eio = {action: 'fail', value: EIO} as const
+  // The tracer learns that these calls have made a link or a file without a name only when they return.
+  const isKnownLater = kind === 'symlink' || (kind === 'create' && step.operation.isUnnamed)
+  if (!canMeetFault(step.operation) || isKnownLater || kind === 'sync') return []
+  if (grows(step)) return [{action: 'fill'}, eio, {action: 'fill-once'}]
+  return NEED_SPACE.includes(kind) ? [{action: 'fail', value: ENOSPC}] : [eio]
+}
+
+/** The errors at the site of these contexts. */
+export function errorGroups(timeline: Timeline, contexts: readonly Context[], distinction?: Distinction): TaskGroup[] {
+  const actions: Actions = at => errorsFor(at.step).map((_, nth) => [`${nth}`, () => errorsAt(timeline, at)[nth]])
+  const group = {kind: 'error', fault: 'error', needsCluster: true, occurrencesOf: earliestOf} as const
+  return groupAt(timeline, contexts, {...group, actions, distinction})
+}
+
+/**
+ * One required error at a site that writes or syncs. It follows an acknowledgement if the site has such an operation.
+ * An append is cut short by a full disk, because what it leaves behind is the hardest to handle.
+ */
+export function oneErrorAt(timeline: Timeline, contexts: readonly Context[]): TaskGroup[] {
+  const usable = contexts.filter(
+    ({occurrences: [{step}]}) => isWriteOrSync(step.operation) && errorsFor(step).length > 0,
+  )
+  const withRecords = usable.filter(({hasRecords}) => hasRecords)
+  const occurrences = (withRecords.length > 0 ? withRecords : usable).flatMap(one => one.occurrences)
+  if (occurrences.length === 0) return []
+  const [at] = earliestOf({occurrences})
+  const action = (): Injection => {
+    const error = grows(at.step) ? ({action: 'fill-once'} as const) : ({action: 'fail', value: EIO} as const)
+    return {...at, source: timeline, fault: 'error', rule: ruleFor(timeline, at, error), needsOneRun: true}
+  }
+  const required = [{key: `one error|${at.step.site}`, step: at.step, action}]
+  return [{kind: 'error', site: siteOf(at.step.operation), fault: 'error', timeline, required, needsCluster: true}]
+}
+
+export function isWriteOrSync(operation: Pick<FileOperation, 'kind'>): boolean {
+  return operation.kind === 'write' || isSync(operation)
+}
+
+/** The earliest occurrence needs the shortest run, and a new run is the most likely to have it. */
+export function earliestOf({occurrences}: Pick<Context, 'occurrences'>): Occurrence[] {
+  return [occurrences.reduce((a, b) => (b.step.operation.endedMs < a.step.operation.endedMs ? b : a))]
+}
+
+/** Kills each node when it reaches the site. */
+export function killsAt(source: Timeline, at: Occurrence): Injection {
+  const action = isSync(at.step.operation) ? 'kill-before' : 'kill-after'
+  return {...at, source, fault: 'all-nodes', rule: ruleFor(source, at, {action})}
+}
+
+/** The rule for a run that has reached this moment of the source. */
+export function ruleSince(injection: Injection, fromMs: number): FaultRule {
+  return injection.isOnAnyNode ? injection.rule : ruleFor(injection.source, injection, injection.rule, fromMs)
+}
+
+/** Selects the same occurrence of the step's site in a new run. */
+function ruleFor(timeline: Timeline, at: Occurrence, action: Action, fromMs = -Infinity): FaultRule {
+  const {kind, file: pattern} = siteOf(at.step.operation)
+  const skip = countedBefore(timeline, at, pattern).filter(({endedMs}) => endedMs > fromMs).length
+  return {...action, kinds: [kind], pattern, skip, times: 1}
+}
+
+/** The earlier calls that a rule for this step counts, including those that have failed by themselves. */
+function countedBefore(timeline: Timeline, {node, step}: Occurrence, pattern: string): FileOperation[] {
+  const matches = pathMatcher(pattern)
+  const failed = timeline.disk(node).failedCalls.filter(({endedMs}) => endedMs <= step.operation.endedMs)
+  return [...timeline.ownSteps(node, step.index).map(({operation}) => operation), ...failed]
+    .flatMap(asRulesSee)
+    .filter(call => call.kind === step.operation.kind && matches(call))
+}
+
+/** Rules apply before a call is made, when a symbolic link is like any link, and O_TMPFILE has created no file. */
+function asRulesSee(operation: FileOperation): FileOperation[] {
+  if (!canMeetFault(operation) || (operation.kind === 'create' && operation.isUnnamed)) return []
+  return [operation.kind === 'symlink' ? {...operation, kind: 'link', to: ''} : operation]
+}
+
+/**
+ * Whether the error of a replay has hit another call than the planned one, because the number of calls that fail by
+ * themselves differs between runs. The call that it hits is not made, so only what precedes it can show that.
+ */
+export function hasHitOtherCall(replay: Timeline, injection: Injection): boolean {
+  const {source, node, rule} = injection
+  const step = replay.ownSteps(node).find(({operation}) => operation.isInjected)
+  if (step?.operation.kind !== injection.step.operation.kind) return false
+  const hit = {...injection, step}
+  const planned = countedBefore(source, injection, rule.pattern ?? '')
+  const actual = countedBefore(replay, hit, rule.pattern ?? '')
+  const failures = (calls: FileOperation[]): number => calls.filter(({error}) => error !== 0).length
+  if (failures(planned) !== failures(actual)) return true
+  return failures(planned) > 0 && nameChangesBefore(replay, hit) < nameChangesBefore(source, injection)
+}
+
+/** Those at or below the paths of the step, which decide whether its call can succeed. */
+function nameChangesBefore(timeline: Timeline, {node, step}: Occurrence): number {
+  const own = [step.operation.path, step.operation.to].filter(Boolean)
+  const isConcerned = (path: string): boolean => own.some(one => path === one || path.startsWith(`${one}/`))
+  return timeline
+    .ownSteps(node, step.index)
+    .filter(({entries, operation: {path, to}}) => entries.length > 0 && [path, to].some(isConcerned)).length
+}
+
+/** The crashes at the end of a run in which each node was killed at a site. */
+export function crashesAfterKills(timeline: Timeline, {powerLoss, fileSystem}: PlanOptions): Crash[] {
+  const kill = endOf(timeline, timeline.injected?.node)
+  const losses = powerLoss === 'all-nodes' ? (['everything', 'data', 'prefix', 'zeros'] as const) : []
+  return [{kill}, ...losses.map(loses => ({kill, variant: {loses, fileSystem}, onAllNodes: true}))]
+}

@@ -1,0 +1,39 @@
+// Recognises the recoveries that have the same plan, which takes much less time than planning them.
+import {createHash} from 'node:crypto'
+import type {FileSystemModel} from '../../../base/contracts/power-loss.ts'
+import {partCounts} from '../../../disk/power-loss/states/changes.ts'
+import {followsLossOnXfs} from '../../../disk/power-loss/states/crash-state.ts'
+import {persistedAt} from '../../../disk/power-loss/states/loss.ts'
+import {PAGE_BYTES} from '../../../disk/power-loss/states/sparse-file.ts'
+import {grows, isChange, type Step} from '../../../disk/power-loss/states/step.ts'
+import type {Timeline} from '../trace/timeline.ts'
+import {inheritedDamageOf} from './inherited-damage.ts'
+import {recordsAtStake} from './records-at-stake.ts'
+
+/** A plan tries the first, the middle and the last part of a write, so more parts than these add no task. */
+const PARTS_MAX = 3
+
+/**
+ * The result has everything about a recovery on which the keys of its required tasks depend: its operations, the
+ * unsynced changes that it begins with, when each becomes durable, the records at stake, and the damage that it
+ * inherits. Their data and exact sizes may differ.
+ */
+export function shapeOf(recovery: Timeline, fileSystem: FileSystemModel): string {
+  const followsError = recovery.origin?.timeline.injected !== undefined
+  const isPlannedForXfs = fileSystem === 'ext4' && followsLossOnXfs(recovery)
+  const features: unknown[] = [recovery.script, followsError, isPlannedForXfs, inheritedDamageOf(recovery)]
+  for (const [node, disk] of recovery.disks) {
+    const own = recovery.ownSteps(node)
+    const first = disk.steps.length - own.length
+    const describe = (step: Step): unknown[] => {
+      const {at, length, isSynced, isMapped, isAsynchronous, isUnnamed, error} = step.operation
+      const persistedAfter = Math.max(-1, persistedAt(step, fileSystem) - first)
+      const parts = partCounts(step, fileSystem).map(([unit, count]) => `${unit} ${Math.min(count, PARTS_MAX)}`)
+      const extent = [at === 0, length > PAGE_BYTES, step.sizeBefore > 0, grows(step), isChange(step), ...parts]
+      const flags = [isSynced, isMapped, isAsynchronous, isUnnamed, error]
+      return [step.site, recovery.phaseOf(step), persistedAfter, ...extent, ...flags]
+    }
+    features.push(node, disk.unsyncedAt(first).map(describe), 'own', own.map(describe), recordsAtStake(recovery, node))
+  }
+  return createHash('sha1').update(features.join()).digest('base64')
+}

@@ -1,0 +1,119 @@
+// The parts of a plan, and what a subject supplies to make one.
+
+import type {CrashCoverage, CrashFault} from '../../../base/contracts/crash-search.ts'
+import type {FileSystemModel} from '../../../base/contracts/power-loss.ts'
+import type {NodeId} from '../../../base/ids.ts'
+import {keeping, type LostStep, withPowerLoss} from '../../../disk/power-loss/states/crash-state.ts'
+import type {Variant} from '../../../disk/power-loss/states/power-loss.ts'
+import type {Step} from '../../../disk/power-loss/states/step.ts'
+import type {Site} from '../../../disk/tracer/sites.ts'
+import type {Culprit} from '../diagnosis/causes.ts'
+import type {CrashState, Injection, Timeline} from '../trace/timeline.ts'
+
+export interface PromisedDurability {
+  /** Absent: the program promises nothing after a power loss. `one-node`: it acknowledges before its fsync. */
+  powerLoss?: 'one-node' | 'all-nodes'
+  /** It does not fsync its metadata either, so a pass needs no power loss. */
+  hasUnsyncedMetadata?: boolean
+  replicas: number
+}
+
+export interface PlanOptions extends PromisedDurability {
+  /** The search has no time for the states that can give only a warning, so they need not be planned. */
+  omitsWarnings?: boolean
+  fileSystem: FileSystemModel
+  /** With ext4: the states that only XFS allows count too. */
+  addsXfs?: boolean
+}
+
+/** A kill, and how it becomes a power loss. The survivors are chosen when it is run, around the bugs known by then. */
+export interface Crash {
+  /** Without a variant, it is checked as it is. */
+  kill: CrashState
+  variant?: Variant
+  /** All nodes lose power, and not only the one whose site is tested. */
+  onAllNodes?: boolean
+  /** How many writes follow the recovery, if more than usual. */
+  writes?: number
+  /** It follows all the work of a script, so it shows any loss that lasts. */
+  isAtEnd?: true
+  /** These nodes start in this order, and elect a leader before the others start. */
+  startsFirst?: readonly NodeId[]
+}
+
+export type Action = Crash | Injection
+
+export interface Task {
+  /** The same for equal tasks of different traces. */
+  key: string
+  /** It is made when it is due, because that can take time in proportion to the trace. */
+  action(): Action
+  suspicion?: Culprit
+  /** The operation that it is planned at. */
+  step?: Step
+  /** It is among those that fail most often, so it precedes the other required tasks. */
+  isLikelyToFail?: boolean
+}
+
+/** One fault at one site. */
+export interface Cell {
+  site: Site
+  fault: CrashFault
+}
+
+/** One kind of crash at one site of a timeline. */
+export interface TaskGroup extends Cell {
+  kind: string
+  timeline: Timeline
+  /** The tasks that a pass needs. */
+  required: readonly Task[]
+  /** Those that follow as time allows. */
+  optional?(): Iterable<Task>
+  /** It precedes all other groups, and no flag lets its first task stay open. */
+  isEssential?: boolean
+  /** In a regression test: its first task is the crash that has failed. */
+  isOwnCrash?: boolean
+  /** In a regression test: it is part of the answer to whether that crash still does harm. */
+  isOfFirstStep?: boolean
+  /** A lone node cannot show its harm, which needs other nodes or a running client. */
+  needsCluster?: boolean
+  /** Its states need a weaker file system than that of the run, so they can give only a warning. */
+  isWarning?: boolean
+  /** It has one task for each call path of its site. The optional ones precede those of other groups. */
+  isOfPairs?: true
+  /**
+   * In a run with an error: the kind of call that has failed. Many errors of one kind lead to the same handler, so a
+   * task of this group is left out once it has passed in another such run.
+   */
+  handledCall?: string
+}
+
+/** What a check belongs to. */
+export interface Purpose {
+  group?: TaskGroup
+  /** That of its item in the ledger. Absent: it is optional. */
+  key?: string
+  /** A pass in a reused process is enough. */
+  reusesProcess?: boolean
+}
+
+export interface TimelinePlan {
+  groups: TaskGroup[]
+  /** Absent: this trace does not limit the extent of the search. */
+  extent?: CrashCoverage['extent']
+}
+
+/**
+ * The operations that are known to do harm survive. A power loss that can remove nothing leaves the state of the kill.
+ */
+export function stateOf({kill, variant, onAllNodes}: Crash, isKnownToHarm: (lost: LostStep) => boolean): CrashState {
+  if (!variant) return keeping(kill, isKnownToHarm)
+  const whole = withPowerLoss(kill, variant, onAllNodes ? kill.cuts.keys() : [kill.node])
+  const state = whole && keeping(whole, isKnownToHarm)
+  return state && state.losses.size > 0 ? state : kill
+}
+
+/** A kill and the loss of everything together cover a site. */
+export function coversSite({kind}: TaskGroup): boolean {
+  return kind === 'kill' || kind === 'everything lost'
+}

@@ -1,0 +1,267 @@
+// Runs the jobs of one instance of the subject: it traces scripts, checks their crash states, and diagnoses failures.
+
+import {setImmediate} from 'node:timers/promises'
+import type {Ending} from '../../../base/contracts/work.ts'
+import {EventCheck} from '../check/event-check.ts'
+import {FullCheck, type Recoveries} from '../check/full-check.ts'
+import {StateJobs} from '../check/state-jobs.ts'
+import type {Suspect} from '../finding/finding.ts'
+import {crashBeforeStop} from '../plan/crashes.ts'
+import {confirmDamage} from '../screen/confirm.ts'
+import {Screen} from '../screen/screen.ts'
+import type {SearchState} from '../search-state.ts'
+import {SensitivityCheck} from '../sensitivity/sensitivity-check.ts'
+import {FailedByItself, isOptional, SearchTimeOver, type Subject, symptomOf, Untraceable} from '../subject.ts'
+import {type CrashState, MAIN_SCRIPT, type Timeline} from '../trace/timeline.ts'
+import {type ClaimedJob, type Job, type JobSource, Jobs} from './jobs.ts'
+import {restartKey, traceKey} from './ledger.ts'
+import {type Activity, isUrgent, type Priority} from './schedule.ts'
+
+export class Worker {
+  readonly #subject: Subject
+  readonly #search: SearchState
+  readonly #jobs: Jobs
+  readonly #full: FullCheck
+  readonly #screen: Screen | undefined
+  readonly #states: StateJobs
+  readonly #events: EventCheck
+  readonly #sensitivity: SensitivityCheck
+  /** This worker's trace of each script. It is undefined if the script could not be traced. */
+  readonly #timelines = new Map<string, Timeline | undefined>()
+  /** Suspects for which the time has run out. */
+  readonly #abandoned = new Set<Suspect>()
+  /** The required jobs that a reused process may have helped to close. */
+  readonly #doneWithReuse: Array<{source: JobSource; job: Job}> = []
+
+  constructor(subject: Subject, search: SearchState) {
+    this.#subject = subject
+    this.#search = search
+    this.#jobs = new Jobs(search)
+    const recoveries: Recoveries = {
+      wants: (...args) => this.#states.wants(...args),
+      add: (recovery, isRequired) => this.#states.add(recovery, isRequired),
+    }
+    this.#full = new FullCheck(subject, search, recoveries, state => this.#passesAlone(state))
+    const cluster = {subject, search, full: this.#full, timelineOf: (script: string) => this.#timelineOf(script, false)}
+    const alone = search.plan.checks.usesLoneNodes ? subject.alone : undefined
+    const screen = alone && new Screen(alone, search, (...damage) => confirmDamage(cluster, ...damage))
+    this.#screen = screen
+    this.#states = new StateJobs(search, this.#jobs, this.#full, screen)
+    this.#events = new EventCheck(subject, search, this.#jobs, this.#full, screen)
+    this.#sensitivity = new SensitivityCheck(subject, search, this.#jobs, screen)
+    search.shared.reuse.onDistrust(() => this.#repeatJobsDoneWithReuse())
+    for (const script of search.plan.work.scripts) {
+      const isRequired = !isOptional(script)
+      const jobs = [{key: traceKey(script.name), run: () => this.#trace(script.name, isRequired)}]
+      this.#jobs.add({
+        priority: isRequired ? 'broad' : 'optional',
+        activity: 'trace',
+        categories: [],
+        traces: true,
+        jobs,
+      })
+    }
+  }
+
+  /** Takes the first trace of the search, and checks the restart after it. `onPlanned`: other workers can start. */
+  async begin(timeline: Timeline, onPlanned?: () => void): Promise<void> {
+    if (timeline.event) this.#events.addSelected(timeline)
+    if (timeline.event?.failed) return
+    this.#timelines.set(timeline.script, timeline)
+    await this.#add(timeline, true)
+    const key = restartKey(timeline.script)
+    this.#search.ledger.require(key, {kind: 'state', name: 'the restart after a clean stop'})
+    this.#search.ledger.claim(key)
+    onPlanned?.()
+    this.#search.ledger.end(key, await this.#full.tryCleanRestart(timeline, key))
+  }
+
+  async run(): Promise<void> {
+    const search = this.#search
+    search.pool.join()
+    try {
+      while (!search.isOver) {
+        await search.pool.admission.enter()
+        let next: ClaimedJob | undefined
+        try {
+          do {
+            next = this.#nextJob()
+            if (next) await this.#perform(next.source, next.job)
+          } while (next && isUrgent(next.source.priority))
+        } finally {
+          search.pool.admission.leave()
+        }
+        if (!next && !(await search.pool.waitForWork())) return
+      }
+    } finally {
+      search.pool.leave()
+    }
+  }
+
+  #nextJob(): ClaimedJob | undefined {
+    const {plan, pool, isOver} = this.#search
+    // The other workers would take the CPU from a diagnosis that is about to end the search.
+    if (isOver || (plan.failures.endsAtFirstFailure && pool.diagnoses.size > 0)) return undefined
+    // While the workers take turns, the CPUs are the limit, and a further trace would only add to their load.
+    if (pool.concurrency < pool.size) return this.#jobs.next(this.#diagnosis())
+    return this.#jobs.next([...this.#diagnosis(), ...this.#traceToShare()]) ?? this.#jobs.next(this.#traceToHelp())
+  }
+
+  async #passesAlone(state: CrashState): Promise<boolean> {
+    return this.#screen?.showsWrites === true && (await this.#screen.resultOf(state)) === 'pass'
+  }
+
+  /** A turn lasts until one job of its source has run the program. */
+  async #perform(source: JobSource, first: Job): Promise<void> {
+    const {budget, ledger, pool, results} = this.#search
+    const beganMs = budget.elapsedMs
+    const startsBefore = this.#starts
+    pool.beginTurn(source.activity, source.categories)
+    for (let job: Job | undefined = first; job; ) {
+      await this.#runJob(source, job)
+      // Many jobs in a row may have nothing to check, and timers must still run.
+      await setImmediate()
+      job = this.#starts === startsBefore && !this.#search.isOver ? this.#jobs.nextOf(source) : undefined
+    }
+    if (ledger.pending === 0) {
+      budget.requiredDoneMs ??= budget.elapsedMs
+      results.counts.screenedUntilDone ??= results.counts.screened
+    }
+    pool.endTurn(source.activity, budget.elapsedMs - beganMs)
+  }
+
+  async #runJob(source: JobSource, job: Job): Promise<void> {
+    const {ledger, shared} = this.#search
+    const mayReuse = this.#subject.stopReusedProcesses && source.group && shared.reuse.isTrusted
+    const ending = await job.run()
+    if (!ending || source.claimed !== 'in the ledger') return
+    ledger.end(job.key, ending)
+    if (!mayReuse) return
+    this.#doneWithReuse.push({source, job})
+    if (shared.reuse.arePassesWithdrawn) this.#repeatJobsDoneWithReuse()
+  }
+
+  #repeatJobsDoneWithReuse(): void {
+    for (const {source, job} of this.#doneWithReuse.splice(0)) {
+      this.#search.ledger.reopen(job.key)
+      this.#jobs.add({
+        priority: source.priority,
+        activity: source.activity,
+        categories: [],
+        group: source.group,
+        jobs: [job],
+      })
+    }
+  }
+
+  get #starts(): number {
+    return this.#full.starts + (this.#screen?.starts ?? 0)
+  }
+
+  async #trace(script: string, isRequired: boolean): Promise<Ending> {
+    const timeline = await this.#timelineOf(script, isRequired)
+    if (timeline) return {result: 'pass'}
+    const detail = this.#search.traces.untraceable.get(script)
+    return {result: 'open', reason: detail === undefined ? 'out of time' : 'inexact trace', detail}
+  }
+
+  /** Only the first trace of a required script adds required work. Another one can help with it. */
+  async #timelineOf(script: string, isRequired: boolean): Promise<Timeline | undefined> {
+    const {budget, ledger, traces} = this.#search
+    if (this.#timelines.has(script) && !isRequired) return this.#timelines.get(script)
+    this.#timelines.set(script, undefined)
+    const timeline = await budget.traces
+      .time(() => this.#subject.trace(script, budget.isOver))
+      .catch(error => {
+        if (error instanceof SearchTimeOver) return undefined
+        if (!(error instanceof Untraceable)) throw error
+        traces.addUntraceable(script, error.message)
+        const ending = {result: 'open', reason: 'no verdict', detail: error.message} as const
+        if (error instanceof FailedByItself) ledger.note(`failed ${script}`, {kind: 'trace', name: script}, ending)
+        return undefined
+      })
+    if (!timeline) return undefined
+    this.#timelines.set(script, timeline)
+    await this.#add(timeline, isRequired)
+    const jobs = [{key: restartKey(script), run: () => this.#full.tryCleanRestart(timeline)}]
+    if (script !== MAIN_SCRIPT) this.#jobs.add({priority: 'optional', activity: 'check', categories: ['restart'], jobs})
+    return timeline
+  }
+
+  async #add(timeline: Timeline, isRequired: boolean): Promise<void> {
+    const {ledger, options, plan} = this.#search
+    const {script, whyPartial} = timeline
+    this.#search.traces.add(timeline)
+    if (whyPartial !== undefined && isRequired)
+      ledger.note(
+        `rest of ${script}`,
+        {kind: 'trace', name: script},
+        {result: 'open', reason: 'inexact trace', detail: whyPartial},
+      )
+    await this.#states.add(timeline, isRequired)
+    if (!plan.work.coversProgram) return
+    if (isRequired) this.#sensitivity.add(timeline, script === MAIN_SCRIPT)
+    // Harm that lasts is the same after every later crash, so only the workload's own check shows it.
+    const key = `end of ${script}`
+    const isEssential = script === MAIN_SCRIPT || undefined
+    if (isRequired) ledger.require(key, {kind: 'state', name: `the end of the script ${script}`, isEssential})
+    else if (script === MAIN_SCRIPT) return
+    const run = () => this.#full.check(crashBeforeStop(timeline, options), {key: isRequired ? key : undefined})
+    this.#jobs.add({
+      priority: isRequired ? 'first' : 'optional',
+      activity: 'check',
+      categories: ['end'],
+      jobs: [{key, run}],
+    })
+  }
+
+  /** A trace of its own lets this worker share the states of a script, if enough of them are left. */
+  #traceToShare(): JobSource[] {
+    const {budget, ledger, plan, timeLeft} = this.#search
+    const {firstScript} = plan.work
+    const sharesAll = plan.workers.sharedScripts === 'all'
+    const script = [firstScript, ...(sharesAll ? timeLeft.scripts : [])].find(one => !this.#timelines.has(one))
+    if (script === undefined) return []
+    const isWorthIt = (sharesAll && script === firstScript) || timeLeft.isWorthTracing(script)
+    const isRequired = ledger.pending > 0
+    if ((isRequired && !isWorthIt) || !budget.allows(isRequired ? 'required' : 'optional', {traces: true})) return []
+    return [ownJob(isRequired ? 'later' : 'optional', 'trace', () => this.#timelineOf(script, false))]
+  }
+
+  /** Otherwise this worker would be idle while another one does all the work of a script alone. */
+  #traceToHelp(): JobSource[] {
+    const {budget, timeLeft} = this.#search
+    const [script] = [...timeLeft.scripts]
+      .filter(one => !this.#timelines.has(one) && timeLeft.isWorthTracing(one))
+      .sort((a, b) => timeLeft.ofScript(b) - timeLeft.ofScript(a))
+    if (script === undefined || !budget.allows('required', {traces: true})) return []
+    return [ownJob('later', 'trace', () => this.#timelineOf(script, false))]
+  }
+
+  /** A new symptom comes first, and then the state that has lost the least. */
+  #diagnosis(): JobSource[] {
+    const {findings, pool, budget} = this.#search
+    if (!budget.canDiagnose) return []
+    const isNew = (one: Suspect): boolean => !one.group?.isWarning && !findings.hasSymptomOf(one)
+    const sizeOf = ({state}: Suspect): number => [...state.losses.values()].reduce((sum, loss) => sum + loss.size, 0)
+    const [suspect] = [...findings.suspects]
+      .filter(one => one.subject === this.#subject && !this.#abandoned.has(one) && !pool.diagnoses.has(symptomOf(one)))
+      .filter(one => budget.allows('required') || !findings.hasSymptomOf(one))
+      .sort((a, b) => Number(isNew(b)) - Number(isNew(a)) || sizeOf(a) - sizeOf(b))
+    if (!suspect) return []
+    const diagnose = async (): Promise<void> => {
+      pool.diagnoses.add(symptomOf(suspect))
+      const isDone = await this.#full.diagnose(suspect).finally(() => pool.diagnoses.delete(symptomOf(suspect)))
+      if (!isDone) this.#abandoned.add(suspect)
+    }
+    return [ownJob(isNew(suspect) ? 'first' : 'required', 'diagnosis', diagnose)]
+  }
+}
+
+/** Returns the source of one job that no other worker can do, and that has no item in the ledger. */
+function ownJob(priority: Priority, activity: Activity, work: () => Promise<unknown>): JobSource {
+  const run = async (): Promise<undefined> => {
+    await work()
+  }
+  return {priority, activity, categories: [], claimed: 'nowhere', jobs: [{key: activity, run}].values()}
+}

@@ -1,0 +1,82 @@
+// Describes an adapter, and a failed conversation with it, for the folder of a finding.
+
+import type {CrashAdapter} from '../../../../base/contracts/crash-search.ts'
+import {shellWord} from '../../../../base/shell-word.ts'
+import type {Program} from '../../subject.ts'
+import {NODE} from '../directory/command-timeline.ts'
+import {withRelativePrograms} from '../directory/portable.ts'
+import {shownCommand, summaryOf} from '../directory/program.ts'
+import {TEMPORARY, WORK} from '../directory/traced-directory.ts'
+import {type Call, isRead, requestText, responseText} from './protocol.ts'
+
+const HISTORY = 'history.txt'
+const REQUESTS = 'requests.txt'
+const RESPONSE = 'response.txt'
+
+const INSTRUCTIONS = `The adapter is a small program that makes one call to the library for each line of its input. Run \`start.sh\` from the directory in which the adapter's command works. It sends the requests to a copy of the store, without chronik, and exits 1 if the last response is as wrong as before. It injects no error, so it may not repeat a panic that follows one.
+
+| File | Contents |
+|---|---|
+| \`n${NODE}/${WORK}/\` | The store's directory after the crash |
+| \`${HISTORY}\` | The requests and responses before and after the crash |
+| \`${REQUESTS}\` | The requests after the crash, up to the one that shows the bug |
+| \`n${NODE}.log\` | What the program printed besides its responses |`
+
+export function programOfAdapter(adapter: CrashAdapter): Program {
+  const command = shownCommand(adapter)
+  return {
+    summary: summaryOf(adapter),
+    files: {'start.sh': startScript(command.adapter)},
+    instructions: INSTRUCTIONS,
+    nodes: 1,
+    command: withRelativePrograms(command, process.cwd()),
+  }
+}
+
+/** `failed`: the last of `calls` that matters. */
+export function evidenceOf(
+  earlier: readonly Call[],
+  calls: readonly Call[],
+  failed = calls[calls.length - 1],
+): Record<string, string> {
+  const sent = calls.filter(({number}) => number <= failed.number)
+  const lineOf = (call: Call): string => `${String(call.number).padStart(4)}  ${exchangeText(call)}\n`
+  const {response} = failed
+  // An error's message may name the directory, which differs in each run.
+  const last = response?.is === 'ok' ? ['ok', ...response.words].join(' ').trimEnd() : (response?.is ?? '')
+  return {
+    [HISTORY]: [...earlier.map(lineOf), earlier.length > 0 ? '----  crash\n' : '', ...sent.map(lineOf)].join(''),
+    [REQUESTS]: sent.map(({request}) => `${request.join(' ')}\n`).join(''),
+    [RESPONSE]: `${Buffer.from(last)
+      .toString()
+      .replace(/[^ -~]+/g, '')}\n`,
+  }
+}
+
+/** The calls that precede the failed one, without reads, and then that one. */
+export function linesUntil(failed: Call, calls: readonly Call[]): string[] {
+  return [...calls.filter(({number, request}) => number < failed.number && !isRead(request)), failed].map(exchangeText)
+}
+
+function exchangeText({request, response}: Call): string {
+  return `${requestText(request)} -> ${response ? responseText(response) : 'no response'}`
+}
+
+function startScript(adapter: string): string {
+  return `#!/bin/sh
+# Sends ${REQUESTS} to the adapter, on a copy of the store. Exits 1 if the last response equals ${RESPONSE}.
+set -eu
+export LC_ALL=C
+here=$(cd "$(dirname "$0")" && pwd)
+work=$(mktemp -d)
+trap 'rm -rf "$work"' EXIT
+trap 'exit 130' INT TERM
+cp -a "$here/n${NODE}/." "$work"
+sed "s|^open$|open $work/${WORK}|" "$here/${REQUESTS}" |
+  TMPDIR="$work/${TEMPORARY}" /bin/sh -c ${shellWord(adapter)} >"$work/output" || true
+last=$(tr -cd ' -~\\n' <"$work/output" | grep -E '^(ok|error|unsupported)( |$)' | sed -n "$(($(wc -l <"$here/${REQUESTS}")))p")
+echo "request:  $(tail -n 1 "$here/${REQUESTS}" | cut -c 1-200)"
+echo "response: $(printf '%s\\n' "\${last:-none}" | cut -c 1-200)"
+[ "$(printf '%s\\n' "$last" | sed 's/^error .*/error/; s/ *$//')" != "$(cat "$here/${RESPONSE}")" ]
+`
+}

@@ -1,0 +1,48 @@
+// Checks the term and vote of the crashed node, before its peers can tell it the term again.
+import type {NodeId} from '../../../../base/ids.ts'
+import {describeForgotten, type HardState} from '../../../../checks/terms.ts'
+import {diskReaderOf} from '../../../../engines/disk-reader.ts'
+import {contractOf, engineOf} from '../../../../engines/index.ts'
+import {permissionsAfter} from './crash-faults.ts'
+import {type Session, Violated} from './session.ts'
+
+/** Some programs respond only with a quorum. After `first` lone starts in vain, one recovery in `every` has one. */
+const LONE_STARTS = {first: 3, every: 10}
+const LONE_RESPONSE_MS = 1_500
+
+export async function checkTerm(session: Session): Promise<void> {
+  const {terms, origin} = session.timeline
+  const binding = origin && terms.latestOf(origin.node)
+  const {rules} = contractOf(session.cluster.lab.snapshot())
+  // A broker with an ISR becomes ready only when the controllers have a quorum.
+  if (!binding || rules.acksFromIsr) return
+  const {node} = binding
+  // The screen reads the disks of the other scripts.
+  const stored = origin.timeline.event && (await storedState(session, node))
+  const state = (await reportedAlone(session, node)) ?? stored
+  const forgotten = state && describeForgotten(binding, state, rules)
+  if (forgotten && !permissionsAfter(session.timeline, session.options.about).mayForgetVote(node, binding.atMs))
+    throw new Violated('forgotten-vote', forgotten, {nodes: [node]})
+}
+
+async function reportedAlone(session: Session, node: NodeId): Promise<HardState | undefined> {
+  const {cluster} = session
+  const earlier = cluster.recoveriesWithoutTerm++
+  if (earlier >= LONE_STARTS.first && earlier % LONE_STARTS.every !== 0) return undefined
+  await session.start([node])
+  const state = await cluster.lab.seen(seen => seen.of(node), {withinMs: LONE_RESPONSE_MS})
+  if (state) cluster.recoveriesWithoutTerm = -Infinity
+  return state
+}
+
+async function storedState({cluster}: Session, node: NodeId): Promise<HardState | undefined> {
+  const read = diskReaderOf(await engineOf(cluster.lab.snapshot()))
+  const [{dataDir}] = cluster.nodes.filter(({id}) => id === node)
+  try {
+    const stored = read?.(dataDir)[0].hardState
+    return stored && {term: stored.term, vote: stored.voteId === undefined ? stored.vote : undefined}
+  } catch {
+    // Whether the program can use a disk that its reader cannot decode shows at its start.
+    return undefined
+  }
+}

@@ -1,0 +1,285 @@
+// Gives each bug one verdict and one folder, and the search its summary.
+
+import {join} from 'node:path'
+import type {AcceptedList, RestartSignature} from '../../../base/contracts/accepted-findings.ts'
+import {
+  FINDINGS_DIR,
+  type RestartCase,
+  type RestartCounts,
+  type ServerPlan,
+} from '../../../base/contracts/restart-case.ts'
+import type {WorkItem} from '../../../base/contracts/work.ts'
+import {
+  appendToFindingFile,
+  BUG_REPORT,
+  regressionTestOf,
+  writeFindingFile,
+} from '../../../base/io/node/finding-files.ts'
+import {codeBlock, markdownDocument, text} from '../../../base/markdown-text.ts'
+import {formatCount} from '../../../base/units.ts'
+import {withAcceptance} from '../../../checks/accepted-findings.ts'
+import {conclude} from '../../../checks/conclusion.ts'
+import {fail, type Judgement, labelled, pass, unknown, type VerdictLine} from '../../../checks/verdict.ts'
+import {kindsIn} from '../accepted-cases.ts'
+import type {Batches, BatchResult} from '../batch.ts'
+import {kindOf} from '../differences.ts'
+import {type Diagnosis, type Evidence, kindOfExit, kindsOf, type Repeated, type Suspect} from '../investigation.ts'
+import type {Exit} from '../server.ts'
+import type {Trigger} from '../triggers.ts'
+import {describeCalls, describeEvidence, describeServer, titleOf} from './describe.ts'
+import {scriptOf, whyNoScript} from './script.ts'
+
+const EXPECTED = 'no difference'
+
+export interface ReportingHost {
+  runDir: string
+  /** Absent: until the required work is done. */
+  forMs?: number
+  accepted?: AcceptedList
+  note(text: string): void
+  judged(title: string, judgement: Judgement): void
+  /** The command that runs this lab with the run's engine. */
+  rerun(lab: string): string
+}
+
+type Found = Extract<Diagnosis, {result: 'finding'}>
+
+export class Reporter {
+  readonly #batches: Batches
+  readonly #host: ReportingHost
+  readonly #findings: Array<{kind: string; triggers: Trigger[]; dir: string; wrongField?: string}> = []
+  /** The accepted findings that have a verdict. */
+  readonly #shown = new Set<RestartSignature>()
+
+  constructor(batches: Batches, host: ReportingHost) {
+    this.#batches = batches
+    this.#host = host
+  }
+
+  get count(): number {
+    return this.#findings.length
+  }
+
+  async report(kind: string, {repeated, isShrunk, needsRestart}: Found, trigger: Trigger): Promise<void> {
+    // With a list, each case needs an entry of its own, so it needs a verdict too.
+    const wrongField = this.#host.accepted ? undefined : wrongFieldIn(repeated)
+    const same = this.#findings.find(
+      one =>
+        one.kind === kind &&
+        (one.triggers.some(other => other.resembles(trigger)) || (wrongField && one.wrongField === wrongField)),
+    )
+    if (same) {
+      same.triggers.push(trigger)
+      return this.#append(join(same.dir, BUG_REPORT), describeCase('A similar case', repeated.case, repeated))
+    }
+    const name = `restart-${this.#findings.length + 1}`
+    const dir = join(FINDINGS_DIR, name)
+    this.#findings.push({kind, triggers: [trigger], dir, wrongField})
+    const lab = join(this.#host.runDir, regressionTestOf(dir))
+    const rerun = this.#host.rerun(lab)
+    const control = needsRestart ? 'and in none without a restart' : 'and also without a restart'
+    const repeats = `it shows in ${repeated.failed} of ${repeated.tried} copies on a fresh server, ${control}${isShrunk ? '' : '; it is not fully shrunk'}`
+    this.#append(join(dir, BUG_REPORT), [
+      ...describeCase(`Failed: ${titleOf(repeated.case, repeated)}`, repeated.case, repeated),
+      `${text(`Checked again: ${repeats}.`)} This test passes once the bug is fixed:`,
+      codeBlock([rerun]),
+    ])
+    writeFindingFile(lab, labSource(name, repeated.case))
+    const script = await this.#writeScript(join(this.#host.runDir, dir), repeated)
+    const lines = [...labelled('state', [repeats]), ...labelled('script', [script]), ...labelled('see', [rerun])]
+    this.#fail(kind, repeated, lines, dir, {differences: kindsIn(repeated), case: repeated.case})
+  }
+
+  /** The verdict on the case of an entry in the list of accepted findings. Undefined: it has none. */
+  judgeListed(entry: RestartSignature, {runs, exit, compared}: BatchResult): Judgement | undefined {
+    const failed = runs.filter(run => run.failure)
+    const differences = [...new Set([{exit}, ...failed.map(run => ({run}))].flatMap(kindsIn))]
+    const signature = {differences, case: entry.case}
+    if (differences.length > 0) {
+      const repeats = {failed: failed.length || runs.length, tried: runs.length}
+      this.#shown.add(entry)
+      return this.#fail(
+        differences[0],
+        {run: failed[0] ?? runs[0], exit, case: entry.case, ...repeats},
+        [],
+        undefined,
+        signature,
+      )
+    }
+    if (runs.some(run => run.unknown) || !compared.some(each => each.hasState)) return undefined
+    const passed = {...pass({expected: EXPECTED, seen: EXPECTED}), signature}
+    this.#host.judged('the case of an accepted finding passes', passed)
+    return passed
+  }
+
+  /** The search has found it, which matters if its own case has passed by chance. */
+  foundAccepted(entry: RestartSignature, kind: string, repeated: Repeated): void {
+    if (this.#shown.has(entry)) return
+    this.#shown.add(entry)
+    this.#fail(kind, repeated, [], undefined, {differences: kindsIn(repeated), case: entry.case})
+  }
+
+  /** A crash is a failure even if its cause is unknown. */
+  unshrunkCrash(kind: string, exit: Exit, plan: ServerPlan): void {
+    if (this.#findings.some(one => one.kind === kind)) return
+    this.#findings.push({kind, triggers: [], dir: FINDINGS_DIR})
+    const lines = labelled('state', ['no single sequence was shown to cause it'])
+    this.#fail(kind, {exit, case: {...plan, steps: []}, failed: 1, tried: 1}, lines)
+  }
+
+  undecided({kind, plan, seen}: Suspect): void {
+    this.#append(join(FINDINGS_DIR, 'undecided.md'), describeCase(kind, plan, seen))
+  }
+
+  dismissed(kind: string, repeated: Repeated): void {
+    this.#append(join(FINDINGS_DIR, 'without-restart.md'), describeCase(kind, repeated.case, repeated))
+  }
+
+  summarise(work: WorkItem[], counts: RestartCounts): void {
+    const {result, open, isPartial} = conclude(work, {hasTimeLimit: this.#host.forMs !== undefined})
+    const seen = describeCounts(counts)
+    if (result === 'pass') this.#host.note(seen)
+    const because = open
+      .map(({name, detail}) => `${name}: ${detail}`)
+      .slice(0, 4)
+      .join('; ')
+    const hasUndecided = open.some(({kind}) => kind === 'difference')
+    const lines = labelled('see', hasUndecided ? [join(this.#host.runDir, FINDINGS_DIR, 'undecided.md')] : [])
+    const parts = {expected: 'the required comparisons', seen, lines}
+    const judgement =
+      result === 'pass' ? pass(parts) : {...unknown({...parts, because}), ...(isPartial && {partial: true as const})}
+    this.#host.judged('enough sequences were compared', {...judgement, work, restartCounts: counts})
+  }
+
+  /** A case passes only if every copy was compared to its end, and had a state. */
+  judgeCase(one: RestartCase, {runs, exit, compared}: BatchResult): void {
+    const failed = runs.filter(run => run.failure)
+    const [run = runs[0]] = failed
+    const kind = exit ? kindOfExit(exit) : run.failure && kindsOf(run.failure)[0]
+    if (kind !== undefined) {
+      this.#fail(
+        kind,
+        {run, exit, case: one, failed: failed.length || runs.length, tried: runs.length},
+        [],
+        undefined,
+        {differences: kindsIn({run, exit}), case: one},
+      )
+      return
+    }
+    const because =
+      runs.find(each => each.unknown)?.unknown ??
+      (compared.some(each => each.hasState) ? undefined : 'the calls left no state to compare')
+    const parts = {expected: EXPECTED, seen: EXPECTED, lines: labelled('calls', describeCalls(one, run))}
+    this.#host.judged(
+      titleOf(one, {}),
+      because === undefined ? pass(parts) : unknown({...parts, seen: 'no comparison', because}),
+    )
+  }
+
+  #fail(
+    kind: string,
+    repeated: Omit<Repeated, 'restartMs'>,
+    more: VerdictLine[],
+    dir?: string,
+    signature?: RestartSignature,
+  ): Judgement {
+    const {case: one, run, failed, tried} = repeated
+    const [seen, ...rest] = describeEvidence(repeated)
+    const lines = [
+      ...labelled('also', rest),
+      ...labelled('server', [describeServer(one)]),
+      ...labelled('calls', run ? describeCalls(one, run) : []),
+      ...more,
+    ]
+    const restart = {...one, kind, differences: run?.failure?.differences ?? [], repeats: {failed, tried}, dir}
+    const judgement = withAcceptance(
+      {...fail({expected: EXPECTED, seen, lines}), restart},
+      signature,
+      this.#host.accepted,
+    )
+    this.#host.judged(titleOf(one, repeated), judgement)
+    return judgement
+  }
+
+  /** The empty line at the end separates these paragraphs from the next case in the file. */
+  #append(file: string, paragraphs: readonly string[]): void {
+    appendToFindingFile(join(this.#host.runDir, file), `${markdownDocument(paragraphs)}\n`)
+  }
+
+  /** Runs the case alone once more, for the nodes' output and launch. Returns how to run the script, or why not. */
+  async #writeScript(dir: string, {case: one, run}: Repeated): Promise<string> {
+    const {script} = this.#batches.servers.calls
+    const whyNot = run && whyNoScript(script, one, run)
+    const path = join(dir, 'repeat.mjs')
+    try {
+      await this.#batches.run(one, () => [one], {
+        async inspect(server) {
+          for (const [at, output] of server.output().entries()) writeFindingFile(join(dir, `n${at + 1}.log`), output)
+          if (script && run && whyNot === undefined)
+            writeFindingFile(path, scriptOf(script, one, run, await server.export(dir)))
+        },
+      })
+    } catch {
+      // The verdict must not be lost.
+      return 'none, because the search ended first'
+    }
+    return whyNot === undefined ? `node ${path}` : `none, because ${whyNot}`
+  }
+}
+
+/** The paragraphs of one case in a Markdown file. */
+function describeCase(heading: string, plan: ServerPlan, evidence: Evidence): string[] {
+  const calls = evidence.run ? [codeBlock(describeCalls(plan, evidence.run))] : []
+  return [`# ${text(heading)}`, text(`On ${describeServer(plan)}:`), ...calls, codeBlock(describeEvidence(evidence))]
+}
+
+/**
+ * Describes a case in which one field, and nothing else, gets another value. Different calls that lead to the same
+ * wrong field have met the same code. That is not so for a number, because a count changes with any lost object.
+ */
+function wrongFieldIn({run, case: {restarts}}: Repeated): string | undefined {
+  const {differences = [], round = 0, across} = run?.failure ?? {}
+  const kinds = new Set(differences.map(kindOf))
+  const hasOtherValue = differences.every(({before, after}) => typeof before === 'string' && typeof after === 'string')
+  return kinds.size === 1 && hasOtherValue ? [...kinds, across, restarts[round]].join('|') : undefined
+}
+
+function describeCounts({
+  sequences,
+  calls,
+  refused,
+  comparisons,
+  unknown: unsure,
+  ignored,
+  changeByThemselves,
+}: RestartCounts): string {
+  const counts = {
+    sequences,
+    calls,
+    refused,
+    comparisons,
+    'sequences unknown': unsure,
+    'change without a restart': changeByThemselves,
+    'fields ignored': ignored.reduce((sum, {count}) => sum + count, 0),
+  }
+  return Object.entries(counts)
+    .flatMap(([name, count]) => (count > 0 || name === 'sequences' ? `${formatCount(count)} ${name}` : []))
+    .join(', ')
+}
+
+function labSource(name: string, {steps, ...server}: RestartCase): string {
+  const fields = Object.entries(server).flatMap(([key, value]) =>
+    value === undefined ? [] : `      ${key}: ${JSON.stringify(value)},\n`,
+  )
+  return `import {lab} from 'chronik/lab'
+
+export default lab(
+  {name: '${name}', proves: 'A restart after these calls changes nothing.', needs: ['generated-calls'], damages: true},
+  ({restarts}) =>
+    restarts.check({
+${fields.join('')}      steps: [
+${steps.map(step => `        ${JSON.stringify(step)},\n`).join('')}      ],
+    }),
+)
+`
+}

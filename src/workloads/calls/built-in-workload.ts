@@ -1,0 +1,18 @@
+import type {WorkloadName} from '../../base/contracts/workload-names.ts'
+import type {KafkaCluster} from '../../protocol/client/metadata.ts'
+import type {WorkloadClient, WorkloadDefinition} from './definition.ts'
+
+/** For each API: its key, and the first and last version that a client can use. */
+export type KafkaApis = Record<string, readonly [key: number, first: number, last: number]>
+
+export interface BuiltInWorkload<Client extends WorkloadClient> extends WorkloadDefinition<Client> {
+  name: WorkloadName
+  /** The condition under which its check passes, in Markdown, for docs/checks.md. */
+  description: string
+  /** The methods that an engine's client must have. */
+  required: ReadonlyArray<keyof Client & string>
+  /** The methods that change the broker's state every few seconds. `explore` injects faults right after them. */
+  updates: ReadonlyArray<keyof Client & string>
+  /** Its client for every broker that supports these APIs of Kafka's protocol. */
+  kafka?: {apis: KafkaApis; client(cluster: KafkaCluster): Client}
+}
