@@ -7,7 +7,7 @@ import {install, root} from './setup.mjs'
 
 process.exitCode = install()
 if (!process.exitCode) {
-  const main = join(root, 'test', 'embedded', 'raft', 'conformance', 'main.ts')
+  const main = join(root, 'test', 'broker', 'raft', 'conformance', 'main.ts')
   const tsx = join(root, 'node_modules', 'tsx', 'dist', 'loader.mjs')
   const done = spawnSync(process.execPath, ['--import', tsx, main, ...process.argv.slice(2)], {stdio: 'inherit'})
   process.exitCode = done.status ?? 1

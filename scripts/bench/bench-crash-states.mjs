@@ -20,7 +20,7 @@ const TRACE_STEP = 'file operations traced'
 const SEARCH_STEP = 'a crash at each of them'
 const PLAN_STEPS = 20_000
 const SUBJECTS = {
-  store: {name: 'The small store', engine: 'test/engines/store/engine.ts'},
+  store: {name: 'The small store', engine: 'test/servers/store/engine.ts'},
   nats: {name: 'NATS'},
   etcd: {name: 'etcd'},
   kafka: {name: 'Kafka'},

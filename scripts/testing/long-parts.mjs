@@ -12,34 +12,34 @@
  * @property {number} [workers] How many files run at once, where tests mostly wait. By default, one for each core.
  */
 
-const END_TO_END = /^test\/e2e\//
-const GUIDES = /^test\/e2e\/(guides|explore)\.test/
-const USER_PROGRAMS = /^test\/e2e\/(adapter-new|engine-.*|smallest-engine)\.test/
-const SERVICES = /^test\/e2e\/(app|languages|testing)\.test/
+const END_TO_END = /\.e2e\.test\.ts$/
+const GUIDES = /\/(guides|explore)\.e2e\.test/
+const USER_PROGRAMS = /\/(adapter-new|engine-.*|smallest-engine)\.e2e\.test/
+const SERVICES = /\/(app|languages|testing)\.e2e\.test/
 
 /** @type {Record<string, Part>} The parts of `npm run test:long`. */
 export const PARTS = {
   sweeps: {
     about: 'more seeds, crash images and corrupt inputs, and the planted bugs of the simulator',
     minutes: 5,
-    files: ['test/embedded/sim/self-test.test.ts', 'test/mutants/trial.test.ts'],
+    files: ['test/broker/sim/self-test.long.test.ts', 'test/broker/mutants/trial.long.test.ts'],
     repeats: [
-      'test/embedded/broker/kafka/consumer-groups.test.ts',
-      'test/embedded/broker/kafka/fuzz.test.ts',
-      'test/embedded/broker/kafka/mixed-groups.test.ts',
-      'test/embedded/sim/many-seeds.test.ts',
-      'test/embedded/sim/schedule-file.test.ts',
-      'test/embedded/wal/crash-images.test.ts',
-      'test/embedded/wal/rules.test.ts',
-      'test/fuzz/decoders.test.ts',
-      'test/fuzz/wal-images.test.ts',
-      'test/inspect/hostile.test.ts',
-      'test/crash/shape.test.ts',
-      'test/crash/tracer/stacks.test.ts',
+      'test/broker/server/kafka/consumer-groups.test.ts',
+      'test/broker/server/kafka/fuzz.test.ts',
+      'test/broker/server/kafka/mixed-groups.test.ts',
+      'test/broker/sim/many-seeds.test.ts',
+      'test/broker/sim/schedule-file.test.ts',
+      'test/broker/wal/crash-images.test.ts',
+      'test/broker/wal/rules.e2e.test.ts',
+      'test/protocol/fuzz.test.ts',
+      'test/broker/wal/fuzz.test.ts',
+      'test/engines/wal/hostile.test.ts',
+      'test/search/crash/shape.test.ts',
+      'test/disk/tracer/stacks.e2e.test.ts',
       'test/report/loss-is-reported.test.ts',
-      'test/source-lines/damaged-binaries.test.ts',
-      'test/supervisor/files/lock.test.ts',
-      'test/tui/lines.test.ts',
+      'test/disk/source-lines/damaged-binaries.test.ts',
+      'test/cluster/supervisor/files/lock.test.ts',
+      'test/cli/tui/lines.test.ts',
     ],
   },
   modules: {
@@ -71,91 +71,106 @@ export const PARTS = {
   'raft-mistakes': {
     about: "rapid faults and Raft's events find the mistakes that are planted in a Raft server",
     minutes: 17,
-    files: ['test/e2e/crash-events.test.ts'],
-    repeats: ['test/e2e/rapid-faults.test.ts'],
+    files: ['test/search/crash/crash-events.long.test.ts'],
+    repeats: ['test/labs/rapid-faults.e2e.test.ts'],
   },
   'crash-bugs': {
     about: 'the crash search finds planted bugs, and its model agrees with ext4 and XFS',
     minutes: 13,
-    files: ['test/e2e/crash-bugs.test.ts', 'test/file-systems/real.test.ts'],
-    repeats: ['test/file-systems/same-rules.test.ts'],
+    files: ['test/search/crash/crash-bugs.long.test.ts', 'test/disk/power-loss/file-systems/real.long.test.ts'],
+    repeats: ['test/disk/power-loss/file-systems/same-rules.e2e.test.ts'],
   },
   'planted-store': {
     about: 'the crash search finds the mistakes that are planted in a storage library, and passes it without them',
     minutes: 14,
-    repeats: ['test/e2e/planted-store.test.ts'],
+    repeats: ['test/search/crash/planted-store.e2e.test.ts'],
   },
   'no-shortcuts': {
     about: 'the crash search gives each planted mistake the same verdict with --no-shortcuts',
     minutes: 25,
-    files: ['test/e2e/no-shortcuts-library.test.ts', 'test/e2e/no-shortcuts-servers.test.ts'],
+    files: [
+      'test/search/crash/no-shortcuts-library.long.test.ts',
+      'test/search/crash/no-shortcuts-servers.long.test.ts',
+    ],
   },
   'self-test-plants': {
     about: 'the suites find the bugs that are planted in the embedded broker',
     minutes: 11,
-    files: ['test/e2e/self-test-plants.test.ts'],
+    files: ['test/run/self-test-plants.long.test.ts'],
   },
   'self-test-controls': {
     about: 'the suites pass harmless changes of the embedded broker, and fail bugs that they once missed',
     minutes: 6,
-    files: ['test/e2e/self-test-controls.test.ts', 'test/e2e/written-bugs.test.ts'],
+    files: ['test/run/self-test-controls.long.test.ts', 'test/broker/written-bugs.long.test.ts'],
   },
   usage: {
     about: 'clusters of many kinds, deadlines, the files of old releases, other clients, and npm install',
     minutes: 17,
-    files: ['test/e2e/ordinary.test.ts', 'test/e2e/compat.test.ts', 'test/e2e/deadline.test.ts'],
+    files: [
+      'test/cli/ordinary/ordinary.long.test.ts',
+      'test/compat/compat.long.test.ts',
+      'test/run/deadline.long.test.ts',
+    ],
     // CI skips the tests of a client that is not installed. Here, that makes the part incomplete.
-    repeats: ['test/e2e/package.test.ts', 'test/e2e/client-libraries.test.ts', 'test/e2e/kcat.test.ts'],
+    repeats: [
+      'test/project/package.e2e.test.ts',
+      'test/broker/client-libraries.e2e.test.ts',
+      'test/broker/kcat.e2e.test.ts',
+    ],
     workers: 3,
   },
   tooling: {
     about: 'the committed binaries match their sources, and the workflows are valid; needs micromamba',
     minutes: 3,
-    files: ['test/tooling/binaries.test.ts', 'test/tooling/workflows.test.ts'],
+    files: ['test/project/binaries.long.test.ts', 'test/project/workflows.long.test.ts'],
   },
   'busy-machine': {
     about: 'no false failure with few CPUs or much load; it runs alone, because it takes the CPUs from other tests',
     minutes: 6,
     runsAlone: true,
-    files: ['test/e2e/busy.test.ts'],
+    files: ['test/run/busy.long.test.ts'],
   },
   kafka: {
     about: 'Apache Kafka; needs Java and Maven',
     minutes: 11,
     runsAlone: true,
-    files: ['test/e2e/kafka.test.ts', 'test/e2e/kafka-controllers.test.ts', 'test/e2e/kafka-secured.test.ts'],
+    files: [
+      'test/engines/kafka/suites.long.test.ts',
+      'test/engines/kafka/controllers.long.test.ts',
+      'test/engines/kafka/secured.long.test.ts',
+    ],
   },
   brokers: {
     about: 'etcd, NATS and RabbitMQ; needs Go, and RabbitMQ or micromamba',
     minutes: 13,
     files: [
-      'test/e2e/etcd.test.ts',
-      'test/e2e/etcd-no-fsync.test.ts',
-      'test/e2e/nats.test.ts',
-      'test/e2e/rabbitmq.test.ts',
+      'test/engines/etcd/suites.long.test.ts',
+      'test/engines/etcd/no-fsync.long.test.ts',
+      'test/engines/nats/suites.long.test.ts',
+      'test/engines/rabbitmq/suites.long.test.ts',
     ],
     workers: 3,
   },
   'oldest-brokers': {
     about: 'each kind of test on the oldest supported etcd and NATS; needs Go and micromamba',
     minutes: 13,
-    files: ['test/releases/etcd.test.ts', 'test/releases/nats.test.ts'],
+    files: ['test/engines/etcd/oldest-release.long.test.ts', 'test/engines/nats/oldest-release.long.test.ts'],
   },
   'oldest-kafka': {
     about: 'each kind of test on the oldest supported Apache Kafka; needs Java and Maven',
     minutes: 13,
     runsAlone: true,
-    files: ['test/releases/kafka.test.ts'],
+    files: ['test/engines/kafka/oldest-release.long.test.ts'],
   },
   damage: {
     about: 'the predictions of wal verify against starts of the four brokers on damaged files',
     minutes: 10,
     files: [
-      'test/e2e/etcd-damage.test.ts',
-      'test/e2e/nats-damage.test.ts',
-      'test/e2e/rabbitmq-damage.test.ts',
-      'test/engines/kafka/disk/differential.test.ts',
-      'test/engines/kafka/disk/memory.test.ts',
+      'test/engines/etcd/damage.long.test.ts',
+      'test/engines/nats/damage.long.test.ts',
+      'test/engines/rabbitmq/damage.long.test.ts',
+      'test/engines/kafka/disk/differential.long.test.ts',
+      'test/engines/kafka/disk/memory.long.test.ts',
     ],
     workers: 3,
   },
@@ -163,34 +178,34 @@ export const PARTS = {
     about: 'the steps of wal verify, carried out on the four brokers',
     minutes: 15,
     files: [
-      'test/remedies/etcd.test.ts',
-      'test/remedies/kafka.test.ts',
-      'test/remedies/nats-consumers.test.ts',
-      'test/remedies/nats.test.ts',
-      'test/remedies/rabbitmq.test.ts',
+      'test/engines/remedies/etcd.long.test.ts',
+      'test/engines/remedies/kafka.long.test.ts',
+      'test/engines/remedies/nats-consumers.long.test.ts',
+      'test/engines/remedies/nats.long.test.ts',
+      'test/engines/remedies/rabbitmq.long.test.ts',
     ],
     workers: 4,
   },
   findings: {
     about: 'the findings in NATS, etcd, RabbitMQ and commands; needs Go, and RabbitMQ or micromamba',
     minutes: 16,
-    files: ['test/findings/etcd.test.ts', 'test/findings/nats.test.ts', 'test/findings/others.test.ts'],
+    files: ['test/findings/etcd.long.test.ts', 'test/findings/nats.long.test.ts', 'test/findings/others.long.test.ts'],
   },
   'program-findings': {
     about: 'the findings in examples/programs; needs Go, Rust, Maven, Python, micromamba, and apt-get on Debian 12',
     minutes: 13,
-    files: ['test/findings/other-programs.test.ts', 'test/findings/packaged-programs.test.ts'],
+    files: ['test/findings/other-programs.long.test.ts', 'test/findings/packaged-programs.long.test.ts'],
   },
   'kafka-findings': {
     about: 'the bugs of Apache Kafka in docs/findings.md; needs Java and Maven',
     minutes: 11,
     runsAlone: true,
-    files: ['test/findings/kafka-known.test.ts', 'test/findings/kafka-new.test.ts'],
+    files: ['test/findings/kafka-known.long.test.ts', 'test/findings/kafka-new.long.test.ts'],
   },
   'kafka-durability': {
     about: 'the losses that verify durability shows on Apache Kafka, and its advice; needs Java and Maven',
     minutes: 8,
     runsAlone: true,
-    files: ['test/findings/kafka-durability.test.ts'],
+    files: ['test/findings/kafka-durability.long.test.ts'],
   },
 }

@@ -1,6 +1,6 @@
 /** The projects of vitest.config.ts that each stage of .ci/run runs. */
 export const PROJECTS = {
-  quick: ['pure', 'shared', 'isolated'],
+  quick: ['shared', 'isolated'],
   brokers: ['brokers'],
-  e2e: ['e2e', 'integration'],
+  e2e: ['e2e'],
 }

@@ -2,7 +2,7 @@ import {expect, it} from 'vitest'
 import type {NodeView} from '../../src/base/contracts/supervisor-protocol.ts'
 import {visibleLength} from '../../src/base/wrap.ts'
 import {statusTable} from '../../src/cli/status-table.ts'
-import {killedNode, NOW, snapshot, upNode} from '../tui/sample.ts'
+import {killedNode, NOW, snapshot, upNode} from './tui/sample.ts'
 
 const BUSY = {pid: 4_194_303, term: 1_204, commit: 123_456_789, applied: 123_456_789, lag: 12_345}
 const KILLED = {...killedNode(3), detail: 'SIGKILL', sinceWallMs: NOW - 11_000}

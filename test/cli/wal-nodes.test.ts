@@ -3,8 +3,8 @@ import {dirname, join} from 'node:path'
 import {afterAll, describe, expect, it} from 'vitest'
 import {diff} from '../../src/cli/wal/diff.ts'
 import {detect, nodesOf} from '../../src/cli/wal/inspect-command.ts'
+import {listing, SegmentBuilder} from '../engines/wal/fixtures.ts'
 import {Home, projectRoot} from '../helpers/chronik.ts'
-import {listing, SegmentBuilder} from '../inspect/fixtures.ts'
 
 const home = new Home()
 afterAll(() => home.remove())

@@ -5,7 +5,7 @@ import type {EngineNode, NodeProcess, RaftState} from '../../src/engines/api.ts'
 import {LeaderReports} from '../../src/engines/defined/leader-reports.ts'
 import {PollingMonitor} from '../../src/engines/defined/polling-monitor.ts'
 import type {Incarnation} from '../../src/engines/engine.ts'
-import {about, change, evidence} from '../judge/evidence.ts'
+import {about, change, evidence} from '../checks/evidence.ts'
 
 const members = [1, 2, 3].map(number => ({number, id: number, roles: ['broker', 'controller']}))
 const monitors: PollingMonitor[] = []

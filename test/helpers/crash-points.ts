@@ -3,9 +3,9 @@ import {join} from 'node:path'
 import {type Report, verdictsOf} from '../../src/report/report.ts'
 import {type Home, projectRoot} from './chronik.ts'
 
-export const STORE = ['--engine', join(projectRoot, 'test/engines/store/engine.ts')]
-export const SCREENED_STORE = ['--engine', join(projectRoot, 'test/engines/store/alone.ts')]
-export const SQLITE = ['--engine', join(projectRoot, 'test/engines/store/sqlite.ts')]
+export const STORE = ['--engine', join(projectRoot, 'test/servers/store/engine.ts')]
+export const SCREENED_STORE = ['--engine', join(projectRoot, 'test/servers/store/alone.ts')]
+export const SQLITE = ['--engine', join(projectRoot, 'test/servers/store/sqlite.ts')]
 
 /** Runs `chronik verify`, and returns the bugs that its crash states showed. */
 export async function verifyIn(home: Home, ...words: string[]) {

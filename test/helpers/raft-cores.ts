@@ -13,7 +13,7 @@ import {
   NO_CONF_STATE,
   type Snapshot,
 } from '../../src/protocol/wal/eraftpb.ts'
-import {MemoryLog} from '../embedded/raft/conformance/storage.ts'
+import {MemoryLog} from '../broker/raft/conformance/storage.ts'
 
 /** A core in synchronous mode over a log in memory, whose state machine keeps the texts that it applied. */
 export class CoreNode {

@@ -6,7 +6,7 @@ import {EvidenceBook} from '../../src/lab/evidence/evidence-book.ts'
 import {LabRun} from '../../src/lab/lab-run.ts'
 import {LoadNotStarted} from '../../src/lab/load.ts'
 import type {NumberedVerdict} from '../../src/lab/results.ts'
-import {about} from '../judge/evidence.ts'
+import {about} from '../checks/evidence.ts'
 
 /** A node whose orders are done at once. */
 function node(id: number): NodeHandle {

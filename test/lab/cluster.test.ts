@@ -11,7 +11,7 @@ import {contractFor} from '../../src/engines/defined/contract.ts'
 import type {Condition, NodeHandle} from '../../src/lab/api.ts'
 import {LabCluster} from '../../src/lab/cluster.ts'
 import {EvidenceBook} from '../../src/lab/evidence/evidence-book.ts'
-import {about, disk, group, METADATA, onDisk, reading, report} from '../judge/evidence.ts'
+import {about, disk, group, METADATA, onDisk, reading, report} from '../checks/evidence.ts'
 
 const TOPIC = ['orders/0', 'orders/1']
 

@@ -6,7 +6,7 @@ import {hasLeader} from '../../src/lab/continue-on-failure.ts'
 import {EvidenceBook} from '../../src/lab/evidence/evidence-book.ts'
 import {LabRun} from '../../src/lab/lab-run.ts'
 import {WaitLimits} from '../../src/lab/wait-limits.ts'
-import {about} from '../judge/evidence.ts'
+import {about} from '../checks/evidence.ts'
 
 /** A lab on a cluster that is not there. `did`: what the lab and its host ordered and waited for. */
 function trialOf({continueOnFailure = true, leads = true} = {}) {

@@ -10,8 +10,8 @@ import {Deadline} from '../../src/lab/deadline.ts'
 import {EvidenceBook} from '../../src/lab/evidence/evidence-book.ts'
 import type {LabRun} from '../../src/lab/lab-run.ts'
 import {withFinalRead} from '../../src/run/final-read.ts'
+import {Book, exit} from '../checks/evidence.ts'
 import {STEPPED_SUITES} from '../helpers/timed-suites.ts'
-import {Book, exit} from '../judge/evidence.ts'
 import {fakeRun} from './fake-run.ts'
 
 const HOUR_MS = 3_600_000

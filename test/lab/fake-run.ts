@@ -1,6 +1,6 @@
 import {EvidenceBook} from '../../src/lab/evidence/evidence-book.ts'
 import {LabRun} from '../../src/lab/lab-run.ts'
-import {about} from '../judge/evidence.ts'
+import {about} from '../checks/evidence.ts'
 
 type Options = ConstructorParameters<typeof LabRun>[0]
 

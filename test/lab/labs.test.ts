@@ -3,7 +3,7 @@ import metadata from '../../labs/metadata.ts'
 import network from '../../labs/network.ts'
 import raft from '../../labs/raft.ts'
 import type {ClusterState, Condition, Lab, LabContext} from '../../src/lab/api.ts'
-import {change, METADATA} from '../judge/evidence.ts'
+import {change, METADATA} from '../checks/evidence.ts'
 
 /**
  * Runs one step on a cluster in which n1 led when it was asked for, and n2 had taken over when it was cut off or

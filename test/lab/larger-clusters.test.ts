@@ -4,7 +4,7 @@ import type {ClusterSnapshot, NodeReading} from '../../src/base/contracts/superv
 import type {SupervisorClient} from '../../src/cluster/supervisor/client.ts'
 import {LabCluster} from '../../src/lab/cluster.ts'
 import {EvidenceBook} from '../../src/lab/evidence/evidence-book.ts'
-import {disk, group, METADATA, onDisk, reading} from '../judge/evidence.ts'
+import {disk, group, METADATA, onDisk, reading} from '../checks/evidence.ts'
 
 const NODES = [1, 2, 3, 4, 5]
 const PATIENT = {withinMs: 5_000}

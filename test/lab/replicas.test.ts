@@ -2,7 +2,7 @@ import {describe, expect, it} from 'vitest'
 import {runCheck} from '../../src/checks/check.ts'
 import {replicasAgree} from '../../src/checks/definitions/replicas.ts'
 import {ReplicaComparison} from '../../src/lab/replicas/comparison.ts'
-import {about, Book, evidence, fault} from '../judge/evidence.ts'
+import {about, Book, evidence, fault} from '../checks/evidence.ts'
 
 const LOG = {0: 'a', 1: 'b', 2: 'c'}
 const written = (final: Record<number, string> = LOG) =>

@@ -1,7 +1,7 @@
 // What a run judges when it ends, or when it is interrupted.
 import {expect, it} from 'vitest'
 import {EvidenceBook} from '../../src/lab/evidence/evidence-book.ts'
-import {about, change, fault, window} from '../judge/evidence.ts'
+import {about, change, fault, window} from '../checks/evidence.ts'
 import {fakeRun} from './fake-run.ts'
 
 /** Its evidence has two leaders in one term, and writes that were not acknowledged in time. */

@@ -9,7 +9,7 @@ import {jsonScript, text} from '../../src/report/html/escape.ts'
 import {htmlReport, htmlSummary} from '../../src/report/html/page.ts'
 import {writeReports} from '../../src/report/json.ts'
 import type {Report} from '../../src/report/report.ts'
-import {about, Book} from '../judge/evidence.ts'
+import {about, Book} from '../checks/evidence.ts'
 import {sample} from './sample-report.ts'
 
 const HOSTILE = [

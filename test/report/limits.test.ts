@@ -6,7 +6,7 @@ import {junitReport} from '../../src/report/junit.ts'
 import {limitsOfRun} from '../../src/report/limits.ts'
 import {resultLine} from '../../src/report/text.ts'
 import {lastLine} from '../../src/report/tty.ts'
-import {temporaryFolder} from '../crash/subjects/programs/search.ts'
+import {temporaryFolder} from '../search/crash/subjects/programs/search.ts'
 import {sample} from './sample-report.ts'
 import {RECOVERED, searchReport} from './sample-search.ts'
 

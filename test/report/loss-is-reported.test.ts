@@ -14,9 +14,9 @@ import {sideBySide} from '../../src/report/side-by-side.ts'
 import {reportLines} from '../../src/report/tty.ts'
 import {HostEvents} from '../../src/run/host-events.ts'
 import {assemble} from '../../src/run/run.ts'
+import {about} from '../checks/evidence.ts'
+import {Incident, KAFKA} from '../checks/incident.ts'
 import {sized} from '../helpers/sized.ts'
-import {about} from '../judge/evidence.ts'
-import {Incident, KAFKA} from '../judge/incident.ts'
 import {reportSchema} from './report-schema.ts'
 
 const ALL = [1, 2, 3]

@@ -8,8 +8,8 @@ import {groupOf, withMarksOf} from '../../src/lab/evidence/log-captures/subject.
 import {changeOfFailure, changesOfRestart} from '../../src/report/html/log-changes.ts'
 import {htmlReport} from '../../src/report/html/page.ts'
 import {verdictsOf} from '../../src/report/report.ts'
-import {Book, disk} from '../judge/evidence.ts'
-import {logsOf} from '../replica-logs/sample.ts'
+import {Book, disk} from '../checks/evidence.ts'
+import {logsOf} from '../cluster/replica-logs/sample.ts'
 import {sample} from './sample-report.ts'
 
 const restart = (...logs: string[]): LogCapture => ({restarts: [1], groups: [logsOf(...logs)]})

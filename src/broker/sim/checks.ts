@@ -52,6 +52,6 @@ export const SIM_CHECKS: ReadonlyArray<{id: string; holds: string}> = [
 
 /**
  * Writes, failovers and an idle cluster stay within their budgets of time and work. Planted bugs and controls are not
- * held to these budgets, so the self-test has no column for this check; test/embedded/sim/drills.test.ts makes it fail.
+ * held to these budgets, so the self-test has no column for this check; test/broker/sim/drills.e2e.test.ts makes it fail.
  */
 export const EFFICIENCY_CHECK = 'S3'

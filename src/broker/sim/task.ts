@@ -28,7 +28,7 @@ export interface Task {
   plant?: string
   /** The broker has this harmless change. */
   control?: string
-  /** The number of a generated mutation of the broker (scripts/mutants). */
+  /** The number of a generated mutation of the broker (test/broker/mutants). */
   mutant?: number
   trace?: boolean
 }

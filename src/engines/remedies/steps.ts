@@ -33,7 +33,7 @@ export interface Remedy<Damage, Node> {
   /** It also deals with all other damage of the node, or of the damage's `log`. */
   replaces?: 'node' | 'log'
   text: Computed<string, Damage, Node>
-  /** Only where test/remedies carries the remedy out. Undefined: there are only words for this damage. */
+  /** Only where test/engines/remedies carries the remedy out. Undefined: there are only words for this damage. */
   commands?(damages: Damage[], node: Node): Commands | undefined
   /** Empty if nothing is lost. */
   losses: Computed<readonly Loss[], Damage, Node>

@@ -1,4 +1,4 @@
-// For each of Raft's events, the mistake in test/engines/raft-server that its script finds.
+// For each of Raft's events, the mistake in test/servers/raft-server that its script finds.
 import {writeFileSync} from 'node:fs'
 import {join} from 'node:path'
 import {expect} from 'vitest'
@@ -18,7 +18,7 @@ const PLANTED: Record<RaftEvent, {mistake: string; harms: Harm[]}> = {
 }
 
 export function fileOf(engine: string): string {
-  return join(projectRoot, 'test/engines/raft-server', `${engine}.ts`)
+  return join(projectRoot, 'test/servers/raft-server', `${engine}.ts`)
 }
 
 /** Searches only the script of this event, so that no other can find the mistake. */

@@ -1,4 +1,4 @@
-// The mistakes that are planted in test/engines/store.
+// The mistakes that are planted in test/servers/store.
 import {expect} from 'vitest'
 import type {Home} from '../chronik.ts'
 import {STORE, verifyIn} from '../crash-points.ts'

@@ -9,8 +9,8 @@ import {logsMatch} from '../../../../src/checks/definitions/logs.ts'
 import {emptyEvidence} from '../../../../src/checks/evidence.ts'
 import {readNode, readNodeAndRecords} from '../../../../src/engines/node-logs.ts'
 import {encodeBatch, readBatchHeader, stampAppendTime} from '../../../../src/protocol/kafka/record-batch.ts'
+import {about, disk, evidence} from '../../../checks/evidence.ts'
 import {projectRoot} from '../../../helpers/chronik.ts'
-import {about, disk, evidence} from '../../../judge/evidence.ts'
 
 const LOG = '__cluster_metadata-0/00000000000000000000.log'
 let dir: string

@@ -9,10 +9,10 @@ import {CHECKS} from '../../../../src/checks/definitions/index.ts'
 import {readNodeAndRecords} from '../../../../src/engines/node-logs.ts'
 import {allCodecs} from '../../../../src/protocol/kafka/codecs.ts'
 import {encodeBatch, stampBatch} from '../../../../src/protocol/kafka/record-batch.ts'
+import {disk, evidence} from '../../../checks/evidence.ts'
+import {KAFKA} from '../../../checks/incident.ts'
 import {projectRoot} from '../../../helpers/chronik.ts'
 import {PACK, type Packer, packedBatch} from '../../../helpers/compressed-batch.ts'
-import {disk, evidence} from '../../../judge/evidence.ts'
-import {KAFKA} from '../../../judge/incident.ts'
 
 const root = mkdtempSync(join(tmpdir(), 'chronik-replicas-'))
 afterAll(() => rmSync(root, {recursive: true, force: true}))

@@ -1,0 +1,19 @@
+import {installKafka} from '../../../src/engines/kafka/install.ts'
+import {testRelease} from '../test-release.ts'
+
+const RELEASE = '3.5.0'
+
+testRelease(`Kafka ${RELEASE}`, {
+  async install() {
+    await installKafka(() => {}, RELEASE)
+    return `--engine kafka@${RELEASE}`
+  },
+  searchFor: '180s',
+  bugs: [
+    {name: 'kafka-isolated-leader', explains: ({title}) => title === 'the isolated leader steps down'},
+    {
+      name: 'KAFKA-16310: a recovery changes the offset of the highest timestamp',
+      explains: ({restart}) => restart?.differences.every(({path}) => path.endsWith('/byTime/-3')) === true,
+    },
+  ],
+})

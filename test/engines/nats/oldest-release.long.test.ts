@@ -1,0 +1,39 @@
+import {installProgram} from '../../../src/engines/go-program.ts'
+import {NATS_SERVER} from '../../../src/engines/nats/program.ts'
+import {testRelease} from '../test-release.ts'
+
+const {release} = NATS_SERVER.oldest
+
+testRelease(`NATS ${release}`, {
+  async install() {
+    await installProgram(NATS_SERVER, {options: {release}, log() {}})
+    return `--engine nats@${release}`
+  },
+  searchFor: '120s',
+  bugs: [
+    {
+      // After that, Raft guarantees nothing. A poll can miss the reset to term 0, but the server logs it.
+      name: 'nats-falling-term',
+      exploreKeys: ['fails-term-never-falls', 'fails-one-leader-a-term'],
+      explains: (_, {failures, logs}) =>
+        failures.some(({check}) => check === 'L2') || logs.includes('Resetting WAL state'),
+    },
+    {name: 'nats-cleared-vote', exploreKeys: ['fails-vote-kept'], explains: ({check}) => check === 'L2v'},
+    {name: 'nats-lost-retry', explains: ({check}) => check === 'W-retries'},
+    {
+      // Each search meets other ones, such as a cleared vote or a deleted consumer that returns. Some sites must pass.
+      name: 'bugs of recovery',
+      explains: ({crash}) => crash !== undefined,
+    },
+    {name: 'nats-lost-stream', explains: ({seen = ''}) => /\bnewest-\w+\/0 .*(no longer exists|ends at 0)/.test(seen)},
+    {
+      name: 'nats-server 6244: the first limit of messages per subject takes effect only at the next start',
+      explains: ({restart}) =>
+        restart?.steps.some(
+          ({call, args}) => call.startsWith('update the stream') && 'max_msgs_per_subject' in Object(args),
+        ) === true,
+    },
+  ],
+  // A follower that catches up takes the leader's term without storing it (processAppendEntry in raft.go).
+  explainsHardState: ({disk, live}) => disk.term < live.term,
+})

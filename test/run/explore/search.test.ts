@@ -1,0 +1,312 @@
+import {once} from 'node:events'
+import {mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync} from 'node:fs'
+import {tmpdir} from 'node:os'
+import {join} from 'node:path'
+import {afterEach, beforeEach, describe, expect, it} from 'vitest'
+import type {NumberedVerdict} from '../../../src/lab/results.ts'
+import type {Runner} from '../../../src/run/explore/runner.ts'
+import {Search, type SearchOptions} from '../../../src/run/explore/search.ts'
+import {searchSpace} from '../../../src/run/explore/space.ts'
+import {symptomsOf} from '../../../src/run/explore/symptoms.ts'
+import {losesPower, type TestCase} from '../../../src/run/explore/test-case.ts'
+import {parseWorkloads} from '../../../src/run/explore/workload-choice.ts'
+import {FakeRunner, LOST, reportWith, WHO} from './fakes.ts'
+
+let outDir: string
+beforeEach(() => {
+  outDir = mkdtempSync(join(tmpdir(), 'chronik-explore-'))
+})
+afterEach(() => rmSync(outDir, {recursive: true}))
+
+async function searched(runner: Runner, options: Partial<SearchOptions> = {}): Promise<Search> {
+  const search = new Search(runner, {
+    space: searchSpace({who: WHO, options: {}}, 'default', {isCounted: true}),
+    seed: '1',
+    forMs: Number.POSITIVE_INFINITY,
+    allowsPartial: true,
+    shrinkMs: Number.POSITIVE_INFINITY,
+    runsMax: 30,
+    replays: 5,
+    jobs: {min: 1, max: 1},
+    shard: {index: 1, count: 1},
+    failFast: false,
+    outDir,
+    progress() {},
+    found() {},
+    reduced() {},
+    warn() {},
+    ...options,
+  })
+  await search.run()
+  return search
+}
+
+const pauses = ({incidents}: TestCase): number => incidents.flat().filter(step => step.do === 'pause').length
+
+describe('runs with rapid faults', () => {
+  const spaceOf = (faults: string, nodes = 3) => searchSpace({who: WHO, options: {nodes}}, faults)
+  const isRapid = ({incidents}: TestCase): boolean => incidents[0][0].do === 'rapid'
+  async function ran(options: Partial<SearchOptions>): Promise<TestCase[]> {
+    const runner = new FakeRunner(() => reportWith([]))
+    await searched(runner, {jobs: {min: 2, max: 2}, ...options})
+    return runner.ran
+  }
+
+  it('come between the schedules, which stay those of the seed', async () => {
+    const mixed = await ran({space: spaceOf('default')})
+    const schedules = mixed.filter(testCase => !isRapid(testCase))
+    expect(mixed.slice(0, 2).map(isRapid)).toEqual([false, true])
+    expect(schedules).toEqual((await ran({})).slice(0, schedules.length))
+  })
+
+  it('are the only ones if no other fault is named, and are left out if they are not', async () => {
+    expect((await ran({space: spaceOf('rapid')})).every(isRapid)).toBe(true)
+    expect((await ran({space: spaceOf('kill,partition')})).some(isRapid)).toBe(false)
+  })
+
+  it('need three nodes', () => {
+    expect(spaceOf('default', 2).hasRapidRuns).toBe(false)
+    expect(() => spaceOf('rapid', 2)).toThrow(expect.objectContaining({exitCode: 2}))
+  })
+
+  it('leave a search partial that has had no time for one', async () => {
+    const {conclusion} = await searched(new FakeRunner(() => reportWith([])), {
+      space: spaceOf('kill,rapid'),
+      runsMax: 1,
+    })
+    expect(conclusion).toMatchObject({partial: true, open: [{name: 'rapid', reason: 'not reached'}]})
+  })
+})
+
+describe('search', () => {
+  it('groups equal failures, shrinks the first, keeps two runs and overwrites no file', async () => {
+    writeFileSync(join(outDir, 'lost-records.ts'), 'mine')
+    const runner = new FakeRunner(testCase => reportWith(pauses(testCase) > 0 ? [{check: 'H3'}, LOST] : []))
+    const {coverage, conclusion, findings} = await searched(runner, {jobs: {min: 3, max: 3}})
+    expect(conclusion.exitCode).toBe(1)
+    expect(coverage.runs.failed).toBeGreaterThan(1)
+    expect(findings.map(f => f.summary)).toMatchObject([
+      {key: 'lost-records', faults: 1, runs: coverage.runs.failed, replays: {failed: 5, total: 5}},
+    ])
+    expect(findings[0].summary.runDirs).toHaveLength(2)
+    expect(readFileSync(join(outDir, 'lost-records.ts'), 'utf8')).toBe('mine')
+    expect(readFileSync(join(outDir, 'lost-records-2.md'), 'utf8')).toContain('It failed in 5 of 5 replays')
+  })
+
+  it("lists the broker's settings after the result, one per line", async () => {
+    const cluster = {settings: {'min.insync.replicas': '1', 'num.io.threads': '2'}, warnings: ['one copy']}
+    await searched(new FakeRunner(() => Object.assign(reportWith([LOST]), {cluster})), {runsMax: 1})
+    const [summary, settings] = readFileSync(join(outDir, 'lost-records.md'), 'utf8').split('## Settings')
+    expect(summary).toContain('- Unsafe setting: one copy')
+    expect(summary).not.toContain('num.io.threads')
+    expect(settings).toContain('\nmin.insync.replicas=1\nnum.io.threads=2\n')
+  })
+
+  it("gives a failure's requests and faults in its summary, and no path into the run folder", async () => {
+    const lines = [
+      {label: 'client', text: 'put "a" on n3 -> ok'},
+      {label: 'faults', text: '1.000 s  n1 leads term 7'},
+      {label: 'see', text: 'RUN/history.jsonl'},
+    ]
+    await searched(new FakeRunner(() => reportWith([{...LOST, lines}])), {runsMax: 1})
+    const summary = readFileSync(join(outDir, 'lost-records.md'), 'utf8')
+    expect(lines.map(({text}) => summary.includes(text))).toEqual([true, true, false])
+  })
+
+  it('does not shrink one finding into another', async () => {
+    const runner = new FakeRunner(testCase => reportWith([pauses(testCase) > 1 ? LOST : {check: 'P5'}]))
+    const {findings} = await searched(runner)
+    expect(Object.fromEntries(findings.map(({summary}) => [summary.key, summary.faults]))).toEqual({
+      'lost-records': 2,
+      'node-crash': 0,
+    })
+  })
+
+  it('reports a loss that never recurs, with its true rate', async () => {
+    const {findings} = await searched(new FakeRunner((_, run) => reportWith(run === 1 ? [LOST] : [])), {runsMax: 1})
+    const {faults, originalFaults, replays} = findings[0].summary
+    expect([faults, replays]).toEqual([originalFaults, {failed: 0, total: 5}])
+  })
+
+  it('repeats an incident that seldom fails alone', async () => {
+    let isReplaying = false
+    const runner = new FakeRunner(testCase => reportWith(pauses(testCase) > Number(isReplaying) ? [LOST] : []))
+    const progress = (text: string): void => {
+      isReplaying = text.startsWith('replay')
+    }
+    const {findings} = await searched(runner, {failFast: true, progress})
+    expect(findings[0].summary).toMatchObject({faults: 3, replays: {failed: 5, total: 5}})
+  })
+
+  it.each([
+    {timeouts: 1, keys: [], exitCode: 0},
+    {timeouts: 2, keys: ['no-recovery'], exitCode: 1},
+  ])('a timeout is a finding only if it recurs: $timeouts in a row', async ({exitCode, keys, timeouts}) => {
+    const search = await searched(new FakeRunner((_, run) => reportWith(run <= timeouts ? [{check: 'E'}] : [])))
+    expect([search.findings.map(f => f.summary.key), search.conclusion.exitCode]).toEqual([keys, exitCode])
+  })
+
+  it('a busy machine excuses a timeout, but not a loss', () => {
+    const keys = (withheldMs: number): string[] =>
+      symptomsOf(reportWith([{check: 'H14'}, LOST], withheldMs)).map(s => s.key)
+    expect(keys(0)).toEqual(['lost-records', 'fails-no-transaction-hangs'])
+    expect(keys(600)).toEqual(['lost-records'])
+  })
+
+  it('a timeout whose repeat is inconclusive is no pass', async () => {
+    const reports = [reportWith([{check: 'E'}]), {...reportWith([]), result: 'unknown' as const}]
+    expect((await searched(new FakeRunner(() => reports.shift() ?? reportWith([])))).conclusion.exitCode).toBe(3)
+  })
+
+  it('inconclusive runs are no pass, and only one is kept', async () => {
+    const runner = new FakeRunner(() => reportWith([{check: 'H2', result: 'unknown'}]))
+    expect([(await searched(runner)).conclusion.exitCode, runner.kept]).toEqual([3, 1])
+  })
+
+  const UNKNOWN = reportWith([{check: 'H2', result: 'unknown'}])
+
+  it.each([
+    {unknowns: 2, exitCode: 0, runs: {total: 30, passed: 30, repeated: 1, inconclusive: 0}},
+    {unknowns: 3, exitCode: 3, runs: {total: 30, passed: 29, repeated: 0, inconclusive: 1}},
+  ])('only a verdict on the same schedule replaces an unknown: $unknowns in a row', async ({
+    unknowns,
+    exitCode,
+    runs,
+  }) => {
+    const runner = new FakeRunner((_, run) => (run <= unknowns ? UNKNOWN : reportWith([])))
+    const {conclusion, coverage} = await searched(runner)
+    expect([conclusion.exitCode, Object.values(coverage.reasons)]).toEqual([exitCode, [1]])
+    expect(coverage.runs).toMatchObject(runs)
+    expect(runner.ran.slice(1, 3)).toEqual([runner.ran[0], runner.ran[0]])
+  })
+
+  it('the repeat of an unknown run can be a finding', async () => {
+    const {conclusion} = await searched(
+      new FakeRunner((_, run) => (run === 1 ? UNKNOWN : reportWith(run === 2 ? [LOST] : []))),
+    )
+    expect(conclusion).toMatchObject({result: 'fail', exitCode: 1})
+  })
+
+  it.each([
+    [true, 0],
+    [false, 3],
+  ])('is partial until each fault has taken effect; --allow-partial: %s, exit code %i', async (allowsPartial, exitCode) => {
+    const space = searchSpace({who: WHO, options: {}}, 'kill,pause')
+    const fake = new FakeRunner(() => reportWith([]))
+    const run: Runner['run'] = async (testCase, seed) => {
+      const result = await fake.run(testCase, seed)
+      return {
+        ...result,
+        steps: result.steps.filter(({incident, step}) => testCase.incidents[incident][step].do !== 'pause'),
+      }
+    }
+    const {conclusion} = await searched({isInterrupted: false, command: fake.command, run}, {space, allowsPartial})
+    expect(conclusion).toMatchObject({partial: true, exitCode, open: [{name: 'pause', reason: 'not reached'}]})
+    expect((await searched(fake, {space, allowsPartial})).conclusion).toMatchObject({result: 'pass', exitCode: 0})
+  })
+
+  it('runs that --for leaves out of --runs are open', async () => {
+    const {conclusion} = await searched(new FakeRunner(() => reportWith([])), {forMs: 0, runsMax: 4})
+    expect(conclusion.exitCode).toBe(3)
+    expect(conclusion.open?.at(0)).toMatchObject({kind: 'run', reason: 'out of time', count: 4})
+  })
+
+  it('gives up on a cluster that does not start', async () => {
+    const error = {code: 'CHRONIK_NODE_FAILED', message: 'n1 exited', exitCode: 4}
+    const runner = new FakeRunner(() => ({...reportWith([]), result: 'unknown', exitCode: 4, error}))
+    expect((await searched(runner)).error).toMatchObject(error)
+    expect(runner.ran).toHaveLength(3)
+  })
+
+  it('a frequent failure hides no other kind, and is shrunk after the search', async () => {
+    const runner = new FakeRunner((_, run) =>
+      reportWith(run === 3 || run === 4 ? [{check: 'L2'}, {check: 'E'}] : [{check: 'L2'}]),
+    )
+    const {findings} = await searched(runner, {runsMax: 3})
+    expect(findings.map(f => f.summary.key)).toEqual(['fails-term-never-falls', 'no-recovery'])
+  })
+
+  it('continues without power loss if the program cannot be tracked, and says so once', async () => {
+    const error = {code: 'CHRONIK_NOT_APPLICABLE', message: 'static program', exitCode: 4}
+    const runner = new FakeRunner(testCase => ({...reportWith([]), ...(losesPower(testCase) && {error})}))
+    const warnings: string[] = []
+    const {coverage} = await searched(runner, {warn: text => warnings.push(text)})
+    expect([coverage.runs.passed, warnings]).toEqual([29, ['Continuing without power loss. static program']])
+  })
+
+  it('an interruption keeps the finding and starts no further run', async () => {
+    const runner = new FakeRunner(() => reportWith([LOST]))
+    const found = (): void => {
+      runner.isInterrupted = true
+    }
+    expect([(await searched(runner, {found})).conclusion.exitCode, runner.ran.length]).toEqual([1, 1])
+    expect(readdirSync(outDir).sort()).toEqual(['lost-records.md', 'lost-records.ts'])
+  })
+
+  it('--fail-fast ends the other runs after their current incident', async () => {
+    const fake = new FakeRunner((_, run) => reportWith(run === 1 ? [{check: 'P5'}] : []))
+    const run: Runner['run'] = async (testCase, seed, keep, finish) => {
+      if (finish && fake.ran.length > 0) await once(finish, 'abort')
+      return fake.run(testCase, seed, keep)
+    }
+    const runner = {isInterrupted: false, command: fake.command, run}
+    const {coverage} = await searched(runner, {failFast: true, jobs: {min: 3, max: 3}})
+    expect(coverage.runs).toMatchObject({failed: 1, passed: 2})
+  })
+
+  it('shards divide the schedules of a seed', async () => {
+    const ran = async (index: number, count: number): Promise<TestCase[]> => {
+      const runner = new FakeRunner(() => reportWith([]))
+      await searched(runner, {shard: {index, count}, runsMax: 4 / count})
+      return runner.ran
+    }
+    const [a, b, c, d] = await ran(1, 1)
+    expect(a).not.toEqual(b)
+    expect([...(await ran(1, 2)), ...(await ran(2, 2))]).toEqual([a, c, b, d])
+  })
+})
+
+describe('workloads of a search', () => {
+  const UNREDUCED = {shrinkMs: 0, replays: 0}
+  const failed = (workload: string, ...kinds: string[]): Partial<NumberedVerdict> => ({
+    check: `W-${workload}`,
+    anomalies: kinds.map(kind => ({kind, text: kind})),
+  })
+  const RETURNED = failed('removal', 'returned')
+
+  it.each([
+    {
+      title: 'another anomaly',
+      runs: [[RETURNED], [failed('removal', 'returned', 'over a limit')]],
+      more: ['fails-removal-over-a-limit'],
+    },
+    {title: 'another workload', runs: [[RETURNED, failed('retries', 'lost')]], more: ['fails-retries-lost']},
+    {title: 'an unconfirmed timeout', runs: [[RETURNED, {check: 'E'}]], more: []},
+  ])('findings beside a failed workload: $title', async ({more, runs}) => {
+    const {findings} = await searched(new FakeRunner((_, run) => reportWith(runs[run - 1] ?? [])), UNREDUCED)
+    expect(findings.map(f => f.summary.key)).toEqual(['fails-removal-returned', ...more])
+  })
+
+  it('one that keeps failing becomes rare', async () => {
+    const has = ({load}: TestCase, name: 'removal' | 'retries'): boolean => load?.workloads?.includes(name) ?? false
+    const runner = new FakeRunner(testCase => reportWith(has(testCase, 'removal') ? [RETURNED] : []))
+    const {coverage} = await searched(runner, {...UNREDUCED, runsMax: 60})
+    expect(coverage.runs.failed).toBeLessThan(10)
+    expect(runner.ran.filter(testCase => has(testCase, 'retries')).length).toBeGreaterThan(20)
+  })
+
+  it.each([
+    {list: 'removal', drawn: ['removal']},
+    {list: 'none', drawn: undefined},
+  ])('--workloads $list holds for every run', async ({drawn, list}) => {
+    const workloads = parseWorkloads(list, searchSpace({who: WHO, options: {}}, 'default'))
+    const runner = new FakeRunner(() => reportWith([RETURNED]))
+    await searched(runner, {...UNREDUCED, workloads})
+    for (const {load} of runner.ran) expect(load?.workloads).toEqual(drawn)
+  })
+
+  it.each(['', 'removal,none', 'purge', 'queue'])('--workloads "%s" is refused on the embedded broker', list => {
+    const space = searchSpace({who: WHO, options: {}}, 'default')
+    expect(() => parseWorkloads(list, space)).toThrow(expect.objectContaining({exitCode: 2}))
+  })
+})

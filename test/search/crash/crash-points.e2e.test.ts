@@ -1,0 +1,44 @@
+import {existsSync, readdirSync, readFileSync} from 'node:fs'
+import {join} from 'node:path'
+import {afterAll, describe, expect, it} from 'vitest'
+import type {SummaryReport} from '../../../src/report/report.ts'
+import {Home} from '../../helpers/chronik.ts'
+import {SCREENED_STORE, STORE, verifyIn} from '../../helpers/crash-points.ts'
+
+const home = new Home()
+afterAll(() => home.remove(), 60_000)
+const verify = (...words: string[]) => verifyIn(home, ...words)
+
+describe.runIf(process.platform === 'linux')('crash-points', () => {
+  it('passes a correct server', {timeout: 900_000}, async () => {
+    const {code, stdout, out} = await verify('crash-points', ...STORE)
+    expect(code, stdout).toBe(0)
+    expect(JSON.parse(readFileSync(join(out, 'report.json'), 'utf8'))).toMatchObject({result: 'pass', open: []})
+  })
+
+  it('names the site of a bug, and writes a lab that fails only with that bug', async () => {
+    const bug = ['--set', 'mode=manifest-in-place']
+    const {code, stdout, out, bugs, coverage} = await verify('crash-points', ...SCREENED_STORE, ...bug, '--fail-fast')
+    expect(code, stdout).toBe(1)
+    expect(coverage?.screened).toBeGreaterThan(0)
+    expect(bugs).toEqual([
+      expect.objectContaining({cause: 'rewritten-in-place', file: 'manifest', isPossibleOnExt4: true}),
+    ])
+    expect(bugs[0]?.code?.[0].frames.slice(0, 2)).toMatchObject([{function: 'create'}, {function: 'list'}])
+    const [disks, lab] = readdirSync(join(out, 'crash-states'))
+      .sort()
+      .map(name => join(out, 'crash-states', name))
+    expect(existsSync(join(disks, 'n1/data/manifest'))).toBe(true)
+    expect(await verify(lab, ...STORE, ...bug)).toMatchObject({code: 1, bugs: [{cause: 'rewritten-in-place'}]})
+  })
+
+  it('ends verify all at the first failure, and says what it has reached', {tags: 'long'}, async () => {
+    const out = join(home.dir, 'all')
+    const words = ['all', ...STORE, '--set', 'mode=no-fsync', '--for', '5m', '--fail-fast', '--out', out]
+    const {code, stdout} = await home.run(['verify', ...words])
+    const summary: SummaryReport = JSON.parse(readFileSync(join(out, 'report.json'), 'utf8'))
+    expect([code, summary.result, summary.missing], stdout).toEqual([1, 'fail', undefined])
+    const rows = new Set(summary.reach?.map(({of, isReached}) => `${of} ${isReached}`))
+    expect([...rows]).toEqual(expect.arrayContaining(['faults false', 'suites true', 'suites false']))
+  })
+})

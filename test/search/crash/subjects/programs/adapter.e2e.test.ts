@@ -1,0 +1,52 @@
+import {spawnSync} from 'node:child_process'
+import {readFileSync} from 'node:fs'
+import {join} from 'node:path'
+import {fileURLToPath} from 'node:url'
+import {describe, expect, it} from 'vitest'
+import {shellWord} from '../../../../../src/base/shell-word.ts'
+import {canTrace, searched, temporaryFolder} from './search.ts'
+
+const STORE = `sh ${shellWord(fileURLToPath(new URL('../../../../fixtures/adapters/store.sh', import.meta.url)))}`
+
+describe.runIf(canTrace)('an adapter', {timeout: 120_000}, () => {
+  it.each([
+    ['bad-kind', ['"describe"', '"ok table durable"']],
+    ['logs', ['"open DIR"', '"opening the store"']],
+    ['exits', ['"put key', 'exits with 7']],
+    ['silent', ['"put key', '--command-timeout']],
+    ['error-if-absent', ['"get key', '"error not found"']],
+    ['wrong-value', ['"get key', '"ok key']],
+    ['cannot-reopen-large', ['"open DIR"', '"error too large"']],
+    ['other-directory', ['nothing in its directory']],
+  ])('with the mistake %s is unknown, and quotes the exchange', async (flaw, quoted) => {
+    const env = {...process.env, OTHER: temporaryFolder()}
+    const timeoutMs = flaw === 'silent' ? 500 : undefined
+    const {result, verdicts} = await searched({adapter: `${STORE} ${flaw}`, timeoutMs}, {env})
+    expect(result).toBe('unknown')
+    for (const text of quoted) expect(verdicts[0].seen).toContain(text)
+  })
+
+  it('passes with smaller values if a write refuses a large one', {tags: ['long']}, async () => {
+    const only = {script: 'main', call: 'rename', fault: 'kill'} as const
+    const {verdicts} = await searched({adapter: `${STORE} refuses-large`}, {only})
+    expect(verdicts[0].result).toBe('pass')
+  })
+
+  it('loses a write without an fsync of the directory, and the folder repeats that without chronik', async () => {
+    const only = {script: 'main', call: 'rename', fault: 'power-loss'} as const
+    const {findings, verdicts, runDir} = await searched({adapter: `${STORE} no-directory-sync`}, {only})
+    expect(findings).toMatchObject([{cause: 'directory-not-synced', harm: 'loss', requests: 1}])
+    const dir = join(runDir, findings[0].dir!)
+    const [, key, number] = /^(\w+) .*\(request (\d+)\)/.exec(verdicts.find(({crash}) => crash)!.seen)!
+    expect(readFileSync(join(dir, 'history.txt'), 'utf8')).toMatch(new RegExp(` ${number}  put ${key} .* -> ok\n`))
+    expect(spawnSync(join(dir, 'start.sh')).status).toBe(1)
+  })
+
+  it.each([
+    ['in-place', {cause: expect.stringMatching(/-in-place$/)}],
+    ['stale-file', {harm: 'unavailable'}],
+  ])('fails with the bug %s', {tags: ['long']}, async (flaw, finding) => {
+    const {findings} = await searched({adapter: `${STORE} ${flaw}`}, {only: {script: 'main', fault: 'kill'}})
+    expect(findings).toMatchObject([finding])
+  })
+})
