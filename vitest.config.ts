@@ -33,7 +33,7 @@ export default defineConfig({
       {name: 'brokers', include: BROKERS, testTimeout: 900_000},
       {name: 'long', include: LONG, maxConcurrency: 3},
     ].map(project => ({
-      resolve: {alias: {'chronik/lab': fileURLToPath(new URL('src/lab/entry.ts', import.meta.url))}},
+      resolve: {alias: {'chronik/lab': fileURLToPath(new URL('src/library/lab.ts', import.meta.url))}},
       test: {
         testTimeout: 180_000,
         ...project,

@@ -1,7 +1,7 @@
 /*
  * What Node.js cannot do for a crash state: extended attributes, sockets and named pipes. The input is a list of files,
  * each as a mode and the length of its block of attributes in four bytes each, the path with a zero byte, and the block.
- * src/base/io/node/metadata.ts writes it. Both functions return an exit status.
+ * src/disk/tracer/file-metadata.ts writes it. Both functions return an exit status.
  */
 #pragma once
 

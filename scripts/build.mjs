@@ -152,8 +152,8 @@ if (wanted('cli')) {
     plugins: [yamlIn('..')],
     entryPoints: {
       cli: 'src/cli/program.ts',
-      lab: 'src/lab/entry.ts',
-      index: 'src/cluster/library/index.ts',
+      lab: 'src/library/lab.ts',
+      index: 'src/library/index.ts',
       engine: 'src/engines/api.ts',
       ...Object.fromEntries(loadedByOclif.map(f => [f.slice('src/cli/'.length).replace(/\.tsx?$/, ''), f])),
     },
@@ -204,7 +204,7 @@ async function buildCommonJsLibrary() {
   await build({
     ...common,
     format: 'cjs',
-    entryPoints: {index: 'src/cluster/library/index.ts'},
+    entryPoints: {index: 'src/library/index.ts'},
     plugins: [yamlIn('.')],
     outExtension: {'.js': '.cjs'},
     supported: {'dynamic-import': false},
@@ -275,7 +275,7 @@ function writeTypes() {
     '--target es2023 --allowImportingTsExtensions --verbatimModuleSyntax --strict --skipLibCheck --types node --jsx react-jsx --ignoreConfig'
   execFileSync(
     process.execPath,
-    [tsc, ...`${flags} ${more}`.split(' '), 'src/lab/entry.ts', 'src/cluster/library/index.ts', 'src/engines/api.ts'],
+    [tsc, ...`${flags} ${more}`.split(' '), 'src/library/lab.ts', 'src/library/index.ts', 'src/engines/api.ts'],
     {
       stdio: ['ignore', 'inherit', 'inherit'],
     },
@@ -284,12 +284,12 @@ function writeTypes() {
     const text = readFileSync(file, 'utf8')
     writeFileSync(file, text.replace(/(from |import\()(['"])(\.[^'"]*)\.tsx?\2/g, '$1$2$3.js$2'))
   }
-  writeFileSync('dist/lab.d.ts', "export * from './types/lab/entry.js'\n")
+  writeFileSync('dist/lab.d.ts', "export * from './types/library/lab.js'\n")
   writeFileSync('dist/engine.d.ts', "export * from './types/engines/api.js'\n")
   // Both module systems can import CommonJS declarations.
   writeFileSync('dist/types/package.json', '{"type": "commonjs"}\n')
   for (const file of ['dist/index.d.ts', 'dist/index.d.cts'])
-    writeFileSync(file, "export * from './types/cluster/library/index.js'\n")
+    writeFileSync(file, "export * from './types/library/index.js'\n")
 }
 
 // The licences of what the bundles contain. Packages that are installed beside them bring their own.

@@ -6,8 +6,8 @@ import {type Declaration, type Documented, declarationOf, exportsOf} from './dec
 import {anchor, code, codeList, generatedPage, prose, table} from './markdown.ts'
 
 const ENTRY_POINTS = {
-  chronik: 'src/cluster/library/index.ts',
-  'chronik/lab': 'src/lab/entry.ts',
+  chronik: 'src/library/index.ts',
+  'chronik/lab': 'src/library/lab.ts',
   'chronik/engine': 'src/engines/api.ts',
 }
 

@@ -8,7 +8,7 @@ const root = dirname(dirname(dirname(fileURLToPath(import.meta.url))))
 const list = (names: string) => names.split(' ')
 
 /** The folders of `src`, lowest first. Each imports only from those before it. docs/internals/architecture.md draws them. */
-const FOLDERS = list('base protocol disk checks workloads engines cluster app lab search report run broker cli')
+const FOLDERS = list('base protocol disk checks workloads engines cluster app lab search report run library broker cli')
 
 /**
  * These show or damage Kafka's files in more detail than an engine's `disk` function gives, so they call Kafka's reader.
@@ -122,7 +122,7 @@ describe('tidy', () => {
     // It asks the system about processes in every command: execa would take longer to load than that takes.
     const asking = ['src/cluster/supervisor/processes/process-id.ts']
     // It starts hundreds of checks a second, and execa's streams and promises would cost more than a small one does.
-    const frequent = ['src/search/crash/subjects/directory/traced-shell.ts', 'src/base/io/node/metadata.ts']
+    const frequent = ['src/search/crash/subjects/directory/traced-shell.ts', 'src/disk/tracer/file-metadata.ts']
     // Every command loads them, and an engine's `env` and `disk` cannot wait for an import.
     const synchronous = ['src/engines/go-program.ts', 'src/engines/remedies/users.ts']
     const direct = files.filter(file => imports.get(file)?.includes('node:child_process'))

@@ -1,6 +1,5 @@
 // What the workers of one search share. Each part has one job, and guards its own state.
 
-import type {LostStep} from '../../disk/power-loss/states/crash-state.ts'
 import {CheckResults} from './check/check-results.ts'
 import type {SharedChecks} from './check/checker.ts'
 import {EventLog} from './check/event-log.ts'
@@ -22,6 +21,7 @@ import {TimeLeft} from './scheduling/time-left.ts'
 import {WorkerPool} from './scheduling/worker-pool.ts'
 import {LocalDamageLog} from './screen/local-damage.ts'
 import {isOptional} from './subject.ts'
+import type {LostStep} from './trace/state-losses.ts'
 import type {Timeline} from './trace/timeline.ts'
 import {TraceLog} from './trace/trace-log.ts'
 

@@ -1,7 +1,7 @@
 import {expect, it} from 'vitest'
-import {withPowerLoss} from '../../../src/disk/power-loss/states/crash-state.ts'
 import {DiskHistory} from '../../../src/disk/power-loss/states/disk-history.ts'
 import {Checker} from '../../../src/search/crash/check/checker.ts'
+import {withPowerLoss} from '../../../src/search/crash/trace/state-losses.ts'
 import {killAt} from '../../../src/search/crash/trace/timeline.ts'
 import {FakeRun} from './fake-program.ts'
 

@@ -1,7 +1,7 @@
 import {readdirSync, readFileSync, writeFileSync} from 'node:fs'
 import {join} from 'node:path'
 import {describe, expect, it, onTestFinished, vi} from 'vitest'
-import {crashCommand} from '../../../src/lab/entry.ts'
+import {crashCommand} from '../../../src/library/lab.ts'
 import {Home, outcome, projectRoot} from '../../helpers/chronik.ts'
 import {reportSchema} from '../../report/report-schema.ts'
 import {canTrace} from './subjects/programs/search.ts'

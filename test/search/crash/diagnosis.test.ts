@@ -1,5 +1,4 @@
 import {describe, expect, it, vi} from 'vitest'
-import {withPowerLoss} from '../../../src/disk/power-loss/states/crash-state.ts'
 import {crashSelector} from '../../../src/lab/crash-selector-schema.ts'
 import {diagnose} from '../../../src/search/crash/diagnosis/diagnose.ts'
 import type {Probe} from '../../../src/search/crash/diagnosis/hypothesis.ts'
@@ -8,6 +7,7 @@ import {selectorOf} from '../../../src/search/crash/finding/selector.ts'
 import {errorsAt} from '../../../src/search/crash/plan/injections.ts'
 import type {Failed, Replay} from '../../../src/search/crash/subject.ts'
 import {coverageOf, judgeCoverage, originalOf} from '../../../src/search/crash/summary/summary.ts'
+import {withPowerLoss} from '../../../src/search/crash/trace/state-losses.ts'
 import {type CrashState, cutOf, endOf, isCleanStop} from '../../../src/search/crash/trace/timeline.ts'
 import {type FakeProgram, FakeSubject, failedWith, openOf, resultOf, searched, store} from './fake-program.ts'
 

@@ -1,7 +1,7 @@
 import {describe, expect, it} from 'vitest'
-import {fileSystemsAllowing} from '../../../src/disk/power-loss/states/crash-state.ts'
 import {CLUSTER_PLAN} from '../../../src/search/crash/plan/cluster-plan.ts'
 import {ADAPTER_PLAN, COMMAND_PLAN} from '../../../src/search/crash/plan/command-plan.ts'
+import {fileSystemsAllowing} from '../../../src/search/crash/trace/state-losses.ts'
 import {cutOf} from '../../../src/search/crash/trace/timeline.ts'
 import {
   type FakeProgram,

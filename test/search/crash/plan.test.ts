@@ -1,9 +1,9 @@
 import {expect, it} from 'vitest'
-import {fileSystemsAllowing} from '../../../src/disk/power-loss/states/crash-state.ts'
 import {siteName} from '../../../src/disk/tracer/sites.ts'
 import {CLUSTER_PLAN} from '../../../src/search/crash/plan/cluster-plan.ts'
 import {CONTEXTS_MAX, contextsOf} from '../../../src/search/crash/plan/contexts.ts'
 import {coverageOf, judgeCoverage} from '../../../src/search/crash/summary/summary.ts'
+import {fileSystemsAllowing} from '../../../src/search/crash/trace/state-losses.ts'
 import {FakeRun, FakeSubject, failedWith, openOf, resultOf, searched, store} from './fake-program.ts'
 import {plansOf} from './trace.ts'
 

@@ -1,10 +1,10 @@
 import {describe, expect, it} from 'vitest'
 import type {RecoveredLog} from '../../../src/base/contracts/lone-node.ts'
-import {withPowerLoss} from '../../../src/disk/power-loss/states/crash-state.ts'
 import {areSiblings} from '../../../src/disk/tracer/sites.ts'
 import {deviationOf} from '../../../src/search/crash/screen/compare.ts'
 import {readingOf} from '../../../src/search/crash/screen/reading.ts'
 import {acknowledgedBefore, lastIntactCut, quietCuts} from '../../../src/search/crash/screen/references.ts'
+import {withPowerLoss} from '../../../src/search/crash/trace/state-losses.ts'
 import {killAfter} from '../../../src/search/crash/trace/timeline.ts'
 import {FakeRun} from './fake-program.ts'
 

@@ -14,7 +14,7 @@ import {
   utimesSync,
 } from 'node:fs'
 import {decodeName, pathBytes} from '../../../base/io/node/file-names.ts'
-import {type FileMetadata, readAttributes, restoreMetadata} from '../../../base/io/node/metadata.ts'
+import {type FileMetadata, readAttributes, restoreMetadata} from '../../tracer/file-metadata.ts'
 import {type FileId, idOf} from '../undo/file-id.ts'
 import {listInHashOrder} from './directory-order.ts'
 import {createFile, hasContents, isMostlyHoles, readFile} from './file-contents.ts'

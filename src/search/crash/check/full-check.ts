@@ -1,7 +1,6 @@
 // Checks crash states on the whole program, and diagnoses those that fail.
 
 import type {Ending} from '../../../base/contracts/work.ts'
-import {asKill, keeping, lostSteps} from '../../../disk/power-loss/states/crash-state.ts'
 import {siteOf} from '../../../disk/tracer/sites.ts'
 import {investigate} from '../diagnosis/investigation.ts'
 import {withoutAcceptedLoss} from '../finding/accepted-loss.ts'
@@ -11,6 +10,7 @@ import {interruptsHandlingOfFsync} from '../plan/inherited-damage.ts'
 import {type Crash, type Purpose, stateOf, type Task, type TaskGroup} from '../plan/task.ts'
 import type {SearchState} from '../search-state.ts'
 import type {CheckOptions, CheckOutcome, Scope, Subject} from '../subject.ts'
+import {asKill, keeping, lostSteps} from '../trace/state-losses.ts'
 import {type CrashState, endOf, faultOf, type Injection, type Timeline} from '../trace/timeline.ts'
 import {Checker} from './checker.ts'
 import {Injector} from './injector.ts'

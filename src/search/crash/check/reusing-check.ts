@@ -1,8 +1,9 @@
 // Checks a state in a reused process first. Only its pass counts: everything that is reported comes from a new process.
-import {asKill, lostSteps} from '../../../disk/power-loss/states/crash-state.ts'
+
 import {PAGE_BYTES} from '../../../disk/power-loss/states/sparse-file.ts'
 import type {Step} from '../../../disk/power-loss/states/step.ts'
 import type {CheckOptions, CheckOutcome, Subject} from '../subject.ts'
+import {asKill, lostSteps} from '../trace/state-losses.ts'
 import {type CrashState, killAt, type Timeline} from '../trace/timeline.ts'
 import type {ProcessReuse} from './process-reuse.ts'
 import {isBehindSuspicion} from './suspicious-states.ts'

@@ -1,9 +1,10 @@
 // Chooses the checks that start the program a second time, which shows whether the writes after a recovery survive.
-import {lostSteps} from '../../../disk/power-loss/states/crash-state.ts'
+
 import {isWrite} from '../../../disk/power-loss/states/step.ts'
 import {siteName} from '../../../disk/tracer/sites.ts'
 import {isShortAppend} from '../plan/after-error.ts'
 import type {Crash, Purpose} from '../plan/task.ts'
+import {lostSteps} from '../trace/state-losses.ts'
 import {type CrashState, isCleanStop} from '../trace/timeline.ts'
 
 /** Of the other optional states, one in so many has it. */

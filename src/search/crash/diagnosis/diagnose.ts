@@ -1,6 +1,7 @@
 // Reduces a failure to the one operation that causes it, and tests that explanation before anybody sees it.
-import {asKill} from '../../../disk/power-loss/states/crash-state.ts'
+
 import {type Failure, SearchTimeOver} from '../subject.ts'
+import {asKill} from '../trace/state-losses.ts'
 import {explainByCachedPages, explainError, injectedStep} from './error.ts'
 import type {Experiments, Hypothesis, Probe} from './hypothesis.ts'
 import {explainKill} from './kill.ts'

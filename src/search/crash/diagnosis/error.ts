@@ -1,9 +1,9 @@
 // Decides whether an injected error has caused a failure, or only happened to precede it.
 
-import {asKill, keeping, withPowerLoss} from '../../../disk/power-loss/states/crash-state.ts'
 import {isChange, type Step} from '../../../disk/power-loss/states/disk-history.ts'
 import {isSync} from '../../../disk/tracer/sites.ts'
 import {type Failure, harmKindOf} from '../subject.ts'
+import {asKill, keeping, withPowerLoss} from '../trace/state-losses.ts'
 import {type CrashState, cutOf, endOf, killAt, killBefore, type Timeline} from '../trace/timeline.ts'
 import {culprit} from './causes.ts'
 import {type Experiments, fails, firstHarmful, type Hypothesis, type Probe} from './hypothesis.ts'

@@ -1,11 +1,11 @@
 // Looks for the smallest example of a finding: one without a crash if there is one, and with few and short requests.
 // The example only illustrates the finding. If the search for it fails, the finding is reported as it was found.
 
-import {fileSystemsAllowing} from '../../../disk/power-loss/states/crash-state.ts'
 import {Checker} from '../check/checker.ts'
 import type {Finding} from '../finding/finding.ts'
 import {isBeforeFirstAcknowledgement} from '../finding/signature.ts'
 import {type Failure, harmKindOf, SearchTimeOver, type Subject, Untraceable, type Workloads} from '../subject.ts'
+import {fileSystemsAllowing} from '../trace/state-losses.ts'
 import {type CrashState, endOf, isCleanStop, type Timeline} from '../trace/timeline.ts'
 import {keyOf} from './causes.ts'
 import {type Diagnosis, diagnose, REPEATS} from './diagnose.ts'

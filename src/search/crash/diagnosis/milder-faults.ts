@@ -1,6 +1,7 @@
 // Finds out whether a bug needs all the faults of the state that has shown it.
-import {asKill} from '../../../disk/power-loss/states/crash-state.ts'
+
 import {harmKindOf} from '../subject.ts'
+import {asKill} from '../trace/state-losses.ts'
 import {type CrashState, endOf, isCleanStop} from '../trace/timeline.ts'
 import type {Diagnosis} from './diagnose.ts'
 import type {Probe} from './hypothesis.ts'

@@ -1,9 +1,10 @@
 // Finds the operation whose loss does harm.
-import {asKill, keeping, type LostStep, lostSteps, withPowerLoss} from '../../../disk/power-loss/states/crash-state.ts'
+
 import {nameOfSite} from '../../../disk/power-loss/states/power-loss.ts'
 import {PAGE_BYTES} from '../../../disk/power-loss/states/sparse-file.ts'
 import {isChange, isWrite, type Step} from '../../../disk/power-loss/states/step.ts'
 import type {Failure} from '../subject.ts'
+import {asKill, keeping, type LostStep, lostSteps, withPowerLoss} from '../trace/state-losses.ts'
 import {type CrashState, cutOf, killAt, killBefore} from '../trace/timeline.ts'
 import {culprit, emptiedBefore, renameAfter} from './causes.ts'
 import {type Experiments, fails, type Hypothesis, type Probe} from './hypothesis.ts'

@@ -1,8 +1,9 @@
 // Finds the operations and the crashes of one run that correspond to those of another.
-import {keeping, lostSteps, withPowerLoss} from '../../../disk/power-loss/states/crash-state.ts'
+
 import type {Variant} from '../../../disk/power-loss/states/power-loss.ts'
 import {momentAfter} from '../plan/crashes.ts'
 import {neighboursOf} from '../plan/regression.ts'
+import {keeping, lostSteps, withPowerLoss} from '../trace/state-losses.ts'
 import {type CrashState, cutOf, endOf, killAt, killDuring, type Occurrence, type Timeline} from '../trace/timeline.ts'
 
 const OCCURRENCES_MAX = 8

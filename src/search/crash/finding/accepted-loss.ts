@@ -1,11 +1,11 @@
 // Recognises a further failure of an accepted missing fsync without a diagnosis. Most power losses of such a program
 // fail, so a diagnosis for each would take most of the search.
 import {reasonFor} from '../../../checks/accepted-findings.ts'
-import {keeping, lostSteps} from '../../../disk/power-loss/states/crash-state.ts'
 import {isSync} from '../../../disk/tracer/sites.ts'
 import {injectedStep} from '../diagnosis/error.ts'
 import type {SearchState} from '../search-state.ts'
 import type {Failed} from '../subject.ts'
+import {keeping, lostSteps} from '../trace/state-losses.ts'
 import {type CrashState, cutOf} from '../trace/timeline.ts'
 import {isMissingSync, signatureOf} from './signature.ts'
 

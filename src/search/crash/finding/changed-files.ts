@@ -2,10 +2,10 @@
 
 import type {FileAtCrash, FileVersion} from '../../../base/contracts/crash-search.ts'
 import {redactText} from '../../../base/secrets.ts'
-import {asKill} from '../../../disk/power-loss/states/crash-state.ts'
 import {PAGE_BYTES, SparseFile} from '../../../disk/power-loss/states/sparse-file.ts'
 import {isWrite} from '../../../disk/power-loss/states/step.ts'
 import {shownPath} from '../../../disk/tracer/sites.ts'
+import {asKill} from '../trace/state-losses.ts'
 import {type CrashState, imageOf, killAt} from '../trace/timeline.ts'
 import type {Finding} from './finding.ts'
 

@@ -1,9 +1,9 @@
 // The bugs that a search has found, each once, and the failures that wait for a diagnosis.
 import type {FailedCell} from '../../../base/contracts/crash-search.ts'
-import {fileSystemsAllowing} from '../../../disk/power-loss/states/crash-state.ts'
 import {faultRankOf} from '../diagnosis/milder-faults.ts'
 import type {Cell} from '../plan/task.ts'
 import {type Failure, symptomOf, type Violation} from '../subject.ts'
+import {fileSystemsAllowing} from '../trace/state-losses.ts'
 import type {CrashState} from '../trace/timeline.ts'
 import type {BugKeys} from './bug-keys.ts'
 import type {Finding, Suspect} from './finding.ts'

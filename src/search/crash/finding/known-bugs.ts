@@ -1,6 +1,5 @@
 // Keeps the bugs that have been found out of further states, where they would cost time and hide other bugs.
 
-import {keeping, type LostStep} from '../../../disk/power-loss/states/crash-state.ts'
 import {nameOfSite} from '../../../disk/power-loss/states/power-loss.ts'
 import {areSiblings, siteName} from '../../../disk/tracer/sites.ts'
 import {culprit, keyOf} from '../diagnosis/causes.ts'
@@ -9,6 +8,7 @@ import {pendingMappedWrites} from '../diagnosis/mapped.ts'
 import type {FailurePolicy} from '../plan/search-plan.ts'
 import type {TaskGroup} from '../plan/task.ts'
 import {type Failure, harmKindOf, symptomOf} from '../subject.ts'
+import {keeping, type LostStep} from '../trace/state-losses.ts'
 import type {CrashState} from '../trace/timeline.ts'
 import type {Finding} from './finding.ts'
 import type {Findings} from './findings.ts'

@@ -1,10 +1,10 @@
 // The crashes that are tried during one of Raft's events, the most telling first.
 import type {NodeId} from '../../../base/ids.ts'
 import {majorityOf} from '../../../base/majority.ts'
-import {withPowerLoss} from '../../../disk/power-loss/states/crash-state.ts'
 import {isChange} from '../../../disk/power-loss/states/disk-history.ts'
 import type {Variant} from '../../../disk/power-loss/states/power-loss.ts'
 import type {TracedEvent} from '../trace/event.ts'
+import {withPowerLoss} from '../trace/state-losses.ts'
 import {killAfter, killAt, type Occurrence, type Timeline} from '../trace/timeline.ts'
 import {crashBeforeStop, momentAfter, powerLossAt, singleChange} from './crashes.ts'
 import {isOnlyOnXfs} from './file-systems.ts'

@@ -2,11 +2,11 @@
 // ext4, and then gets the states that only XFS allows. Most traces have none.
 import type {CrashSelector} from '../../../base/contracts/crash-search.ts'
 import {DEFAULT_FILE_SYSTEM, type FileSystemModel} from '../../../base/contracts/power-loss.ts'
-import {fileSystemsAllowing, followsLossOnXfs} from '../../../disk/power-loss/states/crash-state.ts'
 import {persistedAt} from '../../../disk/power-loss/states/loss.ts'
 import {isChange, isWrite, type Step} from '../../../disk/power-loss/states/step.ts'
 import {siteOf} from '../../../disk/tracer/sites.ts'
 import {pairOf} from '../trace/call-paths.ts'
+import {fileSystemsAllowing, followsLossOnXfs} from '../trace/state-losses.ts'
 import {killAt, type Occurrence, type Timeline} from '../trace/timeline.ts'
 import {everythingLost, lastMoment, singleChange} from './crashes.ts'
 import {allRequired, everyState} from './every-state.ts'

@@ -1,9 +1,10 @@
 // A recovery may keep what a first fault has damaged, and acknowledge further writes behind it. That shows only at the
 // next crash. A clean close could repair it, so this crash follows the recovery's last acknowledgement directly.
-import {lostSteps} from '../../../disk/power-loss/states/crash-state.ts'
+
 import {PAGE_BYTES} from '../../../disk/power-loss/states/sparse-file.ts'
 import {grows, isChange, isWrite, type Step} from '../../../disk/power-loss/states/step.ts'
 import {siteOf} from '../../../disk/tracer/sites.ts'
+import {lostSteps} from '../trace/state-losses.ts'
 import {type CrashState, cutOf, endOf, killAt, type Timeline} from '../trace/timeline.ts'
 import {everythingLost} from './crashes.ts'
 import type {PlanOptions, TaskGroup} from './task.ts'

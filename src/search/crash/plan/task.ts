@@ -3,11 +3,11 @@
 import type {CrashCoverage, CrashFault} from '../../../base/contracts/crash-search.ts'
 import type {FileSystemModel} from '../../../base/contracts/power-loss.ts'
 import type {NodeId} from '../../../base/ids.ts'
-import {keeping, type LostStep, withPowerLoss} from '../../../disk/power-loss/states/crash-state.ts'
 import type {Variant} from '../../../disk/power-loss/states/power-loss.ts'
 import type {Step} from '../../../disk/power-loss/states/step.ts'
 import type {Site} from '../../../disk/tracer/sites.ts'
 import type {Culprit} from '../diagnosis/causes.ts'
+import {keeping, type LostStep, withPowerLoss} from '../trace/state-losses.ts'
 import type {CrashState, Injection, Timeline} from '../trace/timeline.ts'
 
 export interface PromisedDurability {

@@ -1,6 +1,5 @@
 // Finds out whether damage on a lone node does harm in a cluster.
 import type {Ending} from '../../../base/contracts/work.ts'
-import {fileSystemsAllowing} from '../../../disk/power-loss/states/crash-state.ts'
 import {canMeetFault, siteName, siteOf} from '../../../disk/tracer/sites.ts'
 import type {FullCheck} from '../check/full-check.ts'
 import type {Diagnosis} from '../diagnosis/diagnose.ts'
@@ -11,6 +10,7 @@ import {neighboursOf, occurrencesOf} from '../plan/regression.ts'
 import {type Crash, stateOf, type TaskGroup} from '../plan/task.ts'
 import type {SearchState} from '../search-state.ts'
 import type {CheckOutcome, Subject} from '../subject.ts'
+import {fileSystemsAllowing} from '../trace/state-losses.ts'
 import {type CrashState, killAfter, type Timeline} from '../trace/timeline.ts'
 
 export interface Cluster {

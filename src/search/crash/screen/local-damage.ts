@@ -1,9 +1,9 @@
 // What the screen has found on lone nodes, and what the cluster has made of it.
 
-import type {LostStep} from '../../../disk/power-loss/states/crash-state.ts'
 import {areSiblings} from '../../../disk/tracer/sites.ts'
 import type {Diagnosis} from '../diagnosis/diagnose.ts'
 import type {CheckOutcome} from '../subject.ts'
+import type {LostStep} from '../trace/state-losses.ts'
 
 /** One cause of damage on a lone node. */
 export interface LocalDamage extends Pick<Diagnosis, 'lost'> {

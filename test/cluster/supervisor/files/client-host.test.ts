@@ -2,7 +2,6 @@ import {once} from 'node:events'
 import net from 'node:net'
 import {Kafka, logLevel} from 'kafkajs'
 import {expect, it, onTestFinished} from 'vitest'
-import {startCluster} from '../../../../src/cluster/library/index.ts'
 import {
   checkClientHost,
   exposureWarning,
@@ -13,6 +12,7 @@ import {newSpec, nodeConfigs, type SpecRequest} from '../../../../src/cluster/su
 import type {Definition} from '../../../../src/engines/defined/definition.ts'
 import {nodeOf} from '../../../../src/engines/defined/node.ts'
 import {engineOf} from '../../../../src/engines/index.ts'
+import {startCluster} from '../../../../src/library/index.ts'
 
 const host = '127.0.0.2'
 const specOf = async (more: Partial<SpecRequest>) =>

@@ -1,8 +1,8 @@
 // A store without a log is read with one request for each key, so most checks read a sample of its keys.
 
 import type {Operation} from '../../../../checks/evidence.ts'
-import {lostSteps} from '../../../../disk/power-loss/states/crash-state.ts'
 import {isChange, isWrite} from '../../../../disk/power-loss/states/step.ts'
+import {lostSteps} from '../../trace/state-losses.ts'
 import {type CrashState, cutOf} from '../../trace/timeline.ts'
 
 /** Raft loses ranges of writes, and mostly the latest. `lost`: those in the bytes that the crash has removed. */

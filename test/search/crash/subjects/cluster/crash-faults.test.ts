@@ -1,6 +1,6 @@
 import {expect, it} from 'vitest'
-import {withPowerLoss} from '../../../../../src/disk/power-loss/states/crash-state.ts'
 import {faultsBefore, permissionsAfter} from '../../../../../src/search/crash/subjects/cluster/crash-faults.ts'
+import {withPowerLoss} from '../../../../../src/search/crash/trace/state-losses.ts'
 import {endOf} from '../../../../../src/search/crash/trace/timeline.ts'
 import {KAFKA} from '../../../../checks/incident.ts'
 import {FakeRun} from '../../fake-program.ts'

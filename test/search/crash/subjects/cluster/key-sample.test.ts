@@ -1,7 +1,7 @@
 import {expect, it} from 'vitest'
 import type {Operation} from '../../../../../src/checks/evidence.ts'
-import {withPowerLoss} from '../../../../../src/disk/power-loss/states/crash-state.ts'
 import {sampleOfWrites} from '../../../../../src/search/crash/subjects/cluster/key-sample.ts'
+import {withPowerLoss} from '../../../../../src/search/crash/trace/state-losses.ts'
 import {endOf} from '../../../../../src/search/crash/trace/timeline.ts'
 import {FakeRun} from '../../fake-program.ts'
 

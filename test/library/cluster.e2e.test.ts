@@ -5,9 +5,9 @@ import {join} from 'node:path'
 import {promisify} from 'node:util'
 import {Kafka, logLevel} from 'kafkajs'
 import {afterAll, beforeAll, describe, expect, it} from 'vitest'
-import {type Cluster, startCluster} from '../../../src/cluster/library/index.ts'
-import {scratch} from '../../../src/cluster/supervisor/up.ts'
-import {projectRoot} from '../../helpers/chronik.ts'
+import {scratch} from '../../src/cluster/supervisor/up.ts'
+import {type Cluster, startCluster} from '../../src/library/index.ts'
+import {projectRoot} from '../helpers/chronik.ts'
 
 const client = (brokers: string[]): Kafka => new Kafka({brokers, logLevel: logLevel.NOTHING})
 

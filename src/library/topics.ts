@@ -1,8 +1,8 @@
-import {ChronikError, EXIT} from '../../base/errors.ts'
-import {timeoutClock} from '../../base/io/node/timeout-clock.ts'
-import {makeTopic, removeTopic} from '../../protocol/client/admin.ts'
-import type {KafkaCluster} from '../../protocol/client/metadata.ts'
-import {nameOf} from '../../protocol/client/producer.ts'
+import {ChronikError, EXIT} from '../base/errors.ts'
+import {timeoutClock} from '../base/io/node/timeout-clock.ts'
+import {makeTopic, removeTopic} from '../protocol/client/admin.ts'
+import type {KafkaCluster} from '../protocol/client/metadata.ts'
+import {nameOf} from '../protocol/client/producer.ts'
 
 export interface TopicOptions {
   /** Default: 1. */

@@ -1,14 +1,14 @@
 /** Temporary clusters with fault injection, for tests. */
 
-import {configuredEngine} from '../../engines/settings.ts'
-import {exposureWarning} from '../supervisor/files/client-host.ts'
-import {scratch} from '../supervisor/up.ts'
+import {exposureWarning} from '../cluster/supervisor/files/client-host.ts'
+import {scratch} from '../cluster/supervisor/up.ts'
+import {configuredEngine} from '../engines/settings.ts'
 import {Cluster} from './cluster.ts'
 import {type ClusterOptions, parseOptions} from './options.ts'
 
-export type {ActionResult, LinkShape, NodeEffect} from '../../base/contracts/action.ts'
-export type {JournalEvent} from '../../base/contracts/journal.ts'
-export type {RequestFault} from '../faults/kinds/request.ts'
+export type {ActionResult, LinkShape, NodeEffect} from '../base/contracts/action.ts'
+export type {JournalEvent} from '../base/contracts/journal.ts'
+export type {RequestFault} from '../cluster/faults/kinds/request.ts'
 export type {Cluster, ClusterState, How, NodeSelector, SelectorOptions, Undoable, Who} from './cluster.ts'
 export type {ClusterOptions} from './options.ts'
 export type {TopicOptions} from './topics.ts'

@@ -1,8 +1,8 @@
 // Extended attributes, sockets and named pipes. Node.js has no calls for them, so the tracer acts (native/metadata.h).
 import {execFileSync} from 'node:child_process'
 import {existsSync} from 'node:fs'
-import {tracerPath} from '../../../disk/tracer/tracer-path.ts'
-import {encodeName} from './file-names.ts'
+import {encodeName} from '../../base/io/node/file-names.ts'
+import {tracerPath} from './tracer-path.ts'
 
 export interface FileMetadata {
   path: string

@@ -1,9 +1,9 @@
 import {inspect} from 'node:util'
 import * as z from 'zod/mini'
-import {NODES_MAX} from '../../base/contracts/first-members.ts'
-import type {NodeSettings} from '../../base/contracts/node-config.ts'
-import {UsageError} from '../../base/errors.ts'
-import {isTopicName} from '../../base/ids.ts'
+import {NODES_MAX} from '../base/contracts/first-members.ts'
+import type {NodeSettings} from '../base/contracts/node-config.ts'
+import {UsageError} from '../base/errors.ts'
+import {isTopicName} from '../base/ids.ts'
 import type {TopicOptions} from './topics.ts'
 
 export interface ClusterOptions {

@@ -1,7 +1,7 @@
 import {expect, it} from 'vitest'
-import {type ClusterOptions, startCluster} from '../../../src/cluster/library/index.ts'
-import {parseOptions} from '../../../src/cluster/library/options.ts'
-import {configuredEngine} from '../../../src/engines/settings.ts'
+import {configuredEngine} from '../../src/engines/settings.ts'
+import {type ClusterOptions, startCluster} from '../../src/library/index.ts'
+import {parseOptions} from '../../src/library/options.ts'
 
 it('accepts topics as a list, and settings as strings', async () => {
   const {topics, set} = parseOptions({

@@ -2,7 +2,7 @@ import {spawn, spawnSync} from 'node:child_process'
 import {mkdirSync, readdirSync, readFileSync, symlinkSync, writeFileSync} from 'node:fs'
 import {join} from 'node:path'
 import {afterAll, describe, expect, it} from 'vitest'
-import {Home, outcome, projectRoot} from '../../helpers/chronik.ts'
+import {Home, outcome, projectRoot} from '../helpers/chronik.ts'
 
 const home = new Home()
 afterAll(() => home.remove(), 60_000)

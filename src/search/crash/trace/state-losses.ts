@@ -2,8 +2,15 @@
 
 import {FILE_SYSTEM_MODELS, type FileSystemModel} from '../../../base/contracts/power-loss.ts'
 import type {NodeId} from '../../../base/ids.ts'
-import {type CrashState, cutOf, type Occurrence, type Timeline} from '../../../search/crash/trace/timeline.ts'
-import {fileSystemsOf, isTorn, type Loss, lossOf, restrictLoss, type Variant} from './power-loss.ts'
+import {
+  fileSystemsOf,
+  isTorn,
+  type Loss,
+  lossOf,
+  restrictLoss,
+  type Variant,
+} from '../../../disk/power-loss/states/power-loss.ts'
+import {type CrashState, cutOf, type Occurrence, type Timeline} from './timeline.ts'
 
 /** An operation that does not survive whole. */
 export interface LostStep extends Occurrence {
