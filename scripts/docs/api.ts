@@ -1,6 +1,5 @@
 // The reference of the package's three entry points and of report.json, from their types and comments.
 
-import {FORMER_NAMES} from '../../src/checks/definitions/index.ts'
 import {ACTIONS} from '../../src/cluster/faults/catalogue.ts'
 import {type Declaration, type Documented, declarationOf, exportsOf} from './declarations.ts'
 import {anchor, code, codeList, generatedPage, prose, table} from './markdown.ts'
@@ -74,19 +73,6 @@ export function reportReference(): string[] {
   )
 }
 
-export function deprecatedNames(): string[] {
-  const migrated = declarationOf(ENTRY_POINTS['chronik/engine'], 'DeprecatedFields')
-  const rows = Object.entries(ENTRY_POINTS).flatMap(([entry, path]) =>
-    [...exportsOf(path), ...(entry === 'chronik/engine' ? [{...migrated, name: 'EngineDefinition'}] : [])]
-      .flatMap(one => [one, ...one.members.map(member => ({...member, name: `${one.name}.${member.name}`}))])
-      .flatMap(({name, deprecated}) =>
-        deprecated === undefined ? [] : [[code(entry), code(name), prose(deprecated)]],
-      ),
-  )
-  const checks = Object.entries(FORMER_NAMES).map(names => names.map(code))
-  return [table(['Module', 'Name', 'Replacement'], rows), table(['Name of a check', 'Use'], checks)]
-}
-
 /** `first` names the interfaces that a reader needs most. */
 function apiPage(title: string, intro: string, path: string, first: readonly string[], more: string[] = []): string {
   const all = exportsOf(path).filter(isCurrent)
@@ -96,7 +82,7 @@ function apiPage(title: string, intro: string, path: string, first: readonly str
   ])
   const types = all.filter(({kind}) => kind === 'type')
   return generatedPage(title, [
-    `${intro} [Deprecated names](upgrading.md#deprecated-names) are left out.`,
+    intro,
     objects.map(({name}) => `[${name}](#${anchor(name)})`).join(', '),
     '## Functions and constants',
     table(['Export', 'Description'], all.filter(({kind}) => kind === 'value').map(row)),

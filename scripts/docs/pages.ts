@@ -1,5 +1,5 @@
 import {readFileSync} from 'node:fs'
-import {deprecatedNames, enginePage, labPage, libraryPage, reportReference} from './api.ts'
+import {enginePage, labPage, libraryPage, reportReference} from './api.ts'
 import {checksPage} from './checks.ts'
 import {commandsPage} from './commands.ts'
 import {findingsReference} from './findings.ts'
@@ -22,6 +22,5 @@ export const GENERATED_PAGES: Record<string, () => string> = {
   'docs/library-api.md': libraryPage,
   ...partly('docs/findings.md', findingsReference),
   ...partly('docs/report.md', reportReference),
-  ...partly('docs/upgrading.md', deprecatedNames),
   ...partly('docs/your-program.md', () => [codeBlock(read(SERVER_ENGINE), `ts ${SERVER_ENGINE}`)]),
 }
