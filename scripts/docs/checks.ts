@@ -1,13 +1,19 @@
 import {NEEDS} from '../../src/base/contracts/capabilities.ts'
 import {SIM_CHECKS} from '../../src/broker/sim/checks.ts'
+import type {EvidenceSource} from '../../src/checks/check.ts'
 import {CHECKS} from '../../src/checks/definitions/index.ts'
 import {SUITES} from '../../src/run/suites.ts'
 import {BUILT_IN_WORKLOADS} from '../../src/workloads/built-in.ts'
-import {checkIdOf} from '../../src/workloads/calls/workload-check.ts'
+import {checkNameOf} from '../../src/workloads/calls/workload-check.ts'
 import {declarationOf} from './declarations.ts'
 import {code, codeList, generatedPage, prose, table} from './markdown.ts'
 
-const FAMILIES = {D: 'Disks', L: 'Live state', H: 'Client history', P: 'Processes'}
+const HEADINGS: Record<EvidenceSource, string> = {
+  'disk contents': 'Disks',
+  'Raft state': 'Live state',
+  'client history': 'Client history',
+  processes: 'Processes',
+}
 
 export function checksPage(): string {
   return generatedPage('Suites and checks', [
@@ -24,19 +30,19 @@ export function checksPage(): string {
       ]),
     ),
     '## Checks',
-    "Reports identify a check by its id. [Labs](labs.md) accept its id or name. The ids E and H mark a lab's own assertions and `check.history`.",
-    ...Object.entries(FAMILIES).flatMap(([prefix, heading]) => [`### ${heading}`, checkTable(prefix)]),
+    "[Labs](labs.md) and reports call a check by its name. In a report, `lab-assertion` marks a lab's own assertion, and `history` marks `check.history`.",
+    ...Object.entries(HEADINGS).flatMap(([source, heading]) => [`### ${heading}`, checkTable(source)]),
     '### Workloads',
     '[Workloads](internals/workloads.md) describes their operations and anomalies.',
     table(
-      ['Id', 'Title in reports', 'Passes if'],
-      Object.values(BUILT_IN_WORKLOADS).map(one => [checkIdOf(one.name), prose(one.title), one.description]),
+      ['Name', 'Title in reports', 'Passes if'],
+      Object.values(BUILT_IN_WORKLOADS).map(one => [code(checkNameOf(one.name)), prose(one.title), one.description]),
     ),
     '### Simulator only',
-    'The simulator also runs [efficiency tests](internals/simulator.md#efficiency-tests) (S3).',
+    'The simulator also runs [efficiency tests](internals/simulator.md#efficiency-tests) (`within-budgets`).',
     table(
-      ['Id', 'Passes if'],
-      SIM_CHECKS.filter(({id}) => !CHECKS.has(id)).map(({id, holds}) => [id, prose(holds)]),
+      ['Name', 'Passes if'],
+      SIM_CHECKS.filter(({id}) => !CHECKS.has(id)).map(({id, holds}) => [code(id), prose(holds)]),
     ),
     '## Capabilities',
     'A lab or step lists these in its `needs`. They include faults and workloads.',
@@ -57,11 +63,17 @@ function capabilityTable(): string {
   )
 }
 
-function checkTable(prefix: string): string {
+function checkTable(source: string): string {
   return table(
-    ['Id', 'Name', 'Title in reports', 'Passes if', 'Needs'],
+    ['Name', 'Title in reports', 'Passes if', 'A failure means', 'Needs'],
     [...CHECKS.values()]
-      .filter(({id}) => id.startsWith(prefix))
-      .map(({id, name, title, description, needs}) => [id, code(name), prose(title), description, codeList(needs)]),
+      .filter(check => check.source === source)
+      .map(check => [
+        code(check.name),
+        prose(check.title),
+        check.description,
+        check.failureMeans,
+        codeList(check.needs),
+      ]),
   )
 }

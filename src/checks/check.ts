@@ -7,11 +7,34 @@ import {type Judgement, notApplicable, notOffered, unknown, type Verdict} from '
 /** What a check examines. `processes` alone says nothing about a broker's data. */
 export type EvidenceSource = 'client history' | 'Raft state' | 'disk contents' | 'processes'
 
-export interface Check<Id extends string = string, Name extends string = string> {
-  /** For reports and `--json`. */
-  id: Id
-  /** For labs. */
+/**
+ * What a failure of a check shows. Reports rank failures by it, and `explore` groups its findings by it.
+ *
+ * | Meaning            | Example                                                            |
+ * |--------------------|--------------------------------------------------------------------|
+ * | `data loss`        | An acknowledged record or a committed entry is gone.               |
+ * | `divergence`       | Two replicas serve different records.                              |
+ * | `crash`            | A node has exited by itself.                                       |
+ * | `client anomaly`   | A client has read a duplicate.                                     |
+ * | `broken invariant` | Two nodes lead one term, or a file on a disk is invalid.           |
+ * | `unavailability`   | No leader was elected in time.                                     |
+ * | `lag`              | The cluster works, but a restarted node has not caught up in time. |
+ * | `missed fault`     | A kill has not ended its process, so the step has tested nothing.  |
+ */
+export type FailureMeaning =
+  | 'data loss'
+  | 'divergence'
+  | 'crash'
+  | 'client anomaly'
+  | 'broken invariant'
+  | 'unavailability'
+  | 'lag'
+  | 'missed fault'
+
+export interface Check<Name extends string = string> {
+  /** The name in labs, in reports and in the manual. The check's variable has the same name in camel case. */
   name: Name
+  failureMeans: FailureMeaning
   title: string
   /** The condition under which it passes, in Markdown, for docs/checks.md. */
   description: string
@@ -27,16 +50,14 @@ export interface Check<Id extends string = string, Name extends string = string>
 /** The evidence that is empty while nothing has happened. Any other kind is missing because it was not collected. */
 const ACTIVITY: ReadonlyArray<keyof EvidenceSet> = ['history', 'calls', 'changes', 'topicOrders']
 
-/** Keeps the id and the name as literal types. Register the result in checks/all.ts. */
-export function defineCheck<const Id extends string, const Name extends string>(
-  check: Check<Id, Name>,
-): Check<Id, Name> {
+/** Keeps the name as a literal type. Register the result in definitions/all.ts. */
+export function defineCheck<const Name extends string>(check: Check<Name>): Check<Name> {
   return check
 }
 
 /** Runs one check. Missing evidence, or an error in the check, is unknown and never a pass. */
 export function runCheck(c: Check, evidence: Evidence, about: About, again: string): Verdict {
-  return {check: c.id, title: c.title, again, ...judgeIfOffered(c, evidence, about)}
+  return {check: c.name, title: c.title, again, ...judgeIfOffered(c, evidence, about)}
 }
 
 function judgeIfOffered(c: Check, evidence: Evidence, about: About): Judgement {
@@ -48,8 +69,8 @@ function judgeIfOffered(c: Check, evidence: Evidence, about: About): Judgement {
 }
 
 function judgeSafely(c: Check, evidence: Evidence, about: About): Judgement {
-  if (about.lacking?.[c.id] !== undefined)
-    return withNeeds(unknown({expected: c.title, seen: 'no evidence'}), about, [c.id])
+  if (about.lacking?.[c.name] !== undefined)
+    return withNeeds(unknown({expected: c.title, seen: 'no evidence'}), about, [c.name])
   const missing = c.evidence.filter(kind => evidence[kind].length === 0)
   if (missing.length > 0) {
     const parts = {

@@ -52,7 +52,10 @@ export interface FaultyEntries {
 }
 
 export interface Verdict {
-  /** The check's id. `E`: a comparison that the lab made itself; `H`: all checks of the client history in one. */
+  /**
+   * The check's name. `lab-assertion` is a comparison that the lab made itself, and `history` combines all checks of
+   * the client history.
+   */
   check: string
   title: string
   result: Result
@@ -152,9 +155,13 @@ export function worst(results: readonly Result[]): Result {
 
 type Counted = Pick<Verdict, 'result' | 'loss' | 'lacks' | 'warning'> & Partial<Pick<Verdict, 'check'>>
 
-/** An injected fault (P0) is not a pass if every check of its effect needs something that the cluster lacks. */
+/**
+ * An injected fault (`fault-happened`) is not a pass if every check of its effect needs something that the cluster
+ * lacks.
+ */
 export function nothingApplies(checks: readonly Counted[]): boolean {
-  const isVoid = (c: Counted): boolean => c.result === 'not applicable' || (c.check === 'P0' && c.result === 'pass')
+  const isVoid = (c: Counted): boolean =>
+    c.result === 'not applicable' || (c.check === 'fault-happened' && c.result === 'pass')
   return checks.some(c => c.lacks) && checks.every(c => isVoid(c) && !lossOf(c))
 }
 

@@ -2,9 +2,10 @@ import {join} from 'node:path'
 import {wrapWords} from '../base/wrap.ts'
 import {runsRoot} from '../cluster/supervisor/registry.ts'
 import type {RunRequest} from '../lab/request.ts'
+import {runName} from '../lab/request.ts'
 import type {NumberedVerdict} from '../lab/results.ts'
 import type {HostLine} from '../lab/run-events.ts'
-import {type Report, runName} from '../report/report.ts'
+import type {Report} from '../report/report.ts'
 import {
   afterSteps,
   commandResultLines,

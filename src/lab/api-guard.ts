@@ -1,5 +1,5 @@
 import {ChronikError, EXIT} from '../base/errors.ts'
-import {CHECK_IDS, findCheck} from '../checks/definitions/index.ts'
+import {CHECKS, findCheck} from '../checks/definitions/index.ts'
 import type {Check, LabContext} from './api.ts'
 import {type Arguments, RULES} from './argument-schemas.ts'
 import {awaitedBy, SlowCalls} from './slow-calls.ts'
@@ -60,7 +60,7 @@ export class ApiGuard {
     const byIds: AnyFunction = (...ids) => {
       const wrong = ids.findIndex(id => typeof id !== 'string' || !findCheck(id))
       if (wrong < 0) return (check as unknown as AnyFunction)(...ids)
-      throw refused('check', `unknown check ${shown(ids[wrong])}; available: ${Object.keys(CHECK_IDS).join(' ')}`)
+      throw refused('check', `unknown check ${shown(ids[wrong])}; available: ${[...CHECKS.keys()].join(' ')}`)
     }
     const checks = this.#guarded(check, 'check', 'check')
     const {equal, that, history, notApplicable, replicas, workloads} = checks

@@ -3,6 +3,7 @@
  * `chronik verify ./my-lab.ts` runs it on a temporary cluster.
  */
 
+import type {App} from '../app/api.ts'
 import type {ActionResult, LinkShape, Selector} from '../base/contracts/action.ts'
 import type {Need} from '../base/contracts/capabilities.ts'
 import type {EngineContract} from '../base/contracts/engine.ts'
@@ -11,11 +12,13 @@ import type {GroupState, NodeLive} from '../base/contracts/node-state.ts'
 import type {ClusterSnapshot, NodeReading} from '../base/contracts/supervisor-protocol.ts'
 import type {WorkloadName} from '../base/contracts/workload-names.ts'
 import type {GroupName, Index, NodeId, Term} from '../base/ids.ts'
-import type {CheckName, CheckId as ShortId} from '../checks/definitions/index.ts'
+import type {CheckName} from '../checks/definitions/index.ts'
 import type {Call, DiskReading, Operation, PushedChange} from '../checks/evidence.ts'
+import type {ShortId} from '../checks/short-ids.ts'
 import type {Verdict} from '../checks/verdict.ts'
 import type {Action, FaultName as NemesisFault} from '../cluster/faults/catalogue.ts'
 import type {RequestFault} from '../cluster/faults/kinds/request.ts'
+import type {NemesisSpec} from '../cluster/faults/nemesis.ts'
 import {OPERATION_TYPES, type OperationType} from '../workloads/background/operation-types.ts'
 import type {AnyWorkload} from '../workloads/calls/definition.ts'
 import type {TransactionCall, TransactionHeld} from '../workloads/transactions/calls.ts'
@@ -76,10 +79,10 @@ export type {
   Writer,
 }
 
-/** The name or id of a check. Any string is accepted, so ids can be computed; an unknown one fails at run time. */
-export type CheckId = CheckName | ShortId | (string & Record<never, never>)
+/** The name of a check. Any string is accepted, so names can be computed; an unknown one fails at run time. */
+export type CheckId = CheckName | (string & Record<never, never>)
 
-/** Restricts string literals to known check names and ids. */
+/** Restricts string literals to the names of checks. */
 type Known<T extends string> = string extends T ? string : CheckName | ShortId
 
 export type {AppConfig} from '../app/config.ts'
@@ -99,6 +102,7 @@ export {
   type WorkloadDefinition,
 } from '../workloads/calls/definition.ts'
 export {INCIDENTS, type IncidentName} from './incidents.ts'
+export type {App, NemesisSpec}
 export {OPERATION_TYPES}
 
 export interface Lab {
@@ -205,15 +209,6 @@ export interface PartitionOptions {
   oneWay?: 'in' | 'out'
   /** Also block client traffic. */
   clients?: boolean
-}
-
-/** A random fault schedule. The same seed gives the same faults at the same times. */
-export interface NemesisSpec {
-  faults: readonly NemesisFault[]
-  /** Interval between faults. Each fault ends before the next begins. */
-  everyMs: number
-  /** Total duration. */
-  forMs: number
 }
 
 export interface NemesisResult {
@@ -323,8 +318,8 @@ export interface Cluster {
   snapshot(): ClusterSnapshot
   ask(id: NodeId): Promise<NodeReading>
   /**
-   * Records each node's topic list as evidence for L9. Waits up to `failoverTimeoutMs` for earlier changes to
-   * propagate.
+   * Records each node's topic list as evidence for `same-topics`. Waits up to `failoverTimeoutMs` for earlier changes
+   * to propagate.
    */
   topics(): Promise<void>
   /** Waits for a condition. On timeout, the step fails and reports the last observed state. */
@@ -348,8 +343,8 @@ export interface LoadSpec {
   /** Producers of each kind per partition, each with one write in flight. Default: 1. */
   producers?: number
   /**
-   * Consumer groups, for check H11. Each has one member that commits what it has read, while another client polls the
-   * committed offsets. Default: 0.
+   * Consumer groups, for check `group-offsets-kept`. Each has one member that commits what it has read, while another
+   * client polls the committed offsets. Default: 0.
    */
   groups?: number
   /** Keys in an additional compacted topic. They are continually overwritten and sometimes deleted. Default: 0. */
@@ -423,7 +418,7 @@ export interface Load {
   /**
    * Waits for `n` more acknowledged writes, at least one on each partition, and returns how many arrived in time. If
    * there are too few, the result is unknown, or a failure if the lab has left no majority running. That does not apply
-   * if the step runs check L8w, or with `mayTimeOut`.
+   * if the step runs check `writes-resume`, or with `mayTimeOut`.
    */
   acknowledged(n: number, o: {withinMs: number; what?: string; mayTimeOut?: boolean}): Promise<number>
   /** The number of acknowledged writes so far, by partition. */
@@ -502,9 +497,9 @@ export interface Check {
   /** Records that a check does not apply to this cluster, and why. A run with no applicable check does not pass. */
   notApplicable(title: string, because: string): Verdict
   /**
-   * Heals the cluster, and compares the replicas of every partition that has been read back since the last call (H15).
-   * It may fail over leaders to read their copies. Every lab ends with this; call it earlier for a topic that later
-   * faults may destroy. Undefined if there is nothing to compare.
+   * Heals the cluster, and compares the replicas of every partition that has been read back since the last call
+   * (`replicas-agree`). It may fail over leaders to read their copies. Every lab ends with this; call it earlier for a
+   * topic that later faults may destroy. Undefined if there is nothing to compare.
    */
   replicas(): Promise<Verdict | undefined>
   /** Checks `LoadSpec.workloads` after `load.stop` or `load.readWorkloads`. Otherwise the end of the lab does. */
@@ -513,7 +508,7 @@ export interface Check {
   history(title: string, h: Omit<History, 'backgroundChecks' | 'crowdChecks' | 'lost' | 'summary'>): Verdict
 }
 
-/** Topic administration. Each request goes to the given node and is recorded as evidence for L9a. */
+/** Topic administration. Each request goes to the given node and is recorded as evidence for `topics-as-requested`. */
 export interface Topics {
   /** The replication factor of new topics. */
   readonly replicas: number
@@ -557,56 +552,6 @@ export interface Topics {
   listedBy(node: NodeHandle, name: string): Promise<boolean | undefined>
   /** @deprecated Use `listedBy`. */
   toldBy(node: NodeHandle, name: string): Promise<boolean | undefined>
-}
-
-/** The service that `chronik verify app` tests. */
-export interface App {
-  /** Its first input topic and its first output topic. */
-  readonly input: string | undefined
-  readonly output: string | undefined
-  /** The partitions that it has written to (`invoices/1`), each with the acks of the last write. */
-  readonly written: ReadonlyArray<{partition: string; acks: number}>
-  /** The outputs that only `compareFinalValues` can judge. */
-  readonly aggregates: readonly string[]
-  /** The random faults of `--faults` and `--for`. */
-  readonly nemesis: NemesisSpec | undefined
-  /** The value of `--outage`. */
-  readonly outageMs: number | undefined
-  /** The numbers of the running instances, from 1. */
-  readonly instances: readonly number[]
-  /** The running instance that worked most recently. */
-  readonly active: number
-  /** Why a fault does not apply to this service; undefined if it does. */
-  readonly cannot: {crashBeforeFirstCommit?: string; rejectWrites?: string}
-  /** Creates the topics, starts every instance, and learns the baseline. */
-  start(): Promise<void>
-  /** Sends inputs before, during and after `run`, waits for the service to finish, and runs every check. */
-  judge(run: () => Promise<unknown>): Promise<void>
-  /** Replays all inputs to a fresh service without faults, and compares the aggregates. No step can follow it. */
-  compareFinalValues(): Promise<void>
-  /** Waits until this many more inputs are processed. False: the time ran out. */
-  done(inputs: number, o: {withinMs: number}): Promise<boolean>
-  /** Sends SIGKILL to an instance and its children, just before or (by default) just after it commits offsets. */
-  kill(instance: number, o?: {commit: 'before' | 'after'}): Promise<void>
-  /** Deletes the processed inputs and their offsets, restarts the service, and kills it at its first commit. */
-  crashBeforeFirstCommit(): Promise<void>
-  /** Sends SIGSTOP to an instance, and waits until its group has rebalanced without it. */
-  pause(instance: number): Promise<{undo(): Promise<void>}>
-  /** Starts a new instance or restarts one, and waits until it takes part in the work. */
-  add(instance: number): Promise<void>
-  /** Cuts the network between the service and the brokers. */
-  cut(o: {forMs: number}): Promise<void>
-  /** Refuses its writes with NOT_ENOUGH_REPLICAS. An instance that commits their inputs anyway is killed. */
-  refuseWrites(o: {forMs: number}): Promise<void>
-  /**
-   * Fails its writes to each topic in turn, with an error that clients do not retry. In this step it may write dead
-   * letters or stop. Instances that have stopped are restarted.
-   */
-  rejectWrites(o: {forMs: number}): Promise<void>
-  /** Drops the response to a produce request that the broker has handled. */
-  loseResponse(): Promise<void>
-  /** Delays each request and each response. */
-  slow(o: {byMs: number}): Promise<{undo(): Promise<void>}>
 }
 
 /** The argument passed to a lab. */

@@ -3,13 +3,12 @@ import {statSync} from 'node:fs'
 import type {NodeId} from '../base/ids.ts'
 import {formatCount} from '../base/units.ts'
 import {changesFiles} from '../checks/damage.ts'
+import {CHECKS} from '../checks/definitions/index.ts'
 import type {Evidence, FaultRecord} from '../checks/evidence.ts'
 import type {Verdict, VerdictLine} from '../checks/verdict.ts'
 import {describePanic, type Panic, panicIn, quoted} from '../cluster/supervisor/processes/node-panics.ts'
 
 const NODES_SHOWN = 3
-/** The checks that are unknown when the cluster makes no progress: those of waits, and of the final read. */
-const NEEDS_PROGRESS = /^(E$|L8|L9|H|W-)/
 
 export interface FailureSources {
   logFiles(): Iterable<readonly [NodeId, string]>
@@ -39,7 +38,7 @@ export class FailureContext {
 
   /** Empty for a verdict of a crash search, which is about other clusters. */
   linesFor({check, crash, lines, result, work}: Verdict): VerdictLine[] {
-    if (crash || work || !(result === 'fail' || (result === 'unknown' && NEEDS_PROGRESS.test(check)))) return []
+    if (crash || work || !(result === 'fail' || (result === 'unknown' && needsProgress(check)))) return []
     const isNew = ({message, location}: Panic): boolean => !lines.some(({text}) => text.includes(location ?? message))
     const panics = [...this.#sources.logFiles()].flatMap(([node, file]) => {
       const inStep = this.#panic(file, this.#stepFrom.get(node))
@@ -89,6 +88,12 @@ export class FailureContext {
 export function damageLines(faults: readonly FaultRecord[]): VerdictLine[] {
   const damage = faults.filter(f => changesFiles(f) && !f.restored)
   return damage.slice(-3).map(f => ({label: 'damage', text: `n${f.nodes[0]} ${f.what}: ${f.why}`, context: true}))
+}
+
+/** Whether a check is unknown when the cluster makes no progress, because it needs a wait or the final read. */
+function needsProgress(name: string): boolean {
+  const check = CHECKS.get(name)
+  return !check || check.source === 'client history' || ['unavailability', 'lag'].includes(check.failureMeans)
 }
 
 function sizeOf(file: string): number {

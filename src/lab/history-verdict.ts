@@ -18,7 +18,7 @@ export function historyVerdict(title: string, all: Evidence, about: About, again
     .flatMap(c => (c ? [runCheck(c, evidence, about, again)] : []))
   const result = worstOfStep(parts)
   const worst = parts.find(p => p.result === result) as Verdict
-  return {...worst, check: 'H', title, loss: worstLoss(parts)}
+  return {...worst, check: 'history', title, loss: worstLoss(parts)}
 }
 
 /** A history in the form of the lab API. */

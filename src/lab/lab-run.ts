@@ -3,12 +3,10 @@ import {RAPID_FAULTS_NEED} from '../base/contracts/rapid-faults.ts'
 import type {OpenItem} from '../base/contracts/work.ts'
 import {type Check as CheckDefinition, runCheck} from '../checks/check.ts'
 import {changesFiles} from '../checks/damage.ts'
-import {CHECK_IDS, type CheckName, findCheck} from '../checks/definitions/index.ts'
+import {type CheckName, findCheck, meaningOf, showsLoss} from '../checks/definitions/index.ts'
 import type {About, Evidence, WindowRecord} from '../checks/evidence.ts'
 import {lostRecords} from '../checks/promise/assess.ts'
 import {fail, INTERRUPTED, STALLED, unknown, type Verdict} from '../checks/verdict.ts'
-import {showsLoss} from '../report/findings.ts'
-import {runName} from '../report/report.ts'
 import type {App, Check, Cluster, ConformanceClient, LabContext, LateRequests, Load, Logs, Topics} from './api.ts'
 import {NotSeen} from './cluster-observer.ts'
 import {hasLeader, isClusterError, restoreCluster} from './continue-on-failure.ts'
@@ -30,6 +28,7 @@ import type {OpenStep} from './open-step.ts'
 import type {RapidResult, RapidSpec} from './rapid/api.ts'
 import type {RapidFaults} from './rapid/rapid-faults.ts'
 import type {ReplicaComparison} from './replicas/comparison.ts'
+import {runName} from './request.ts'
 import type {Restarts} from './restart/api.ts'
 import {NO_RESTARTS} from './restart/unavailable.ts'
 import type {StepReport} from './results.ts'
@@ -101,17 +100,19 @@ export class OutOfTime extends LabStopped {
   }
 }
 
-/** Checks that fail if an awaited event has not happened yet. */
-const AFTER_A_WAIT: ReadonlySet<Verdict['check']> = new Set(['E', 'L8r', 'L9', 'L9a'])
+/** Whether the verdict fails if an awaited event has not happened yet. A lab's own assertion may do so. */
+function followsWait(verdict: Pick<Verdict, 'check'>): boolean {
+  return verdict.check === 'lab-assertion' || meaningOf(verdict) === 'lag'
+}
 
-const INVARIANT_IDS = new Set(RAFT_INVARIANTS.map(name => findCheck(name)?.id))
+const INVARIANT_NAMES: ReadonlySet<string> = new Set(RAFT_INVARIANTS)
 
 /**
  * An interrupt ends every wait early, and the lab may go on to judge what it was waiting for. It cannot cause a broken
  * invariant, or a record that a completed read has missed.
  */
 function mayComeFromInterrupt({check, loss, result}: Verdict): boolean {
-  return result === 'fail' && !loss && !INVARIANT_IDS.has(check)
+  return result === 'fail' && !loss && !INVARIANT_NAMES.has(check)
 }
 
 /**
@@ -279,7 +280,7 @@ export class LabRun extends StepRecorder implements LabContext {
   }
 
   #timedOutOnLeader({checks, number}: StepReport): boolean {
-    const hasNoElection = checks.some(c => c.check === CHECK_IDS['leader-elected'] && c.result === 'fail')
+    const hasNoElection = checks.some(c => c.check === 'leader-elected' && c.result === 'fail')
     return hasNoElection || (number === this.#failedStep && this.failure instanceof NotSeen)
   }
 
@@ -312,7 +313,7 @@ export class LabRun extends StepRecorder implements LabContext {
     if (this.failure instanceof ClusterUnusable && !this.#hasFailed) return
     if (this.#lacks('disk-reader') && this.#lacks('raft-state')) return
     const since = this.finishedSteps.slice(this.#failedStep).flatMap(s => s.checks)
-    if (since.some(c => c.check === CHECK_IDS['records-valid'])) return
+    if (since.some(c => c.check === 'records-valid')) return
     await this.step(
       {title: 'disks checked after the lab was aborted', needsLeader: false, isFinalRead: true},
       async () => {
@@ -359,7 +360,7 @@ export class LabRun extends StepRecorder implements LabContext {
     const about = this.#about()
     const evidence = this.#evidenceOfStep()
     for (const check of [...names.map(findCheck), ...more]) {
-      if (!check || this.openStep?.checks.some(c => c.check === check.id && c.result === 'fail')) continue
+      if (!check || this.openStep?.checks.some(c => c.check === check.name && c.result === 'fail')) continue
       const verdict = runCheck(check, evidence, about, this.again)
       if (verdict.result === 'fail') this.#judged(this.add(verdict), about)
     }
@@ -409,7 +410,7 @@ export class LabRun extends StepRecorder implements LabContext {
     const now = this.#limits?.ranOut
     const before = this.#stepStart?.ranOut
     if (result !== 'fail' || !now || !before || now.shortened === before.shortened) return false
-    return check === 'L8' ? now.full === before.full : AFTER_A_WAIT.has(check)
+    return check === 'leader-elected' ? now.full === before.full : followsWait({check})
   }
 
   #checks(): Check {
@@ -472,10 +473,10 @@ export class LabRun extends StepRecorder implements LabContext {
     if (!mayTimeOut) this.#writeWaits.ended(window)
   }
 
-  /** A wait for writes that ended without them is not a pass. It gets a verdict here, unless L8w has judged it. */
+  /** A wait for writes that ended without them is not a pass. It gets a verdict, unless `writes-resume` gave one. */
   #judgeWaits(): void {
     const waits = this.#writeWaits.take()
-    if (this.signal.aborted || this.openStep?.checks.some(c => c.check === 'L8w')) return
+    if (this.signal.aborted || this.openStep?.checks.some(c => c.check === 'writes-resume')) return
     for (const wait of waits)
       this.found(
         `writes are acknowledged ${wait.window.what}`,
@@ -529,8 +530,8 @@ export class LabRun extends StepRecorder implements LabContext {
 
   /** Built-in checks say themselves which evidence they lack. A busy machine explains only a wait that timed out. */
   #causeOfUnknown(check: string): string | undefined {
-    const noMajority = check === 'E' || check === 'H' ? this.#book.noMajority : undefined
-    return noMajority ?? (AFTER_A_WAIT.has(check) || check === 'L8w' ? this.#waits?.busy : undefined)
+    const noMajority = check === 'lab-assertion' || check === 'history' ? this.#book.noMajority : undefined
+    return noMajority ?? (followsWait({check}) || check === 'writes-resume' ? this.#waits?.busy : undefined)
   }
 
   /** The evidence for the checks of the open step, or that of the whole run if no step is open. */

@@ -153,3 +153,15 @@ export function shellArgument(word: string): string {
   if (word.includes('\n')) return `$'${word.replace(/[\\']/g, '\\$&').replaceAll('\n', '\\n')}'`
   return /^\w[\w./@:=+-]*$/.test(word) ? word : shellWord(word)
 }
+
+/** `recovery`, `recovery --brief`, or `raft --leader-changes 30` */
+export function runName({
+  suite,
+  request,
+}: {
+  suite: string
+  request?: Pick<RunRequest, 'brief' | 'leaderChanges'>
+}): string {
+  if (request?.leaderChanges !== undefined) return `${suite} --leader-changes ${request.leaderChanges}`
+  return request?.brief ? `${suite} --brief` : suite
+}

@@ -235,7 +235,7 @@ export class StepRecorder {
   /** `ended` says whether the error has ended the whole lab, or only one of its steps. */
   protected addError(thrown: unknown, ended: 'lab' | 'step', judgement: Judgement): void {
     this.add({
-      check: 'E',
+      check: 'lab-assertion',
       title: thrown instanceof NotSeen ? 'the condition is met in time' : `the ${ended} runs to its end`,
       again: this.again,
       ...judgement,
@@ -269,7 +269,7 @@ export class StepRecorder {
 
   /** The common fields of a verdict for the lab's own assertion. */
   protected ownFields(title: string): Omit<Verdict, 'result' | 'expected' | 'seen' | 'because'> {
-    return {check: 'E', title, again: this.again, nodes: [], lines: [], cites: []}
+    return {check: 'lab-assertion', title, again: this.again, nodes: [], lines: [], cites: []}
   }
 
   /** Numbers and emits a verdict. One that is made outside of a step begins a step, which the next one ends. */

@@ -2,7 +2,7 @@
 import type {NodeId} from '../base/ids.ts'
 import {distinct} from '../base/lists.ts'
 import {nodeNames} from '../base/node-names.ts'
-import {CHECK_IDS} from '../checks/definitions/index.ts'
+import {meaningOf} from '../checks/definitions/index.ts'
 import {NOT_HIGHER} from '../checks/definitions/live.ts'
 import {isUnexpectedExit} from '../checks/definitions/process.ts'
 import type {Evidence} from '../checks/evidence.ts'
@@ -32,7 +32,7 @@ export class UnexpectedExits {
    * becomes unknown, and the exit is reported in its place.
    */
   review(verdict: Verdict, stepBeganMs: number | undefined): Verdict {
-    if (verdict.check === CHECK_IDS['no-unexpected-exit'] && verdict.result === 'fail') this.#reported = this.#count
+    if (verdict.check === 'no-unexpected-exit' && verdict.result === 'fail') this.#reported = this.#count
     const exited = needsQuorum(verdict) ? exitedNodes(this.#evidence, stepBeganMs) : []
     if (exited.length === 0) return verdict
     this.reportNew()
@@ -55,7 +55,7 @@ export function exitedNodes({exits, starts}: Pick<Evidence, 'exits' | 'starts'>,
 /** Does this failure only say that something which needs a quorum did not happen in time? */
 function needsQuorum({because, check, errorCode, result}: Verdict): boolean {
   if (result !== 'fail') return false
-  return check === 'L8w' || errorCode === 'CHRONIK_NOT_SEEN' || (check === 'L8' && because !== NOT_HIGHER)
+  return errorCode === 'CHRONIK_NOT_SEEN' || (meaningOf({check}) === 'unavailability' && because !== NOT_HIGHER)
 }
 
 export function exitWords(nodes: readonly NodeId[]): string {

@@ -22,14 +22,14 @@ export function basisOf(verdicts: readonly Verdict[], ownChecks = "the lab's own
   const used = new Set(decided.map(sourceOf))
   const evidence = SOURCES.filter(source => used.has(source))
   const lacks = NEED_NAMES.filter(need => verdicts.some(v => v.lacks === need))
-  const last = evidence.at(-1) ?? (used.has('E') ? ownChecks : 'process state')
+  const last = evidence.at(-1) ?? (used.has('lab-assertion') ? ownChecks : 'process state')
   const sources = evidence.length > 1 ? `${evidence.slice(0, -1).join(', ')} and ${last}` : `${last} only`
   const absent = [...new Set(lacks.map(need => NEEDS[need].absent))].join(', ')
   return {evidence, lacks, summary: absent ? `${sources}; ${absent}` : sources}
 }
 
-/** `H` combines the history checks, and `W-` begins the check of a workload. */
-function sourceOf({check, source}: Verdict): EvidenceSource | 'E' | undefined {
-  if (check === 'E') return source ?? check
-  return check === 'H' || check.startsWith('W-') ? 'client history' : CHECKS.get(check)?.source
+/** The checks that are not registered are those of workloads, and the combined check of a history. */
+function sourceOf({check, source}: Verdict): EvidenceSource | 'lab-assertion' {
+  if (check === 'lab-assertion') return source ?? check
+  return CHECKS.get(check)?.source ?? 'client history'
 }

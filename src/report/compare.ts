@@ -57,7 +57,7 @@ function keyed(report: Report) {
   for (const step of report.steps)
     for (const v of step.checks) {
       // Built-in checks are identified by id, because their titles can change between releases.
-      const key = `${step.title}\0${v.check}\0${v.check === 'E' || v.check === 'H' ? v.title : ''}`
+      const key = `${step.title}\0${v.check}\0${v.check === 'lab-assertion' || v.check === 'history' ? v.title : ''}`
       // If a check runs twice in a step, the worse verdict counts.
       const earlier = found.get(key)
       if (earlier && worstOfStep([earlier, {result: v.result}]) !== v.result) continue

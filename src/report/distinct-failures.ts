@@ -1,11 +1,14 @@
 // One bug fails every run that meets it, and often several checks in each. The closing summary lists it once.
+
 import {distinct} from '../base/lists.ts'
 import {oneLine} from '../base/one-line.ts'
 import {count} from '../base/plural.ts'
 import {hanging} from '../base/wrap.ts'
+import {meaningOf} from '../checks/definitions/index.ts'
+import {runName} from '../lab/request.ts'
 import type {NumberedVerdict} from '../lab/results.ts'
 import {failuresIn} from './findings.ts'
-import {type DistinctFailure, type Report, runName, verdictsOf} from './report.ts'
+import {type DistinctFailure, type Report, verdictsOf} from './report.ts'
 
 const SEEN_MAX = 200
 
@@ -30,7 +33,9 @@ function leadingFailures(report: Report): NumberedVerdict[] {
   const failed = failuresIn(verdictsOf(report)).flatMap(([first]) => (first.result === 'fail' ? first : []))
   const findings = failed.filter(isFinding)
   const others = failed.filter(verdict => !isFinding(verdict))
-  const causes = [others.find(({loss}) => loss), others.find(({check}) => check === 'P5')].flatMap(one => one ?? [])
+  const causes = [others.find(({loss}) => loss), others.find(one => meaningOf(one) === 'crash')].flatMap(
+    one => one ?? [],
+  )
   return [...findings, ...(causes.length > 0 ? causes : others)]
 }
 
@@ -44,7 +49,7 @@ function keyOf(verdict: NumberedVerdict): string {
   if (isFinding(verdict)) return title
   if (loss) return 'loss'
   const error = lines.find(({label}) => label === 'error')?.text
-  const detail = check === 'P5' ? (error ?? seen) : check === 'E' ? seen : ''
+  const detail = meaningOf(verdict) === 'crash' ? (error ?? seen) : check === 'lab-assertion' ? seen : ''
   return `${check} ${title} ${detail.replace(/\d+/g, '#')}`
 }
 

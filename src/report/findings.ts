@@ -2,19 +2,12 @@
 
 import type {KillTrace} from '../base/contracts/kill-trace.ts'
 import {groupedBy} from '../base/lists.ts'
-import {isViolation, type Verdict} from '../checks/verdict.ts'
+import {meaningOf} from '../checks/definitions/index.ts'
+import {isViolation} from '../checks/verdict.ts'
 import type {NumberedVerdict} from '../lab/results.ts'
 
 /** Verdicts that say the same, in the order of the run. */
 export type VerdictGroup = [NumberedVerdict, ...NumberedVerdict[]]
-
-/** Checks that fail when acknowledged or committed data is gone, although they count no lost records. */
-const DATA_IS_GONE: ReadonlySet<string> = new Set(['D7', 'D7o', 'D9', 'H1', 'H11', 'H12'])
-
-/** A workload's anomalies count too: a lost write may show only as a stale read. */
-export function showsLoss({anomalies, check, loss, result}: Verdict): boolean {
-  return loss !== undefined || (result === 'fail' && (DATA_IS_GONE.has(check) || anomalies !== undefined))
-}
 
 /** The distinct failures: data loss first, then in the order of the run. Warnings come last. */
 export function failuresIn(verdicts: readonly NumberedVerdict[]): VerdictGroup[] {
@@ -22,9 +15,12 @@ export function failuresIn(verdicts: readonly NumberedVerdict[]): VerdictGroup[]
   const keyOf = ({check, crash, loss, number, restart, seen, title}: NumberedVerdict): string =>
     ((crash ?? restart) && number) ??
     loss?.summary ??
-    (check === 'E' ? `${title} ${seen.replace(/\d+/g, '#')}` : `${check} ${title}`)
-  const rank = ([{check, loss, warning}]: VerdictGroup): number =>
-    warning ? 3 : loss ? 0 : DATA_IS_GONE.has(check) ? 1 : 2
+    (check === 'lab-assertion' ? `${title} ${seen.replace(/\d+/g, '#')}` : `${check} ${title}`)
+  const rank = ([first]: VerdictGroup): number => {
+    if (first.warning) return 3
+    if (first.loss) return 0
+    return meaningOf(first) === 'data loss' ? 1 : 2
+  }
   const failed = verdicts.filter(isViolation)
   const groups = groupedBy(failed, v => `${v.result} ${keyOf(v)} ${fixOf(v)}`)
   return [...groups.values()].sort((a, b) => rank(a) - rank(b))

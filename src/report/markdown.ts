@@ -115,7 +115,8 @@ export function markdownReport(report: Report): string {
   }
   out.push('<details><summary>All checks</summary>', '', '| | check | | seen |', '|---|---|---|---|')
   // A lab's own assertion has no check id.
-  const idOf = ({check}: {check: string}): string => (check === 'E' || check === 'H' ? '' : `${text(check)}: `)
+  const idOf = ({check}: {check: string}): string =>
+    check === 'lab-assertion' || check === 'history' ? '' : `${text(check)}: `
   for (const v of verdictsOf(report))
     out.push(`| ${IN_TABLE[outcomeOf(v)]} | ${v.number} | ${idOf(v)}${text(v.title)} | ${text(v.seen || v.because)} |`)
   out.push('', '</details>', '', labelledCommand('Again:', report.again), '')

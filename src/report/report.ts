@@ -181,18 +181,6 @@ export function verdictsOf(report: Pick<Report, 'steps'>): NumberedVerdict[] {
   return report.steps.flatMap(s => s.checks)
 }
 
-/** `recovery`, `recovery --brief`, or `raft --leader-changes 30` */
-export function runName({
-  suite,
-  request,
-}: {
-  suite: string
-  request?: Pick<RunRequest, 'brief' | 'leaderChanges'>
-}): string {
-  if (request?.leaderChanges !== undefined) return `${suite} --leader-changes ${request.leaderChanges}`
-  return request?.brief ? `${suite} --brief` : suite
-}
-
 export function countsOf(verdicts: readonly WithResult[]): Report['counts'] {
   const of = (result: Result): number => verdicts.filter(v => v.result === result).length
   const warnings = verdicts.filter(v => outcomeOf(v) === 'warning').length

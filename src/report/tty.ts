@@ -3,9 +3,10 @@ import {beforeTry} from '../base/errors.ts'
 import {oneLine} from '../base/one-line.ts'
 import {count} from '../base/plural.ts'
 import {hanging, visibleLength, withCommand, wrapText, wrapWords} from '../base/wrap.ts'
-import {CHECK_IDS} from '../checks/definitions/index.ts'
+import {meaningOf} from '../checks/definitions/index.ts'
 import {isViolation, labelled, type Outcome, outcomeOf, type VerdictLine} from '../checks/verdict.ts'
 import {hardStateWords} from '../checks/words.ts'
+import {runName} from '../lab/request.ts'
 import type {BeforeAfter, ClusterReport, NumberedVerdict, StepReport} from '../lab/results.ts'
 import {briefCoverage, crashesWords} from '../search/crash/summary/coverage-words.ts'
 import {progressAtEnd} from '../search/crash/summary/progress.ts'
@@ -14,7 +15,7 @@ import {causeOf, failuresIn, fixOf, unknownsIn, type VerdictGroup} from './findi
 import {briefKillLines} from './kill-traces.ts'
 import {nextCommands} from './next-commands.ts'
 import {recordsLine} from './records-line.ts'
-import {countsOf, type Report, runName, verdictsOf} from './report.ts'
+import {countsOf, type Report, verdictsOf} from './report.ts'
 import type {Concluded} from './run-work.ts'
 import {topicsOfService} from './service-name.ts'
 import {
@@ -158,7 +159,7 @@ export function stepLines(step: StepReport, look: Look): string[] {
 function findingLines(report: Report, look: Look): string[] {
   const verdicts = verdictsOf(report)
   const first = verdicts.find(v => v.result === 'fail')
-  const isCrash = first?.check === CHECK_IDS['no-unexpected-exit']
+  const isCrash = first !== undefined && meaningOf(first) === 'crash'
   const inFull = (isCrash && report.steps.find(s => s.checks.includes(first))?.checks) || [first]
   const shown = new Set<string>()
   const withNewSymptoms = (v: NumberedVerdict): NumberedVerdict => {
@@ -172,7 +173,7 @@ function findingLines(report: Report, look: Look): string[] {
     const times = finding.filter(other => other.check === v.check).length
     const title = `${v.title}${v.loss && !v.crash ? `: ${v.loss.summary}` : ''}${times > 1 ? ` (${times} times)` : ''}`
     const titled = withNewSymptoms({...v, title})
-    const isOfData = v.loss || v.anomalies || v.check === CHECK_IDS['replicas-agree']
+    const isOfData = v.loss || v.anomalies || meaningOf(v) === 'divergence'
     if (isOfData || v.crash || v.warning || inFull.includes(v) || fixOf(v)) return verdictLines(titled, look)
     const context = titled.lines.filter(line => line.label === 'damage' || isSymptom(line))
     return [...verdictLine(titled, look, true), ...context.flatMap(line => detailLines(line, look))]
@@ -210,7 +211,7 @@ function symptomKey(text: string): string {
 
 /** One line for all checks that need something that the cluster lacks. */
 function notOfferedLines(report: Report, look: Look): string[] {
-  const {length} = verdictsOf(report).filter(v => v.lacks && v.check !== 'E')
+  const {length} = verdictsOf(report).filter(v => v.lacks && v.check !== 'lab-assertion')
   const text = `${count(length, 'check')} did not apply; the report says why`
   return length === 0 ? [] : hanging(`${look.paint(...WORD['not applicable'])}  `, text, look.columns)
 }
@@ -247,7 +248,7 @@ function spelled(command: string, {spell}: Pick<Look, 'spell'>): string {
 function foundWords({because, check, expected, result, seen, warning}: NumberedVerdict): string {
   if (result === 'unknown') return `${seen}: ${because}`
   // A lab's own assertion has no description elsewhere.
-  return check === 'E' && (result === 'fail' || warning) && expected !== ''
+  return check === 'lab-assertion' && (result === 'fail' || warning) && expected !== ''
     ? `${seen}, expected ${expected}`
     : seen || because
 }
@@ -298,7 +299,7 @@ function indentOf(v: NumberedVerdict): number {
 function titleAndNodes(v: NumberedVerdict): string {
   if (v.crash) return oneLine(`${v.title}: ${v.seen}`)
   // Without nodes to name, show the count.
-  if (v.check === 'E' && v.lines.length > 0) return `${oneLine(v.title).padEnd(44)} ${oneLine(v.seen)}`
+  if (v.check === 'lab-assertion' && v.lines.length > 0) return `${oneLine(v.title).padEnd(44)} ${oneLine(v.seen)}`
   return `${oneLine(v.title)}${v.nodes.length > 0 ? `   ${v.nodes.map(n => `n${n}`).join(' ')}` : ''}`
 }
 

@@ -20,7 +20,7 @@ export function withAcceptedFindings(ended: Report, list: AcceptedList | undefin
   const failures = acceptedFindings.gone.map(
     (entry, at): NumberedVerdict => ({
       ...judgeGone(entry, list.file),
-      check: 'E',
+      check: 'lab-assertion',
       title: GONE_TITLE,
       number: `${last.number}.${lastNumber + at + 1}`,
       again: ended.again,

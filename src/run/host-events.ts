@@ -57,7 +57,11 @@ export class HostEvents {
     let last = Math.max(0, ...taken)
     for (const {title, judgement, ...shown} of findings) {
       const number = shown.number ?? `${step.number}.${++last}`
-      add({say: 'verdict', step: step.number, verdict: {check: 'E', title, again: '', ...judgement, number}})
+      add({
+        say: 'verdict',
+        step: step.number,
+        verdict: {check: 'lab-assertion', title, again: '', ...judgement, number},
+      })
     }
     const result = worstOfStep(step.checks, {endedEarly: true})
     const tookMs = Math.round(performance.now() - this.#openedMs)

@@ -141,15 +141,32 @@ class DirectoryRun {
     const step = (title: string, from: Partial<Record<'disks', number>>, ids: string[], note: string): void => {
       this.#step({title, from, ids, note, about, again}, emit)
     }
-    step('disk contents', {}, ['D1', 'D2', 'D3', 'D4', 'D5'], sumOf(evidence, metadata))
+    step(
+      'disk contents',
+      {},
+      ['records-valid', 'payloads-decode', 'log-without-holes', 'hard-state-fits-log', 'one-vote-per-term'],
+      sumOf(evidence, metadata),
+    )
     for (const node of nodes) this.#log(dir, node, o.logs.get(node), readLog)
-    step('what the nodes recovered', {}, ['D8', 'D8e'], '')
+    step('what the nodes recovered', {}, ['hard-state-recovered', 'entries-recovered'], '')
     const first = evidence.disks.length
     for (const [node, path] of after) this.#disk(dir, node, path, 'after')
     const comparable = evidence.disks.slice(first).filter(d => d.groups.some(g => g.highWatermark !== undefined))
-    const replicas = comparable.length > 1 ? ['L6'] : []
-    step('the disks after it', {disks: first}, ['D1', 'D2', 'D3', 'D4', 'D5', ...replicas], '')
-    step('before and after', {}, ['D9', 'L8o'], '')
+    const replicas = comparable.length > 1 ? ['logs-match'] : []
+    step(
+      'the disks after it',
+      {disks: first},
+      [
+        'records-valid',
+        'payloads-decode',
+        'log-without-holes',
+        'hard-state-fits-log',
+        'one-vote-per-term',
+        ...replicas,
+      ],
+      '',
+    )
+    step('before and after', {}, ['persisted-state-kept', 'leader-in-logs'], '')
     const report = this.#report(dir, cluster, {nodes, metadata, again})
     const failure = verdictsOf(report).find(({result}) => result === 'fail')
     captureCopies(dir, evidence, {metadata, failure})

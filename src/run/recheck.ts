@@ -8,7 +8,7 @@ import type {NumberedVerdict} from '../lab/results.ts'
 import {type Report, verdictsOf} from '../report/report.ts'
 import {BUILT_IN_WORKLOADS} from '../workloads/built-in.ts'
 import type {AnyWorkload} from '../workloads/calls/definition.ts'
-import {checkIdOf, checkOf} from '../workloads/calls/workload-check.ts'
+import {checkNameOf, checkOf} from '../workloads/calls/workload-check.ts'
 
 /** One verdict of a stored run, judged again. */
 export interface Rechecked {
@@ -31,17 +31,17 @@ export function recheck(
 ): Rechecked[] {
   return verdictsOf(report).map((was): Rechecked => {
     if (report.cluster?.command) return {was, why: 'a command leaves no history', same: true}
-    if (was.check === 'E') return {was, why: 'asserted by the lab', same: true}
+    if (was.check === 'lab-assertion') return {was, why: 'asserted by the lab', same: true}
     if (was.because === STALLED || was.because === INTERRUPTED) return {was, why: 'its wait was shortened', same: true}
     const judged = stored?.judged.find(j => j.number === was.number)
     const check = CHECKS.get(was.check) ?? workloadCheckOf(was, own)
-    if (!check && was.check.startsWith(checkIdOf('')))
+    if (!check && was.check.startsWith(checkNameOf('')))
       return {was, why: 'its workload needs --workload FILE', same: true}
-    if (!stored || !judged || (!check && was.check !== 'H'))
+    if (!stored || !judged || (!check && was.check !== 'history'))
       return {was, why: 'its evidence was not stored', same: true}
     const evidence = asJudged(stored, judged)
     const now =
-      was.check === 'H' || !check
+      was.check === 'history' || !check
         ? historyVerdict(was.title, evidence, judged.about, was.again)
         : runCheck(check, evidence, judged.about, was.again)
     return {was, now, same: substanceOf(now) === substanceOf(was)}
@@ -53,7 +53,7 @@ function workloadCheckOf({check, title}: Verdict, own: readonly AnyWorkload[]): 
   const builtIn = Object.values(BUILT_IN_WORKLOADS).filter(
     one => !SHARED_WORKLOAD_NAMES.includes(one.name) || one.title === title,
   )
-  const workload = [...builtIn, ...own].find(({name}) => checkIdOf(name) === check)
+  const workload = [...builtIn, ...own].find(({name}) => checkNameOf(name) === check)
   return workload && checkOf(workload)
 }
 

@@ -58,7 +58,7 @@ describe('chronik sim', () => {
   }, async () => {
     const found = await home.run(['sim', '--plant', 'ignore-hardstate', '--shrink'])
     expect(found.code).toBe(1)
-    expect(found.stdout).toMatch(/FAIL {2}seed \d+ \(\w+\) {2}(L2|D8) at event/)
+    expect(found.stdout).toMatch(/FAIL {2}seed \d+ \(\w+\) {2}(term-monotonic|hard-state-recovered) at event/)
     const [name] = readdirSync(join(home.dir, 'regressions'))
     const schedule = join('regressions', name)
     const again = await home.run(['sim', '--schedule', schedule, '--plant', 'R04'])

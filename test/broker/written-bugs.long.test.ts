@@ -27,20 +27,24 @@ describe('verify', () => {
       'return this.#applied.logStartOffset': 'return Math.max(this.#applied.logStartOffset, this.ownStart ?? 0)',
       'encodeLogStart(to)': 'encodeLogStart(0 * (this.ownStart = to))',
     })
-    expect(await trials.of(bug, ['replication'])).toEqual({end: 'caught', by: 'H10', suite: 'replication'})
+    expect(await trials.of(bug, ['replication'])).toEqual({end: 'caught', by: 'real-time-order', suite: 'replication'})
   })
 
   it('fails a broker that acknowledges a new partition and does not create it', async () => {
     const bug = changed('src/broker/server/metadata/image.ts', {
       'const added = command.replicas.map(nodes => this.#staying(nodes))': 'const added = []',
     })
-    expect(await trials.of(bug, ['replication'])).toEqual({end: 'caught', by: 'L9a', suite: 'replication'})
+    expect(await trials.of(bug, ['replication'])).toEqual({
+      end: 'caught',
+      by: 'topics-as-requested',
+      suite: 'replication',
+    })
   })
 
   it('fails a broker that refuses a new member', async () => {
     const bug = changed('src/broker/server/metadata/image.ts', {
       'if (present !== undefined && present !== directoryId) return': 'if (present !== directoryId) return',
     })
-    expect(await trials.of(bug, ['metadata'])).toEqual({end: 'caught', by: 'E', suite: 'metadata'})
+    expect(await trials.of(bug, ['metadata'])).toEqual({end: 'caught', by: 'lab-assertion', suite: 'metadata'})
   })
 })

@@ -19,7 +19,7 @@ function judged(id: string, lacks: Lacks, parts: Partial<EvidenceSet> = {}, engi
 
 describe('a check', () => {
   it('is n/a without its capability, and names the missing prerequisite', () => {
-    expect(judged('D7', {'disk-reader': 'no reader', 'disk-records': 'no records'})).toMatchObject({
+    expect(judged('acknowledged-on-quorum', {'disk-reader': 'no reader', 'disk-records': 'no records'})).toMatchObject({
       result: 'not applicable',
       lacks: 'disk-reader',
       because: 'no reader',
@@ -27,8 +27,8 @@ describe('a check', () => {
   })
 
   it('stays unknown when the capability is offered and the evidence is missing', () => {
-    expect(judged('D7', {'raft-state': 'none'}).result).toBe('unknown')
-    expect(judged('L1', {'disk-reader': 'none'}).result).toBe('unknown')
+    expect(judged('acknowledged-on-quorum', {'raft-state': 'none'}).result).toBe('unknown')
+    expect(judged('one-leader-per-term', {'disk-reader': 'none'}).result).toBe('unknown')
   })
 
   it('fails on an anomaly that clients observed, although the broker denies the capability', () => {
@@ -36,8 +36,8 @@ describe('a check', () => {
       .sent('a', 0)
       .did('commit', {group: 'g', offset: 1})
       .did('committed', {group: 'g', offset: 0})
-    expect(judged('H11', {groups: 'none'}, {history}).result).toBe('fail')
-    expect(judged('H11', {groups: 'none'}).result).toBe('not applicable')
+    expect(judged('group-offsets-kept', {groups: 'none'}, {history}).result).toBe('fail')
+    expect(judged('group-offsets-kept', {groups: 'none'}).result).toBe('not applicable')
   })
 
   it('of the client history applies to any log, and one of lost or unsent values to any engine', () => {
@@ -49,13 +49,16 @@ describe('a check', () => {
 })
 
 it('a fault whose effect no check could examine is not a pass', () => {
-  const checks = [judged('P0', {}, {faults: [fault()]}), judged('D8', {'disk-reader': 'none'})]
+  const checks = [
+    judged('fault-happened', {}, {faults: [fault()]}),
+    judged('hard-state-recovered', {'disk-reader': 'none'}),
+  ]
   expect([checks[0].result, worstOfStep(checks), conclude(workOf(checks)).result]).toEqual([
     'pass',
     'not applicable',
     'unknown',
   ])
-  checks.push(judged('L8w', {}, {windows: [window()]}))
+  checks.push(judged('writes-resume', {}, {windows: [window()]}))
   expect([worstOfStep(checks), conclude(workOf(checks)).result]).toEqual(['pass', 'pass'])
 })
 
@@ -74,7 +77,7 @@ it('without reported votes, a restarted node may lead a new term but not its old
       change(1, {role: 'leader', term: 4, atMs: 10, incarnation: restart.previous}),
       change(1, {role: 'leader', term, atMs: 2_000, incarnation: restart.incarnation}),
     ]
-    return judged('L8r', {}, {starts: [restart], readings: [reading(1)], changes}, engine).result
+    return judged('rejoined-and-caught-up', {}, {starts: [restart], readings: [reading(1)], changes}, engine).result
   }
   expect([leadsAgain(5), leadsAgain(4)]).toEqual(['pass', 'fail'])
 })
@@ -85,7 +88,7 @@ it.each([
   [{offsets: 'none', 'repeatable-reads': 'none'}, false],
 ])('a loss on an engine that lacks %j is described with an offset: %s', (lacks, hasOffset) => {
   const {operations: history} = new Book().sent('a', 0).sent('b', 1).drained({1: 'b'}, 2)
-  const {result, seen} = judged('H1', lacks, {history})
+  const {result, seen} = judged('no-lost-write', lacks, {history})
   expect([result, /\ba\b/.test(seen), seen.includes('offset')]).toEqual(['fail', true, hasOffset])
 })
 

@@ -167,7 +167,7 @@ const broken = onDisk({damage: [{...place(900), why: 'CRC 1 should be 2'}]})
 
 /** Each check, with evidence that it must accept, that it must reject, and that leaves it without a word. */
 const SCENARIOS: Record<string, Trial> = {
-  D1: {
+  'records-valid': {
     accepts: {
       'a sound log': {disks: [disk(1)]},
       'a torn end': {disks: [disk(1, {groups: [onDisk({torn: [{...place(3_559), why: 'ends early'}]})]})]},
@@ -187,7 +187,7 @@ const SCENARIOS: Record<string, Trial> = {
       'a copy without a log beside others': {disks: [disk(1), disk(2, {groups: []})]},
     },
   },
-  D2: {
+  'payloads-decode': {
     accepts: {'payloads of their kind': {disks: [disk(1)]}},
     rejects: {
       'a payload that does not decode': {
@@ -200,7 +200,7 @@ const SCENARIOS: Record<string, Trial> = {
       },
     },
   },
-  D3: {
+  'log-without-holes': {
     accepts: {
       'every index once': {disks: [disk(1)]},
       'older terms before the snapshot': withSnapshotAt(21),
@@ -239,7 +239,7 @@ const SCENARIOS: Record<string, Trial> = {
       },
     },
   },
-  D4: {
+  'hard-state-fits-log': {
     accepts: {
       'a HardState that fits': {disks: [disk(1)]},
       'a log that was just born': {
@@ -272,7 +272,7 @@ const SCENARIOS: Record<string, Trial> = {
       },
     },
   },
-  D6: {
+  'snapshots-valid': {
     accepts: {
       'a sound snapshot, and others of the same state': {
         disks: [1, 2, 3].map(n => disk(n, {groups: [onDisk({snapshot: {index: 10, term: 1, stateHash: 'aa'}})]})),
@@ -307,7 +307,7 @@ const SCENARIOS: Record<string, Trial> = {
       },
     },
   },
-  D5: {
+  'one-vote-per-term': {
     accepts: {
       'one vote a term': {disks: [disk(1)]},
       'votes that made a leader, on the disks': {
@@ -357,7 +357,7 @@ const SCENARIOS: Record<string, Trial> = {
       },
     },
   },
-  D7o: {
+  'acknowledged-by-leader-on-disk': {
     accepts: {
       'on one disk': {
         disks: all.map(n => disk(n, {records: n === 1 ? held(['a']) : []})),
@@ -372,7 +372,7 @@ const SCENARIOS: Record<string, Trial> = {
     },
     cannotSee: {'only acks=all': {disks: all.map(n => disk(n)), history: new Book().sent('a', 0).operations}},
   },
-  D7: {
+  'acknowledged-on-quorum': {
     accepts: {
       'told as committed, and on one of three: what another held is being rebuilt': {
         disks: [
@@ -504,7 +504,7 @@ const SCENARIOS: Record<string, Trial> = {
       'no history': {disks: all.map(n => disk(n))},
     },
   },
-  D8: {
+  'hard-state-recovered': {
     accepts: {
       'disk and node agree': restarted(),
       'a topic that was deleted while its node was dead': restarted(undefined, {
@@ -619,7 +619,7 @@ const SCENARIOS: Record<string, Trial> = {
       },
     },
   },
-  D8e: {
+  'entries-recovered': {
     accepts: {
       'an interrupted birth that is begun anew': restarted(report({born: true, term: 0, vote: 0, commit: 0}), {
         disks: all.map(n => disk(n, {groups: [unborn]})),
@@ -647,7 +647,7 @@ const SCENARIOS: Record<string, Trial> = {
       },
     },
   },
-  D9: {
+  'persisted-state-kept': {
     accepts: {
       'the same bytes': twice({}),
       'more of everything': twice({
@@ -723,7 +723,7 @@ const SCENARIOS: Record<string, Trial> = {
       },
     },
   },
-  L8o: {
+  'leader-in-logs': {
     accepts: {'a leader in a higher term': told({leaderships: [{at: 900, bytes: 60, term: 4}]})},
     rejects: {
       'one in a term that had been': {
@@ -737,7 +737,7 @@ const SCENARIOS: Record<string, Trial> = {
     },
     cannotSee: {'logs that end with the recovery': told({})},
   },
-  L1: {
+  'one-leader-per-term': {
     accepts: {
       'a leader a term': {changes: [change(1, {role: 'leader', term: 3}), change(2, {role: 'leader', term: 4})]},
       'two groups in the same term': {
@@ -753,7 +753,7 @@ const SCENARIOS: Record<string, Trial> = {
     },
     cannotSee: {'no leader was told': {changes: [change(1)]}},
   },
-  L2: {
+  'term-monotonic': {
     accepts: {
       'terms that grow': {changes: [change(1, {term: 3}), change(1, {term: 4})]},
       'a candidate that died before its term was on the disk': {
@@ -831,7 +831,7 @@ const SCENARIOS: Record<string, Trial> = {
       },
     },
   },
-  L3: {
+  'commit-monotonic': {
     accepts: {
       'commits that grow': {changes: [change(1, {commit: 3}), change(1, {commit: 4})]},
       'a new life may know less': {changes: [change(1, {commit: 9, incarnation: 'old1'}), change(1, {commit: 8})]},
@@ -844,7 +844,7 @@ const SCENARIOS: Record<string, Trial> = {
       },
     },
   },
-  L8: {
+  'leader-elected': {
     accepts: {
       'another leads in a higher term': {
         faults: [fault()],
@@ -930,7 +930,7 @@ const SCENARIOS: Record<string, Trial> = {
       },
     },
   },
-  L8r: {
+  'rejoined-and-caught-up': {
     accepts: {
       'a follower that caught up': {starts: [start(1)], readings: [reading(1)]},
       'the lab has not waited for an earlier node': {
@@ -980,7 +980,7 @@ const SCENARIOS: Record<string, Trial> = {
     },
     cannotSee: {'it never answered': {starts: [start(1)], readings: [reading(2)]}},
   },
-  L8w: {
+  'writes-resume': {
     accepts: {'as many as were wanted': {windows: [window()], history: good}},
     rejects: {
       'writes stand with a quorum alive': {
@@ -999,7 +999,7 @@ const SCENARIOS: Record<string, Trial> = {
     },
     cannotSee: {'no workload ran': {windows: [window({acknowledged: 0})]}},
   },
-  L9: {
+  'same-topics': {
     accepts: {
       'the same everywhere': {metadata: all.map(n => topics(n, {orders: 'aa'}))},
       'topics that were being created and deleted while the nodes answered': {
@@ -1037,7 +1037,7 @@ const SCENARIOS: Record<string, Trial> = {
       'no topic at all': {metadata: all.map(n => topics(n, {}))},
     },
   },
-  L9a: {
+  'topics-as-requested': {
     accepts: {
       'created there, deleted gone': {
         metadata: all.map(n => topics(n, {a: 'id-a'})),
@@ -1102,7 +1102,7 @@ const SCENARIOS: Record<string, Trial> = {
       },
     },
   },
-  H1: {
+  'no-lost-write': {
     accepts: {'all read': {history: good}},
     rejects: {
       'a hole in what was read': {
@@ -1118,7 +1118,7 @@ const SCENARIOS: Record<string, Trial> = {
       'not read to the end': {history: new Book().sent('a', 0).sent('b', 1).drained({0: 'a'}, 2).operations},
     },
   },
-  H2: {
+  'all-read-back': {
     accepts: {
       'all read': {history: good},
       'what may have happened was not': {
@@ -1140,7 +1140,7 @@ const SCENARIOS: Record<string, Trial> = {
     },
     cannotSee: {'not read to the end': {history: new Book().sent('a', 0).sent('b', 1).drained({0: 'a'}, 2).operations}},
   },
-  H3: {
+  'one-record-per-offset': {
     accepts: {'one value an offset': {history: good}},
     rejects: {
       'two readers, two values': {
@@ -1153,7 +1153,7 @@ const SCENARIOS: Record<string, Trial> = {
       },
     },
   },
-  H4: {
+  'no-duplicate': {
     accepts: {'each once': {history: good}},
     rejects: {
       'a retry appended twice': {
@@ -1180,7 +1180,7 @@ const SCENARIOS: Record<string, Trial> = {
       },
     },
   },
-  H5: {
+  'order-kept': {
     accepts: {'in order': {history: good}},
     rejects: {
       'a later send before an earlier one': {
@@ -1200,7 +1200,7 @@ const SCENARIOS: Record<string, Trial> = {
       },
     },
   },
-  H6: {
+  'nothing-skipped': {
     accepts: {
       'record by record': {history: good},
       'over an offset that never existed': {
@@ -1221,7 +1221,7 @@ const SCENARIOS: Record<string, Trial> = {
       },
     },
   },
-  H7: {
+  'nothing-vanished': {
     accepts: {'it stays': {history: good}},
     rejects: {
       'read, and gone in the end': {
@@ -1236,7 +1236,7 @@ const SCENARIOS: Record<string, Trial> = {
       },
     },
   },
-  H8: {
+  'no-aborted-read': {
     accepts: {'all of them sent': {history: good}},
     rejects: {
       'refused and read': {
@@ -1254,7 +1254,7 @@ const SCENARIOS: Record<string, Trial> = {
       },
     },
   },
-  H10: {
+  'real-time-order': {
     accepts: {
       'each after what was complete before it': {history: good},
       'a fetch that lags, which needs no quorum': {
@@ -1287,7 +1287,7 @@ const SCENARIOS: Record<string, Trial> = {
     },
     cannotSee: {'nothing read to its end': {history: new Book().sent('a', 0).operations}},
   },
-  H9: {
+  'no-uncommitted-read': {
     accepts: {
       'a record that came after its commit was asked for': {
         history: committed('x').read(0, {0: 'x/0'}, READ_COMMITTED).operations,
@@ -1319,7 +1319,7 @@ const SCENARIOS: Record<string, Trial> = {
       },
     },
   },
-  H12: {
+  'newest-value-stays': {
     accepts: {
       'the newest value': {
         history: keyed('old', 'new').read(0, {}, found(1, 'new')).operations,
@@ -1340,7 +1340,7 @@ const SCENARIOS: Record<string, Trial> = {
       },
     },
   },
-  H13: {
+  'transactions-atomic': {
     accepts: {
       'whole when it was committed, absent when it was aborted, either when nobody was told': {
         history: committed('x')
@@ -1383,7 +1383,7 @@ const SCENARIOS: Record<string, Trial> = {
       'a partition that was not read to the end': {history: committed('x').read(0, {0: 'x/0'}, FINAL).operations},
     },
   },
-  H15: {
+  'replicas-agree': {
     accepts: {'replicas without differences': {replicas: all.map(n => replica(n))}},
     rejects: {
       'a replica that lacks a record': {
@@ -1396,7 +1396,7 @@ const SCENARIOS: Record<string, Trial> = {
       'a leader that serves no reads': {replicas: [{...replica(1), source: undefined, failedAsLeader: true}]},
     },
   },
-  H14: {
+  'no-transaction-hangs': {
     accepts: {
       'a last stable offset that reaches the high watermark': {
         history: new Book().read(0, {}, {...FINAL, next: 0, lastStable: 0}).read(0, {0: 'x/0'}, FINAL).operations,
@@ -1415,7 +1415,7 @@ const SCENARIOS: Record<string, Trial> = {
       'nothing that was read to the end': {history: committed('x').operations},
     },
   },
-  H11: {
+  'group-offsets-kept': {
     accepts: {
       'the last commit': {
         history: new Book()
@@ -1458,7 +1458,7 @@ const SCENARIOS: Record<string, Trial> = {
     },
     cannotSee: {'nobody who asked': {history: good}},
   },
-  L7: {
+  'same-members': {
     accepts: {
       'the same members at the same index, others at others': {
         readings: [
@@ -1488,7 +1488,7 @@ const SCENARIOS: Record<string, Trial> = {
     },
     cannotSee: {'one answer alone': {readings: [reading(1)]}},
   },
-  L4: {
+  'same-state': {
     accepts: {
       'the same state at the same index': {
         readings: all.map(n => reading(n, {groups: [group({stateHash: 'aa'})]})),
@@ -1514,7 +1514,7 @@ const SCENARIOS: Record<string, Trial> = {
     },
     cannotSee: {'one node alone': {readings: [reading(1, {groups: [group({stateHash: 'aa'})]})]}},
   },
-  L2v: {
+  'vote-kept': {
     accepts: {
       'a vote that is reported again after a restart': {changes: [change(1, {incarnation: 'old1'}), change(1)]},
     },
@@ -1526,7 +1526,7 @@ const SCENARIOS: Record<string, Trial> = {
       },
     },
   },
-  L5: {
+  'leader-has-committed': {
     accepts: {
       'a leader with all of it': {
         changes: [
@@ -1569,7 +1569,7 @@ const SCENARIOS: Record<string, Trial> = {
     },
     cannotSee: {'the first leader': {changes: [change(1, {role: 'leader', term: 1, commit: 0})]}},
   },
-  L6: {
+  'logs-match': {
     accepts: {
       'one log on all': {disks: all.map(n => disk(n, {groups: [onDisk({sums: sums()})]}))},
       'an end that was never committed': {disks: [disk(1, {groups: [onDisk({sums: sums()})]}), otherEnd]},
@@ -1648,7 +1648,7 @@ const SCENARIOS: Record<string, Trial> = {
       },
     },
   },
-  H1m: {
+  'nothing-without-quorum': {
     accepts: {
       'writes that were tried and not acknowledged': {
         ...minority,
@@ -1678,7 +1678,7 @@ const SCENARIOS: Record<string, Trial> = {
       'nobody who wrote': {...minority, history: new Book().sent('a', 0).operations},
     },
   },
-  P2: {
+  'damage-refused': {
     accepts: {
       'refused where it is damaged': {
         disks: [disk(2, {groups: [broken]})],
@@ -1718,12 +1718,12 @@ const SCENARIOS: Record<string, Trial> = {
       },
     },
   },
-  P0: {
+  'fault-happened': {
     accepts: {'the process is gone': {faults: [fault()]}},
     rejects: {},
     cannotSee: {'it is still there': {faults: [fault({landed: false, why: 'n1 is up'})]}, 'no fault': {}},
   },
-  P5: {
+  'no-unexpected-exit': {
     accepts: {
       'every exit was ordered': {exits: [exit(1), exit(2)]},
       'nodes that ran throughout': {readings: [reading(1)]},
@@ -1745,7 +1745,7 @@ describe('checks', () => {
     // Whether a fault happened is never a failure of the cluster: what did not happen is unknown.
     for (const [id, trial] of Object.entries(SCENARIOS)) {
       expect(Object.keys(trial.accepts).length, id).toBeGreaterThan(0)
-      if (id !== 'P0') expect(Object.keys(trial.rejects).length, id).toBeGreaterThan(0)
+      if (id !== 'fault-happened') expect(Object.keys(trial.rejects).length, id).toBeGreaterThan(0)
     }
   })
 
@@ -1794,9 +1794,9 @@ describe('checks', () => {
 })
 
 describe('what a failing verdict shows', () => {
-  it('D8 names disk, node, cause and the command that shows the bytes', () => {
-    const check = CHECKS.get('D8')
-    if (!check) throw new Error('no D8')
+  it('hard-state-recovered names disk, node, cause and the command that shows the bytes', () => {
+    const check = CHECKS.get('hard-state-recovered')
+    if (!check) throw new Error('no hard-state-recovered')
     const parts = {
       disks: [disk(2)],
       starts: [start(2)],
@@ -1817,9 +1817,9 @@ describe('what a failing verdict shows', () => {
     ])
   })
 
-  it('D5 points at the leader who told of the vote that no disk knows', () => {
-    const check = CHECKS.get('D5')
-    if (!check) throw new Error('no D5')
+  it('one-vote-per-term points at the leader who told of the vote that no disk knows', () => {
+    const check = CHECKS.get('one-vote-per-term')
+    if (!check) throw new Error('no one-vote-per-term')
     const parts = {
       changes: [change(1, {role: 'leader', term: 4, votes: [2], atMs: 500})],
       disks: [disk(2)],
@@ -1831,8 +1831,8 @@ describe('what a failing verdict shows', () => {
   })
 
   it('a lost record is named with the disks that still hold it', () => {
-    const check = CHECKS.get('H2')
-    if (!check) throw new Error('no H2')
+    const check = CHECKS.get('all-read-back')
+    if (!check) throw new Error('no all-read-back')
     const history = new Book().sent('a', 0).sent('b', 1).drained({0: 'a'}, 1).operations
     const parts = {history, disks: [disk(1, {records: held(['a', 'b'])}), disk(2)]}
     const verdict = runCheck(check, evidence(parts), about, '')
@@ -1846,7 +1846,10 @@ describe('what a failing verdict shows', () => {
   })
 })
 
-it.each(['D8', 'D8e'])('%s says how many logs a node had not opened when it was killed again', id => {
+it.each([
+  'hard-state-recovered',
+  'entries-recovered',
+])('%s says how many logs a node had not opened when it was killed again', id => {
   const check = CHECKS.get(id)
   if (!check) throw new Error(`no ${id}`)
   expect(runCheck(check, evidence(bounced()), about, '').seen).toMatch(/; 1 log not opened before the next kill$/)
@@ -1856,11 +1859,11 @@ it.each(['D8', 'D8e'])('%s says how many logs a node had not opened when it was 
 it.each([
   ['the same HardState', onDisk(), 'pass'],
   ['another HardState', onDisk({hardState: {term: 1, vote: 0, commit: 1_000, ...place(1)}}), 'unknown'],
-])('D8, for a node that was killed again before any response, and left %s', (_, left, result) => {
+])('hard-state-recovered, for a node that was killed again before any response, and left %s', (_, left, result) => {
   const {term, vote, commit} = {...report(), ...left.hardState}
   const {readings = [], ...rest} = bounced({...report(), term, vote, commit}, [left])
   const silent = evidence({...rest, readings: readings.slice(1)})
-  expect(CHECKS.get('D8')?.judge(silent, about).result).toBe(result)
+  expect(CHECKS.get('hard-state-recovered')?.judge(silent, about).result).toBe(result)
 })
 
 describe('a cluster of one node', () => {
@@ -1877,31 +1880,31 @@ describe('a cluster of one node', () => {
   })
 
   it.each<[string, string, string, State]>([
-    ['L4', 'has the same state at one index', 'pass', {}],
-    ['L4', 'has another state at one index', 'fail', {stateHash: 'bb'}],
-    ['L4', 'has replayed the state that it had', 'pass', replayed(30, 'aa')],
-    ['L4', 'has replayed another state', 'fail', replayed(30, 'bb')],
-    ['L4', 'was never seen twice at one index', 'unknown', replayed(33, 'bb')],
-    ['L4', 'has only a new topic of that name', 'unknown', {topicId: 'new', stateHash: 'bb'}],
-    ['L7', 'has the same members at a later index', 'pass', {applied: 34}],
-    ['L7', 'has other members at a later index', 'fail', {applied: 34, learners: [2]}],
-    ['L7', 'does not serve yet', 'unknown', {applied: 2, role: 'follower', serving: false, voters: []}],
+    ['same-state', 'has the same state at one index', 'pass', {}],
+    ['same-state', 'has another state at one index', 'fail', {stateHash: 'bb'}],
+    ['same-state', 'has replayed the state that it had', 'pass', replayed(30, 'aa')],
+    ['same-state', 'has replayed another state', 'fail', replayed(30, 'bb')],
+    ['same-state', 'was never seen twice at one index', 'unknown', replayed(33, 'bb')],
+    ['same-state', 'has only a new topic of that name', 'unknown', {topicId: 'new', stateHash: 'bb'}],
+    ['same-members', 'has the same members at a later index', 'pass', {applied: 34}],
+    ['same-members', 'has other members at a later index', 'fail', {applied: 34, learners: [2]}],
+    ['same-members', 'does not serve yet', 'unknown', {applied: 2, role: 'follower', serving: false, voters: []}],
   ])('%s, if after a restart it %s: %s', (id, _, result, own) => {
     expect(CHECKS.get(id)?.judge(evidence({readings: [before, afterRestart(own)]}), alone).result).toBe(result)
   })
 
   it('does not count the empty state as compared', () => {
     const readings = [reading(1, {groups: [state({applied: 0})]}), afterRestart({applied: 0})]
-    expect(CHECKS.get('L4')?.judge(evidence({readings}), alone).result).toBe('unknown')
+    expect(CHECKS.get('same-state')?.judge(evidence({readings}), alone).result).toBe('unknown')
   })
 
   it('may have had other members before a node was removed', () => {
     const readings = [afterRestart({applied: 20, voters: [1, 2]}), afterRestart({}), before]
     const faults = [{what: 'remove', nodes: [2], atMs: 0, landed: true}]
-    expect(CHECKS.get('L7')?.judge(evidence({readings, faults}), alone).result).toBe('pass')
+    expect(CHECKS.get('same-members')?.judge(evidence({readings, faults}), alone).result).toBe('pass')
   })
 
-  it.each(['L4', 'L7'])('%s applies only after a restart, or with separate controllers', id => {
+  it.each(['same-state', 'same-members'])('%s applies only after a restart, or with separate controllers', id => {
     const start = {node: 1, incarnation: 'restarted', previous: '', orderedAtMs: 0, readyAtMs: 1}
     const results = [
       CHECKS.get(id)?.judge(evidence({readings: [before]}), alone),

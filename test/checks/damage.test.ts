@@ -10,7 +10,7 @@ const damage = (what: string, node = 1, atMs = 1_050) => fault({what, nodes: [no
 describe('after the lab has damaged a disk', () => {
   it('the term of that node may begin anew, but not after a torn write', () => {
     const changes = [change(1, {incarnation: 'old1', term: 7, atMs: 500}), change(1, {term: 2})]
-    const resultAfter = (...faults: object[]) => judged('L2', {changes, faults}).result
+    const resultAfter = (...faults: object[]) => judged('term-monotonic', {changes, faults}).result
     expect([resultAfter(damage('wipe')), resultAfter(damage('flip'))]).toEqual(['pass', 'pass'])
     const others = [damage('tear'), damage('wipe', 2), damage('wipe', 1, 100)]
     expect(others.map(other => resultAfter(other))).toEqual(['fail', 'fail', 'fail'])
@@ -22,8 +22,14 @@ describe('after the lab has damaged a disk', () => {
       starts: [start(1, {caughtUpAtMs: undefined})],
       readings: [reading(1)],
     })
-    expect(['P5', 'L8r'].map(id => judged(id, parts(true)).result)).toEqual(['pass', 'not applicable'])
-    expect(['P5', 'L8r'].map(id => judged(id, parts()).result)).toEqual(['fail', 'fail'])
+    expect(['no-unexpected-exit', 'rejoined-and-caught-up'].map(id => judged(id, parts(true)).result)).toEqual([
+      'pass',
+      'not applicable',
+    ])
+    expect(['no-unexpected-exit', 'rejoined-and-caught-up'].map(id => judged(id, parts()).result)).toEqual([
+      'fail',
+      'fail',
+    ])
   })
 
   it('a copy from before the damage is not compared with a later one', () => {
@@ -31,14 +37,15 @@ describe('after the lab has damaged a disk', () => {
     const later = (copiedAtMs: number) =>
       disk(1, {copiedAtMs, groups: [onDisk({hardState: {...hardState!, term: hardState!.term - 1}})]})
     const disks = [disk(1, {copiedAtMs: 1_000}), later(2_000), later(3_000)]
-    expect(judged('D9', {disks}).result).toBe('fail')
-    expect(judged('D9', {disks, faults: [damage('cut')]}).result).toBe('pass')
+    expect(judged('persisted-state-kept', {disks}).result).toBe('fail')
+    expect(judged('persisted-state-kept', {disks, faults: [damage('cut')]}).result).toBe('pass')
   })
 
   it('a single node may lose the earlier records, unless the file was restored', () => {
     const history = new Book().sent('a', 0).sent('b', 1).drained({0: 'a'}, 1).operations
     const alone = {...about, nodes: [1], replicas: 1, quorum: 1}
-    const lossAfter = (cut: object, cluster = alone) => judged('H1', {history, faults: [cut]}, cluster).loss?.permitted
+    const lossAfter = (cut: object, cluster = alone) =>
+      judged('no-lost-write', {history, faults: [cut]}, cluster).loss?.permitted
     expect(lossAfter(damage('cut', 1, 4.5))).toBe(true)
     expect(lossAfter(damage('cut', 1, 0))).toBe(false)
     expect(lossAfter({...damage('cut', 1, 4.5), restored: true})).toBe(false)

@@ -14,8 +14,8 @@ const SECOND = {partition: 1}
 function failing(book: Book, first: Record<number, string>, second: Record<number, string> = {}): string[] {
   const history = book.read(0, first, FINAL).read(0, second, {...FINAL, ...SECOND}).operations
   return [...CHECKS.values()]
-    .filter(c => c.id.startsWith('H') && runCheck(c, evidence({history}), about, 'again').result === 'fail')
-    .map(c => c.id)
+    .filter(c => c.source === 'client history' && runCheck(c, evidence({history}), about, 'again').result === 'fail')
+    .map(c => c.name)
 }
 
 describe('the anomalies of transactions, by the names that Jepsen uses', () => {
@@ -30,7 +30,9 @@ describe('the anomalies of transactions, by the names that Jepsen uses', () => {
 
   it('G1a: a record of an aborted transaction is read', () => {
     const book = new Book().sent('x/0', undefined, {transaction: 'x', result: 'fail'})
-    expect(failing(book, {0: 'x/0'})).toEqual(expect.arrayContaining(['H8', 'H9', 'H13']))
+    expect(failing(book, {0: 'x/0'})).toEqual(
+      expect.arrayContaining(['no-aborted-read', 'no-uncommitted-read', 'transactions-atomic']),
+    )
   })
 
   it('G1b: the first write of a transaction is read before its second one is made', () => {
@@ -38,12 +40,12 @@ describe('the anomalies of transactions, by the names that Jepsen uses', () => {
       .sent('x/0', 0, x)
       .read(0, {0: 'x/0'}, READ_COMMITTED)
       .sent('x/1', 0, {...x, ...SECOND})
-    expect(failing(book, {0: 'x/0'}, {0: 'x/1'})).toEqual(['H9'])
+    expect(failing(book, {0: 'x/0'}, {0: 'x/1'})).toEqual(['no-uncommitted-read'])
   })
 
   it('G1b: the first write of a transaction is all that is ever read of it', () => {
     const book = new Book().sent('x/0', 0, x).sent('x/1', 0, {...x, ...SECOND})
-    expect(failing(book, {0: 'x/0'})).toContain('H13')
+    expect(failing(book, {0: 'x/0'})).toContain('transactions-atomic')
   })
 
   it('G1c: each of two transactions reads what the other wrote', () => {
@@ -52,11 +54,11 @@ describe('the anomalies of transactions, by the names that Jepsen uses', () => {
       .sent('y/1', 0, {...y, ...SECOND})
       .read(0, {0: 'y/1'}, {...READ_COMMITTED, ...SECOND, process: 'x'})
       .read(0, {0: 'x/0'}, {...READ_COMMITTED, process: 'y'})
-    expect(failing(book, {0: 'x/0'}, {0: 'y/1'})).toEqual(['H9'])
+    expect(failing(book, {0: 'x/0'}, {0: 'y/1'})).toEqual(['no-uncommitted-read'])
   })
 
   it('precommitted read: a transaction reads what it wrote itself', () => {
     const book = new Book().sent('x/0', 0, x).read(0, {0: 'x/0'}, {...READ_COMMITTED, process: 'x'})
-    expect(failing(book, {0: 'x/0'})).toEqual(['H9'])
+    expect(failing(book, {0: 'x/0'})).toEqual(['no-uncommitted-read'])
   })
 })

@@ -1,7 +1,7 @@
 // Leader completeness on an engine whose state is polled.
 import {expect, it} from 'vitest'
 import {runCheck} from '../../src/checks/check.ts'
-import {leaderComplete} from '../../src/checks/definitions/leader-completeness.ts'
+import {leaderHasCommitted} from '../../src/checks/definitions/leader-completeness.ts'
 import type {PushedChange} from '../../src/checks/evidence.ts'
 import {contractOf} from '../../src/engines/index.ts'
 import {about, change, evidence, fault, METADATA} from './evidence.ts'
@@ -15,7 +15,7 @@ const leader = {role: 'leader', serving: true} as const
 const first = change(1, {...leader, term: 3, commit: 31, lastIndex: 31, atMs: 1_000})
 const next = (parts: object) => change(2, {...leader, term: 4, commit: 20, atMs: 3_000, ...parts})
 const judged = (changes: PushedChange[], more = {}) =>
-  runCheck(leaderComplete, evidence({changes, ...more}), POLLED, '')
+  runCheck(leaderHasCommitted, evidence({changes, ...more}), POLLED, '')
 
 it.each([
   ['has every committed entry', [next({lastIndex: 31})], 'pass'],

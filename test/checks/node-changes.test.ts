@@ -64,5 +64,7 @@ it.each([
   const moved = new Incident()
     .fault(1, 'add', [4], {doneAtMs: 3_000})
     .reports(2, 1, {replicas: [1, 2, 4], isr: [1, 2, 4]})
-  expect(outcomeOf(moved.send(10, 'a', 0).fault(20, 'power loss', nodes).final(30, []).check('H1'))).toBe(outcome)
+  expect(outcomeOf(moved.send(10, 'a', 0).fault(20, 'power loss', nodes).final(30, []).check('no-lost-write'))).toBe(
+    outcome,
+  )
 })

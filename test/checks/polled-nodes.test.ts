@@ -1,8 +1,8 @@
 import {describe, expect, it} from 'vitest'
 import type {ClusterSnapshot, NodeView} from '../../src/base/contracts/supervisor-protocol.ts'
-import {oneVoteATerm} from '../../src/checks/definitions/disk.ts'
-import {commitNeverFalls} from '../../src/checks/definitions/live.ts'
-import {nobodyDiedAlone} from '../../src/checks/definitions/process.ts'
+import {oneVotePerTerm} from '../../src/checks/definitions/disk.ts'
+import {commitMonotonic} from '../../src/checks/definitions/live.ts'
+import {noUnexpectedExit} from '../../src/checks/definitions/process.ts'
 import type {PushedChange} from '../../src/checks/evidence.ts'
 import {DEFAULT_RULES} from '../../src/engines/defined/contract.ts'
 import {unrequestedExit} from '../../src/lab/evidence/unrequested-exit.ts'
@@ -18,7 +18,7 @@ describe('followerCommitMayFall', () => {
   ])('%s', (_, followerCommitMayFall, later, result) => {
     const changes = [{commit: 9, term: 2}, ...later].map(own => change(1, {role: 'follower', term: 3, ...own}))
     const engine = {metadataGroup: METADATA, rules: {...DEFAULT_RULES, followerCommitMayFall}}
-    expect(commitNeverFalls.judge(evidence({changes}), {...about, engine}).result).toBe(result)
+    expect(commitMonotonic.judge(evidence({changes}), {...about, engine}).result).toBe(result)
   })
 })
 
@@ -32,7 +32,7 @@ describe('preVoteStoresOwnVote', () => {
     const votes = [2, second].map(vote => ({term: 3, vote, commit: 0, file: 'meta.dets', at: 0, bytes: 1}))
     const seen = evidence({disks: [disk(1, {groups: [onDisk({votes})]})], changes: [change(1, {role, term: 3})]})
     const engine = {metadataGroup: METADATA, rules: {...DEFAULT_RULES, preVoteStoresOwnVote}}
-    expect(oneVoteATerm.judge(seen, {...about, engine}).result).toBe(result)
+    expect(oneVotePerTerm.judge(seen, {...about, engine}).result).toBe(result)
   })
 })
 
@@ -45,7 +45,7 @@ describe('a process that has ended', () => {
       ...[2, 3].map(id => ({id, state: others})),
     ] as NodeView[]
     const found = unrequestedExit(nodes[0], {nodes, quorum: 2} as ClusterSnapshot)
-    return nobodyDiedAlone.judge(evidence({exits: [exit(1, found && {...found, asked: false})]}), about)
+    return noUnexpectedExit.judge(evidence({exits: [exit(1, found && {...found, asked: false})]}), about)
   }
 
   it('after a crash is quoted with its error and a log in the run folder', () => {
@@ -68,7 +68,7 @@ describe('a process that has ended', () => {
     [true, 'fail'],
   ] as const)('after an injected disk error, with crashed: %s', (crashed, result) => {
     const exits = [exit(1, {asked: false, afterDiskError: true, crashed})]
-    expect(nobodyDiedAlone.judge(evidence({exits}), about).result).toBe(result)
+    expect(noUnexpectedExit.judge(evidence({exits}), about).result).toBe(result)
   })
 
   it('on request passes', () => {

@@ -15,7 +15,7 @@ import {Incident, KAFKA} from './incident.ts'
 const ALL = [1, 2, 3]
 const POWER = 'power loss'
 const written = (replicas = ALL) => new Incident(replicas).send(10, 'a', 0)
-const lost = (incident: Incident, of = KAFKA) => outcomeOf(incident.final(9_000, []).check('H1', of))
+const lost = (incident: Incident, of = KAFKA) => outcomeOf(incident.final(9_000, []).check('no-lost-write', of))
 
 function attached(name?: 'kafka' | 'synced', runs?: 'kafka') {
   const contract = attachedContract(runs)
@@ -29,18 +29,22 @@ function attached(name?: 'kafka' | 'synced', runs?: 'kafka') {
 }
 
 describe('what happened', () => {
-  it.each(['H1', 'H2', 'H7'])('%s fails for a record that a consumer saw and the final read lacks', id => {
+  it.each([
+    'no-lost-write',
+    'all-read-back',
+    'nothing-vanished',
+  ])('%s fails for a record that a consumer saw and the final read lacks', id => {
     const verdict = written().send(11, 'b', 1).read(12, ['a', 'b']).final(20, ['a']).check(id)
     expect(verdict).toMatchObject({result: 'fail', loss: {permitted: false, summary: 'LOST 1 of 2'}})
   })
 
   it('a record that was read but never acknowledged is lost too', () => {
     const incident = written().send(11, 'b', undefined, {result: 'info'}).read(12, ['a', 'b']).final(20, ['a'])
-    expect(incident.check('H7').loss?.summary).toBe('LOST 1 read but never acknowledged')
+    expect(incident.check('nothing-vanished').loss?.summary).toBe('LOST 1 read but never acknowledged')
   })
 
   it('a topic that has vanished has lost all its records, and no power loss permits that', () => {
-    const verdict = written().fault(20, POWER, ALL).final(30, [], {topicMissing: true}).check('H1')
+    const verdict = written().fault(20, POWER, ALL).final(30, [], {topicMissing: true}).check('no-lost-write')
     expect(verdict).toMatchObject({result: 'fail', seen: expect.stringContaining('its topic no longer exists')})
   })
 
@@ -67,13 +71,13 @@ describe('what happened', () => {
   })
 
   it('the newest of two final reads counts', () => {
-    expect(written().final(11, ['a']).final(12, [], {reassigned: true}).check('H1').result).toBe('fail')
+    expect(written().final(11, ['a']).final(12, [], {reassigned: true}).check('no-lost-write').result).toBe('fail')
   })
 })
 
 describe('the loss of an acks=all record on an engine that does not fsync', () => {
   it('is permitted when every replica lost its power, and names the setting', () => {
-    expect(written().fault(20, POWER, ALL).final(30, []).check('H1')).toMatchObject({
+    expect(written().fault(20, POWER, ALL).final(30, []).check('no-lost-write')).toMatchObject({
       result: 'not applicable',
       because: 'LOST 1 of 1 (permitted: no fsync before the ack; flush.messages=1 prevents it)',
     })
@@ -134,14 +138,14 @@ describe('the loss of an acks=all record on an engine that does not fsync', () =
   it('one forbidden loss fails, however many permitted ones come before it', () => {
     const incident = new Incident()
     for (let n = 0; n < 1_500; n++) incident.send(1, `v${n}`, n)
-    const {loss, result} = incident.fault(2, POWER, ALL).send(3, 'late', 1_500).final(4, []).check('H1')
+    const {loss, result} = incident.fault(2, POWER, ALL).send(3, 'late', 1_500).final(4, []).check('no-lost-write')
     expect([result, loss?.summary]).toEqual(['fail', 'LOST 1,501 of 1,501 (1,500 of them permitted)'])
   })
 
   it.each([
-    ['H3', {}],
-    ['H5', {process: 'p1'}],
-    ['H4', {process: 'p1', idempotent: true, result: 'info', error: 'OUT_OF_ORDER_SEQUENCE_NUMBER'}],
+    ['one-record-per-offset', {}],
+    ['order-kept', {process: 'p1'}],
+    ['no-duplicate', {process: 'p1', idempotent: true, result: 'info', error: 'OUT_OF_ORDER_SEQUENCE_NUMBER'}],
   ] as const)('%s permits what follows from it only across the power loss', (id, second) => {
     const result = (at: number) =>
       new Incident()
@@ -155,11 +159,15 @@ describe('the loss of an acks=all record on an engine that does not fsync', () =
 
   const struck = () => written().fault(20, POWER, ALL)
   it.each([
-    ['the loss of a record that was read afterwards', 'H1', struck().read(25, ['a']).final(30, [])],
-    ['a partition that stays unreadable', 'H1', struck().final(30, [], {unreadable: 'for 60 s'})],
-    ['a record at another offset', 'H4', struck().send(25, 'b', 0).final(30, ['b', 'a'])],
-    ['a reused offset without a loss', 'H5', struck().send(25, 'b', 0, {process: 'p1'}).final(30, ['a'])],
-    ['a stale end without a loss', 'H10', struck().did(90, {do: 'list', highWatermark: 0}).final(99, ['a'])],
+    ['the loss of a record that was read afterwards', 'no-lost-write', struck().read(25, ['a']).final(30, [])],
+    ['a partition that stays unreadable', 'no-lost-write', struck().final(30, [], {unreadable: 'for 60 s'})],
+    ['a record at another offset', 'no-duplicate', struck().send(25, 'b', 0).final(30, ['b', 'a'])],
+    ['a reused offset without a loss', 'order-kept', struck().send(25, 'b', 0, {process: 'p1'}).final(30, ['a'])],
+    [
+      'a stale end without a loss',
+      'real-time-order',
+      struck().did(90, {do: 'list', highWatermark: 0}).final(99, ['a']),
+    ],
   ])('does not permit %s', (_, id, incident) => expect(incident.check(id).result).toBe('fail'))
 
   it.each([
@@ -172,14 +180,14 @@ describe('the loss of an acks=all record on an engine that does not fsync', () =
   })
 
   it('does not permit a duplicate in the final log', () => {
-    expect(written().fault(20, POWER, ALL).final(30, ['a', 'a']).check('H4').result).toBe('fail')
+    expect(written().fault(20, POWER, ALL).final(30, ['a', 'a']).check('no-duplicate').result).toBe('fail')
   })
 
   it('on the disks, only replicas that lost their power may lack it', () => {
     const outcome = (nodes: number[]) => {
       const incident = written().fault(20, POWER, nodes)
       incident.evidence.disks = ALL.map(node => disk(node, {copiedAtMs: 30_000}))
-      return outcomeOf(incident.check('D7'))
+      return outcomeOf(incident.check('acknowledged-on-quorum'))
     }
     expect([ALL, [1, 2], [1]].map(outcome)).toEqual(['lost', 'fail', 'fail'])
   })
@@ -219,7 +227,7 @@ describe('a power loss excuses only what it could have removed', () => {
     ['that replica had fetched it long ago', 'fail', 'fail', restarted(20).fault(100, POWER, ALL, removing(1, 1, 5))],
     ['a released version did not record what it removed', 'lost', 'lost', written().fault(7_200, POWER, ALL)],
   ])('%s: %s with an ISR, %s with a majority', (_, withIsr, withMajority, incident) => {
-    expect([lost(incident), outcomeOf(incident.check('H1', RAFT))]).toEqual([withIsr, withMajority])
+    expect([lost(incident), outcomeOf(incident.check('no-lost-write', RAFT))]).toEqual([withIsr, withMajority])
   })
 
   it('says what was removed, apart from preallocated space', () => {
@@ -264,7 +272,7 @@ const elected = {leader: 2, epoch: 1}
 describe('a high watermark that falls', () => {
   const seen = () => written().read(11, ['a'])
   const falls = (incident: Incident, at: number) => incident.read(at, []).final(100, ['a'])
-  exception('H10', [
+  exception('real-time-order', [
     ['without a fault', 'fail', falls(seen(), 30)],
     ['after a follower was killed', 'fail', falls(seen().fault(20, 'kill', [2]), 21)],
     ['19 s after an election', 'pass', falls(seen().reports(20, 2, elected), 39)],
@@ -280,7 +288,7 @@ describe('a high watermark that falls', () => {
 
 describe('a record above the high watermark of its own response', () => {
   const above = () => written().read(10, ['a'], {highWatermark: 0})
-  exception('H10', [
+  exception('real-time-order', [
     ['when the next response shows it committed', 'pass', above().final(20, ['a'])],
     ['when the next one does not', 'fail', above().read(11, []).final(20, ['a'])],
   ])
@@ -289,7 +297,7 @@ describe('a record above the high watermark of its own response', () => {
 describe('deleted records that return', () => {
   const deleted = () => written().send(11, 'b', 1).did(20, {do: 'delete', offset: 1, logStart: 1})
   const returns = (incident: Incident) => incident.final(100, ['a', 'b'])
-  exception('H10', [
+  exception('real-time-order', [
     ['without a fault', 'fail', returns(deleted())],
     ['when all replicas crashed 59 s later', 'pass', returns(deleted().fault(79, 'kill', ALL))],
     ['61 s later', 'fail', returns(deleted().fault(81, 'kill', ALL))],
@@ -313,7 +321,7 @@ describe('deleted records that return', () => {
       settings,
     })
     const incident = returns(deleted().reports(start, 2, {}).fault(crash, 'kill', ALL))
-    expect(incident.check('H10', {...KAFKA, promise}).result).toBe(result)
+    expect(incident.check('real-time-order', {...KAFKA, promise}).result).toBe(result)
   })
 })
 
@@ -325,7 +333,7 @@ describe('a group offset that is missing for a while', () => {
       .did(at, {do: 'committed', group, stable})
       .did(90, {do: 'commit', group, offset: 2})
       .did(91, {do: 'committed', group, offset: 2})
-  exception('H11', [
+  exception('group-offsets-kept', [
     ['without a fault', 'fail', stale(committed(), 21)],
     ['19 s after its coordinator moved', 'pass', stale(committed().reports(20, 2, elected), 39)],
     ['21 s after that', 'fail', stale(committed().reports(20, 2, elected), 41)],
@@ -342,7 +350,9 @@ describe('a group offset that is missing for a while', () => {
   ])
 
   it('is shown as lost after all replicas lost their power', () => {
-    expect(stale(committed().fault(20, POWER, ALL), 21).check('H11').loss?.summary).toMatch(/^LOST committed offsets/)
+    expect(stale(committed().fault(20, POWER, ALL), 21).check('group-offsets-kept').loss?.summary).toMatch(
+      /^LOST committed offsets/,
+    )
   })
 
   it("is looked for in the partition that Java's hash gives", () => {
@@ -359,7 +369,7 @@ describe('the offset of a commit without a response, followed by the last commit
   const newer = () => written().did(11, last).did(12, unanswered)
   const fetched = (incident: Incident, first: number, second: number) =>
     incident.did(first, {do: 'committed', group, offset: 1}).did(second, {do: 'committed', group, offset: 2})
-  exception('H11', [
+  exception('group-offsets-kept', [
     ['an older commit, without a fault', 'fail', fetched(older(), 25, 26)],
     ['an older commit, 5 s after the coordinator moved', 'pass', fetched(older().reports(20, 2, elected), 25, 26)],
     ['an older commit, 21 s after that', 'fail', fetched(older().reports(20, 2, elected), 41, 42)],
@@ -376,7 +386,7 @@ describe('a transaction whose commit got no response', () => {
       .send(11, 'x/0.2', undefined, tx)
       .did(12, {do: 'commit', group: 'g', offset: 2, ...tx})
   const result = (incident: Incident, output: string[]) =>
-    incident.final(100, output, {next: 3, lastStable: 3, highWatermark: 3}).check('H13').result
+    incident.final(100, output, {next: 3, lastStable: 3, highWatermark: 3}).check('transactions-atomic').result
   const fetched = (offset: number | undefined, at = 13, transaction = 'x') =>
     inDoubt().did(at, {do: 'committed', group: 'g', offset, transaction})
   const both = ['x/0', 'x/0.2']
@@ -439,7 +449,10 @@ describe('NATS', () => {
     [POWER, ALL, {sync_interval: 'always'}, false],
     [POWER, ALL, {'jetstream.sync_interval': 'always'}, false],
   ])('may lose a stream by %s on %j with %j: %s', (fault, nodes, settings, permitted) => {
-    const verdict = written().fault(20, fault, nodes).final(30, [], {topicMissing: true}).check('H1', of(settings))
+    const verdict = written()
+      .fault(20, fault, nodes)
+      .final(30, [], {topicMissing: true})
+      .check('no-lost-write', of(settings))
     expect(verdict.loss?.permitted).toBe(permitted)
   })
 
@@ -455,7 +468,7 @@ describe('NATS', () => {
     [2, 'fail'],
   ])('may report an old end only after a fault on the leader: n%i, %s', (node, result) => {
     const incident = written().read(11, ['a']).fault(12, 'kill', [node]).read(13, []).final(30, ['a'])
-    expect(incident.check('H10', of()).result).toBe(result)
+    expect(incident.check('real-time-order', of()).result).toBe(result)
   })
 })
 

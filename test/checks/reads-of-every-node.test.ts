@@ -14,7 +14,7 @@ function engineWith(rules: Partial<EngineRules>, lacks: About['lacks'] = {'kafka
 
 const written = () => new Incident().send(10, 'a', 0)
 const seen = () => written().read(50, ['a'])
-const resultOf = (incident: Incident, about: About) => incident.final(100, ['a']).check('H10', about).result
+const resultOf = (incident: Incident, about: About) => incident.final(100, ['a']).check('real-time-order', about).result
 
 describe('an end of the log that is lower than an earlier one', () => {
   it.each([

@@ -12,7 +12,12 @@ it('a stale read is counted, and fails only if the engine promises linearizable 
   const resultOf = (highWatermark: number, linearizableReads: boolean) => {
     const {metadataGroup, rules} = contractOf({engine: 'nats'})
     const engine = {metadataGroup, rules: {...rules, linearizableReads}}
-    return runCheck(findCheck('H10')!, evidence({history: historyWith(highWatermark)}), {...about, engine}, '').result
+    return runCheck(
+      findCheck('real-time-order')!,
+      evidence({history: historyWith(highWatermark)}),
+      {...about, engine},
+      '',
+    ).result
   }
   expect([0, 1].map(end => recordCounts(historyWith(end)).staleReads)).toEqual([1, undefined])
   expect([resultOf(0, false), resultOf(0, true), resultOf(1, true)]).toEqual(['pass', 'fail', 'pass'])

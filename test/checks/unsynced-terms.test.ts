@@ -1,6 +1,6 @@
 import {describe, expect, it} from 'vitest'
 import {runCheck} from '../../src/checks/check.ts'
-import {oneLeaderATerm, termNeverFalls} from '../../src/checks/definitions/live.ts'
+import {oneLeaderPerTerm, termMonotonic} from '../../src/checks/definitions/live.ts'
 import {voteKept} from '../../src/checks/definitions/votes.ts'
 import type {About} from '../../src/checks/evidence.ts'
 import {contractOf} from '../../src/engines/index.ts'
@@ -14,9 +14,9 @@ const led = change(1, {incarnation: 'first', role: 'leader', term: 4, vote: 1, a
 const later = (node: number, parts: object) => change(node, {incarnation: 'second', term: 4, atMs: 3_000, ...parts})
 
 describe.each([
-  ['a lower term', termNeverFalls, later(1, {term: 0})],
+  ['a lower term', termMonotonic, later(1, {term: 0})],
   ['no vote', voteKept, later(1, {vote: 0})],
-  ['a second leader of the term', oneLeaderATerm, later(2, {role: 'leader'})],
+  ['a second leader of the term', oneLeaderPerTerm, later(2, {role: 'leader'})],
 ])('%s after a power loss', (_, check, after) => {
   it.each<[string, {atMs?: number; ageMs?: number; promise?: About['promise']}, string]>([
     ['that has removed data as old as the term', {}, 'pass'],

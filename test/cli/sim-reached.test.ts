@@ -7,7 +7,7 @@ describe('what a simulation reached', () => {
     const reached = new Map([
       ['leader', 12],
       ['crash before sync', 3],
-      ['judged D1 pass', 9],
+      ['judged records-valid pass', 9],
       ['fault kill', 4],
       ['EIO in sync', 1],
     ])

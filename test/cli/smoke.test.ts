@@ -45,6 +45,6 @@ describe('smoke tests on real processes', () => {
     ])
     expect(done.code, done.stderr).toBe(1)
     const report: Report = JSON.parse(done.stdout)
-    expect(verdictsOf(report).find(verdict => verdict.result === 'fail')?.check).toBe('D8')
+    expect(verdictsOf(report).find(verdict => verdict.result === 'fail')?.check).toBe('hard-state-recovered')
   })
 })

@@ -101,7 +101,7 @@ describe('a cluster that the lab did not start', {timeout: 120_000}, () => {
     for (const v of verdictsOf(report).filter(v => v.result === 'unknown'))
       expect(v.seen).toMatch(/--exec (kill|stop)='CMD'/)
     // Without their files, only the replicas that lead can be read.
-    expect(report.steps.at(-1)?.checks).toMatchObject([{check: 'H15', result: 'not applicable'}])
+    expect(report.steps.at(-1)?.checks).toMatchObject([{check: 'replicas-agree', result: 'not applicable'}])
     expect(report.steps.at(-2)?.checks.at(-1)).toMatchObject({
       result: 'not applicable',
       because: expect.stringContaining('has had no transaction yet'),

@@ -30,9 +30,14 @@ it('passes the raft suite, in which only the checks of indexes do not apply', {
     ids.flatMap(id => [...new Set(verdictsOf(report).flatMap(({check, result}) => (check === id ? result : [])))])
   expect(verdictsOf(report).filter(({result}) => result === 'fail' || result === 'unknown')).toEqual([])
   expect(code).toBe(0)
-  expect(resultsOf('L1', 'L2', 'L8', 'H15')).toEqual(['pass', 'pass', 'pass', 'pass'])
-  expect(resultsOf('L3', 'L8r')).toEqual(['not applicable', 'not applicable'])
+  expect(resultsOf('one-leader-per-term', 'term-monotonic', 'leader-elected', 'replicas-agree')).toEqual([
+    'pass',
+    'pass',
+    'pass',
+    'pass',
+  ])
+  expect(resultsOf('commit-monotonic', 'rejoined-and-caught-up')).toEqual(['not applicable', 'not applicable'])
   // The first step kills three leaders, and the one that led before the run counts too.
-  const leaders = report.steps[0].checks.find(({check}) => check === 'L1')
+  const leaders = report.steps[0].checks.find(({check}) => check === 'one-leader-per-term')
   expect(Number.parseInt(leaders?.seen ?? '', 10)).toBeGreaterThanOrEqual(4)
 })

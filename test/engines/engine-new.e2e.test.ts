@@ -32,6 +32,6 @@ it('engine new --kind kv fails a store with stale reads, and cites the calls', {
   await create('kv', 'stale')
   const {stdout} = await home.run(['verify', 'recovery', '--engine', './mine.ts', '--brief', '--json'])
   const failed = (JSON.parse(stdout) as Report).steps.flatMap(step => step.checks).find(v => v.result === 'fail')
-  expect(failed).toMatchObject({check: 'W-kv', nodes: [1]})
+  expect(failed).toMatchObject({check: 'workload-kv', nodes: [1]})
   expect(failed?.calls).toHaveLength(3)
 })

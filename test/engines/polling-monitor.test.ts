@@ -1,6 +1,6 @@
 import {afterEach, expect, it, vi} from 'vitest'
 import {reportedIndexes} from '../../src/base/contracts/reported-indexes.ts'
-import {commitNeverFalls, termNeverFalls} from '../../src/checks/definitions/live.ts'
+import {commitMonotonic, termMonotonic} from '../../src/checks/definitions/live.ts'
 import type {EngineNode, NodeProcess, RaftState} from '../../src/engines/api.ts'
 import {LeaderReports} from '../../src/engines/defined/leader-reports.ts'
 import {PollingMonitor} from '../../src/engines/defined/polling-monitor.ts'
@@ -100,7 +100,7 @@ it.each<[string, Array<Partial<RaftState>>, string]>([
   for (now of later) await monitor.refresh()
   const before = process.changed.mock.calls.map(([state], atMs) => change(1, {...state, incarnation: 'old1', atMs}))
   const changes = [...before, change(1, {group: 'g/0', term: 3})]
-  expect(termNeverFalls.judge(evidence({changes}), about).result).toBe(result)
+  expect(termMonotonic.judge(evidence({changes}), about).result).toBe(result)
 })
 
 it.each<[Partial<RaftState>, object, string]>([
@@ -113,5 +113,5 @@ it.each<[Partial<RaftState>, object, string]>([
   await monitor.start()
   const changes = process.changed.mock.calls.map(([state]) => change(1, state))
   expect(reportedIndexes(monitor.status()?.group)).toEqual(shown)
-  expect(commitNeverFalls.judge(evidence({changes}), about).result).toBe(result)
+  expect(commitMonotonic.judge(evidence({changes}), about).result).toBe(result)
 })

@@ -185,7 +185,7 @@ describe('the border between a lab and chronik', () => {
         await later
         check.equal('the same node', cluster.node(1) === (await cluster.leader()), true)
       })
-      await check('P0')
+      await check('fault-happened')
     })
     expect(verdicts.map(v => v.result)).toEqual(['pass', 'unknown'])
   })

@@ -61,7 +61,7 @@ function opensOneByOne(
     })
   book.started({node: 1, incarnation: 'new1', previous: 'old1', orderedAtMs: 0})
   const d8 = () => {
-    const check = CHECKS.get('D8')
+    const check = CHECKS.get('hard-state-recovered')
     return check && runCheck(check, book.evidence, about, '').result
   }
   return {book, cluster, node: cluster.nodes[0], d8, answered: () => responses}
@@ -73,20 +73,20 @@ describe('a node that opens its groups one after the other', () => {
     ({readings}) =>
       readings.some(r => r.node === node.id && r.live?.groups.some(g => g.group === TOPIC[0])) || undefined
 
-  it('waited for by one of its groups: D8 is unknown, for nothing is told of the others yet', async () => {
+  it('waited for by one of its groups: hard-state-recovered is unknown, for nothing is told of the others yet', async () => {
     const {cluster, node, d8} = opensOneByOne()
     await cluster.until(first(node), {withinMs: 5_000})
     expect(d8()).toBe('unknown')
   })
 
-  it('waited for until it is `opened`: every group of the copy is told of, and D8 can judge', async () => {
+  it('waited for until it is `opened`: every group of the copy is told of, and hard-state-recovered can judge', async () => {
     const {cluster, node, d8, answered} = opensOneByOne()
     const live = await cluster.until(node.opened, {withinMs: 5_000})
     expect(live.groups.map(g => g.group)).toEqual([METADATA, ...TOPIC])
     expect([answered(), d8()]).toEqual([3, 'pass'])
   })
 
-  it('is not `caughtUp` before: when all were dead nobody has opened a topic yet, and D8 must not accuse it', async () => {
+  it('is not `caughtUp` before: when all were dead nobody has opened a topic yet, and hard-state-recovered must not accuse it', async () => {
     const {cluster, node, d8, answered} = opensOneByOne()
     await cluster.until(node.caughtUp, {withinMs: 5_000})
     expect([answered(), d8()]).toEqual([3, 'pass'])
@@ -103,7 +103,7 @@ describe('a node that opens its groups one after the other', () => {
     expect((await cluster.until(node.opened, {withinMs: 5_000})).groups).toHaveLength(3)
   })
 
-  it('neither waits for a topic that somebody else has deleted meanwhile, and D8 does not accuse the node', async () => {
+  it('neither waits for a topic that somebody else has deleted meanwhile, and hard-state-recovered does not accuse the node', async () => {
     const {cluster, node, d8} = opensOneByOne({deletedByOthers: 'mine'})
     expect((await cluster.until(node.opened, {withinMs: 1_000})).groups).toHaveLength(3)
     await cluster.until(node.caughtUp, {withinMs: 1_000})

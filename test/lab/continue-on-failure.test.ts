@@ -62,13 +62,13 @@ describe('a node that has exited by itself', () => {
     await trial.step('first', async () => did.push('the step'))
     await trial.step('second', passes)
     expect(did.slice(0, 3)).toEqual(['heal', 'start', 'the step'])
-    expect(results(trial)).toEqual(['P5 fail', 'E pass'])
+    expect(results(trial)).toEqual(['no-unexpected-exit fail', 'lab-assertion pass'])
   })
 
   it.each([
-    [{}, ['P5 fail', 'L8 unknown']],
-    [{asked: true}, ['L8 fail']],
-    [{afterDiskError: true as const}, ['L8 fail']],
+    [{}, ['no-unexpected-exit fail', 'leader-elected unknown']],
+    [{asked: true}, ['leader-elected fail']],
+    [{afterDiskError: true as const}, ['leader-elected fail']],
   ])('with %j, and no election after a kill, gives %j', async (how, wanted) => {
     const {trial, book} = trialOf()
     await trial.step('first', async () => {
@@ -105,7 +105,7 @@ describe('a lab that goes on', () => {
       return runsOut()
     })
     expect(trial.verdicts).toMatchObject([
-      {check: 'P5', result: 'fail', seen: expect.stringContaining('n1 CRASHED (exit 70)')},
+      {check: 'no-unexpected-exit', result: 'fail', seen: expect.stringContaining('n1 CRASHED (exit 70)')},
       {result: 'unknown', errorCode: 'CHRONIK_NOT_SEEN'},
     ])
   })

@@ -102,7 +102,9 @@ function checksWith(result: string, {verdicts}: LabRun): string[] {
 }
 
 function checksOfHistory({verdicts}: LabRun): string[] {
-  return verdicts.flatMap(({check}) => (CHECKS.get(check)?.source === 'client history' && check !== 'L8w' ? check : []))
+  return verdicts.flatMap(({check}) =>
+    CHECKS.get(check)?.source === 'client history' && check !== 'writes-resume' ? check : [],
+  )
 }
 
 const FORMS = STEPPED_SUITES.flatMap(({name, hasBriefForm}) =>
@@ -128,20 +130,25 @@ describe.each(FORMS)('$name, brief: $isBrief', async ({name, isBrief}) => {
         if (steps < whole.stepsBeforeRead)
           expect([...checksWith('unknown', run), ...checksWith('fail', run)], at).toEqual([])
       }
-      expect(checksWith('fail', await cut({hasExit: true})), at).toEqual(['P5'])
+      expect(checksWith('fail', await cut({hasExit: true})), at).toEqual(['no-unexpected-exit'])
       if (!whole.hasLoad) continue
-      expect(checksWith('fail', await cut({history: HISTORIES.lost})), at).toContain('H1')
-      expect(checksWith('unknown', await cut({history: HISTORIES.unread})), at).toContain('H1')
+      expect(checksWith('fail', await cut({history: HISTORIES.lost})), at).toContain('no-lost-write')
+      expect(checksWith('unknown', await cut({history: HISTORIES.unread})), at).toContain('no-lost-write')
     }
   })
 })
 
 it('checks the offsets of groups also on a broker without transactions', async () => {
   const {run} = await runUntil(recovery, {isBrief: false, steps: 1, lacks: 'transactions'})
-  expect(checksOfHistory(run)).toContain('H11')
+  expect(checksOfHistory(run)).toContain('group-offsets-kept')
 })
 
 it('excuses no missing evidence in a run that has had its time', async () => {
   const {run} = await runUntil(recovery, {isBrief: false, steps: Infinity, history: HISTORIES.intact})
-  expect(checksWith('unknown', run)).toEqual(['H11', 'H9', 'H13', 'H14'])
+  expect(checksWith('unknown', run)).toEqual([
+    'group-offsets-kept',
+    'no-uncommitted-read',
+    'transactions-atomic',
+    'no-transaction-hangs',
+  ])
 })

@@ -54,7 +54,7 @@ it.each([
   elect(times, everyMs)
   await watch.timedOut()
   expect([throttle.isLowered, watch.findings.length]).toEqual([isStorm, Number(isStorm)])
-  expect(watch.explain(failed('L8w')).result).toBe(isStorm ? 'unknown' : 'fail')
+  expect(watch.explain(failed('writes-resume')).result).toBe(isStorm ? 'unknown' : 'fail')
 })
 
 it.each([
@@ -66,9 +66,16 @@ it.each([
   const {watch, elect} = clusterOf({withoutLoad})
   elect(8)
   await watch.timedOut()
-  const results = ['L8w', 'L8r', 'H1', 'W-kv', 'L1', 'E'].map(check => watch.explain(failed(check)).result)
+  const results = [
+    'writes-resume',
+    'rejoined-and-caught-up',
+    'no-lost-write',
+    'workload-kv',
+    'one-leader-per-term',
+    'lab-assertion',
+  ].map(check => watch.explain(failed(check)).result)
   expect(results).toEqual([writes, catchUp, 'fail', 'fail', 'fail', 'fail'])
-  expect(watch.explain(failed('L8w')).lines).toMatchObject([{label: 'terms'}])
+  expect(watch.explain(failed('writes-resume')).lines).toMatchObject([{label: 'terms'}])
   expect(watch.stepEnds()).toBeUndefined()
 })
 

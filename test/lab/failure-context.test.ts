@@ -10,7 +10,7 @@ import {labLine} from '../../src/lab/source-location.ts'
 import type {Report} from '../../src/report/report.ts'
 import {afterSteps} from '../../src/report/tty.ts'
 
-const stall: Verdict = {check: 'L8w', title: 'writes', again: '', ...fail({expected: '20', seen: '0'})}
+const stall: Verdict = {check: 'writes-resume', title: 'writes', again: '', ...fail({expected: '20', seen: '0'})}
 
 function runOf({isNewCluster = true, output = ''} = {}) {
   const dir = mkdtempSync(join(tmpdir(), 'chronik-context-'))
@@ -34,7 +34,8 @@ it('a failure and a stall have the panic, and the most frequent error of their s
   expect(texts()).toEqual([expect.stringMatching(/^2 of 4 .*no key 1$/)])
   appendFileSync(log, 'panic: gap\n')
   for (const result of ['fail', 'unknown'] as const) expect(texts({result})[0]).toBe('n2: panic: gap')
-  for (const other of [{result: 'pass'}, {result: 'unknown', check: 'D8'}] as const) expect(texts(other)).toEqual([])
+  for (const other of [{result: 'pass'}, {result: 'unknown', check: 'hard-state-recovered'}] as const)
+    expect(texts(other)).toEqual([])
 })
 
 it('a panic of an earlier step is marked, and one from before the run is left out', () => {
@@ -55,8 +56,8 @@ it('the terminal shows each panic once, also for later and unknown verdicts, and
   const panic = (text: string) => [{label: 'panic', text, context: true}]
   const checks = [
     {lines: panic('n1: first')},
-    {check: 'L8', lines: [...panic('n1, before this step: first'), ...panic('n2: second')]},
-    {check: 'W-kv', nodes: [3], anomalies: [], lines: [{label: 'client', text: 'stale read'}]},
+    {check: 'leader-elected', lines: [...panic('n1, before this step: first'), ...panic('n2: second')]},
+    {check: 'workload-kv', nodes: [3], anomalies: [], lines: [{label: 'client', text: 'stale read'}]},
     {result: 'unknown', lines: panic('n3: third')},
   ].map((changed, at) => ({...stall, number: `1.${at}`, ...changed}))
   const report = {steps: [{checks}], table: [], result: 'fail'} as unknown as Report

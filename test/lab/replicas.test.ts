@@ -125,7 +125,7 @@ describe('the way to read a replica', () => {
   })
 })
 
-describe('H15', () => {
+describe('replicas-agree', () => {
   it.each([
     ['another record', {0: 'a', 1: 'x', 2: 'c'}, 1],
     ['no last record', {0: 'a', 1: 'b'}, 2],

@@ -20,7 +20,7 @@ it('a broken invariant fails a lab that has not asked for its check', async () =
   const {run, results} = brokenRun()
   await run.step('a step', async () => run.check.that('it holds', true))
   run.close()
-  expect(results()).toEqual(['E pass', 'L1 fail'])
+  expect(results()).toEqual(['lab-assertion pass', 'one-leader-per-term fail'])
 })
 
 it('it does not fail a lab that may have restored an older copy of a disk', () => {
@@ -37,8 +37,8 @@ const powerLoss = {what: 'power loss', removed, atMs: change(1).atMs}
 it.each([
   ['has wiped a disk', {what: 'wipe'}, {}, []],
   ['has cut the power, and votes are not fsynced', powerLoss, UNSYNCED_VOTES, []],
-  ['has cut the power, and only records are not fsynced', powerLoss, UNSYNCED, ['L1 fail']],
-  ['has cut the power, and everything is fsynced', powerLoss, {promise: {}}, ['L1 fail']],
+  ['has cut the power, and only records are not fsynced', powerLoss, UNSYNCED, ['one-leader-per-term fail']],
+  ['has cut the power, and everything is fsynced', powerLoss, {promise: {}}, ['one-leader-per-term fail']],
 ])('if the lab %s, the run ends accordingly', (_, injected, declared, expected) => {
   const {book, run, results} = brokenRun(declared)
   book.evidence.faults.push(fault(injected as never))
@@ -47,8 +47,8 @@ it.each([
 })
 
 it.each([
-  [false, ['L8w fail', 'E fail', 'L1 fail']],
-  [true, ['L8w unknown', 'E unknown', 'L1 fail']],
+  [false, ['writes-resume fail', 'lab-assertion fail', 'one-leader-per-term fail']],
+  [true, ['writes-resume unknown', 'lab-assertion unknown', 'one-leader-per-term fail']],
 ])('a wait that an interrupt has ended (%s) gives %j', async (isInterrupted, expected) => {
   const {book, interrupt, run, results} = brokenRun()
   await run.step('a step', async () => {

@@ -31,7 +31,7 @@ it('a correct server passes, and its leader changes are counted without its stat
 it('a stale read is found, with its write, and the leaders and faults around them', async () => {
   const {code, failed} = await findMistake('read-without-quorum')
   expect(code).toBe(1)
-  expect(failed).toMatchObject([{check: 'W-kv', anomalies: [{kind: 'nonlinearizable'}]}])
+  expect(failed).toMatchObject([{check: 'workload-kv', anomalies: [{kind: 'nonlinearizable'}]}])
   expect(failed[0].calls?.length).toBeGreaterThanOrEqual(2)
   expect(failed[0].lines.map(({label}) => label)).toContain('faults')
 })
@@ -39,7 +39,7 @@ it('a stale read is found, with its write, and the leaders and faults around the
 it('a follower that exits by itself is the only failure', async () => {
   const {code, failed} = await verify('recovery', '--brief', '-e', './engine.ts', '--set', 'mistake=follower-exits')
   expect(code).toBe(1)
-  expect([...new Set(failed.map(({check}) => check))]).toEqual(['P5'])
+  expect([...new Set(failed.map(({check}) => check))]).toEqual(['no-unexpected-exit'])
 })
 
 const PROTOCOL_MISTAKES = [

@@ -19,13 +19,13 @@ async function recovery(...flags: string[]) {
 it('passes the correct server, with its votes, its leaders and a power loss checked', {tags: 'long'}, async () => {
   const {code, passed, report} = await recovery()
   expect(code).toBe(0)
-  expect(passed).toEqual(expect.arrayContaining(['L2v', 'L5']))
+  expect(passed).toEqual(expect.arrayContaining(['vote-kept', 'leader-has-committed']))
   expect(report.steps.find(({id}) => id === 'power-loss')?.result).toBe('pass')
 })
 
 it('fails a server that forgets the votes that it has granted', async () => {
   const {code, failed} = await recovery('--set', 'mistake=granted-vote-not-recovered')
-  expect([code, failed]).toEqual([1, ['L2v']])
+  expect([code, failed]).toEqual([1, ['vote-kept']])
 })
 
 it('fails a server that never makes the fsync that it promises', async () => {

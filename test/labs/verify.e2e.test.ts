@@ -61,7 +61,9 @@ describe('verify recovery', () => {
     )
     const r = report()
     expect(r).toMatchObject({result: 'pass', exitCode: 0, seed: SEED, interrupted: false, suite: 'recovery', phase: 4})
-    expect(verdicts(r).map(v => v.check)).toEqual(expect.arrayContaining(['H9', 'H13', 'H14', 'H15']))
+    expect(verdicts(r).map(v => v.check)).toEqual(
+      expect.arrayContaining(['no-uncommitted-read', 'transactions-atomic', 'no-transaction-hangs', 'replicas-agree']),
+    )
     expect(r.load?.acknowledged).toBeGreaterThan(200)
     expect(Object.keys(r.times).sort()).toEqual([
       'electionMs',
@@ -101,7 +103,7 @@ describe('verify recovery', () => {
       expect(done.code).toBe(1)
       const r = report()
       const first = failing(r)[0]
-      expect(first.check).toBe('D8')
+      expect(first.check).toBe('hard-state-recovered')
       expect(first.lines.find(l => l.label === 'cause')?.text).toMatch(cause)
       expect(done.stdout.trimEnd().split('\n').at(-1)).toMatch(
         new RegExp(`failed, \\d+ unknown {4}rerun: (npx )?chronik verify recovery --plant ${r.plant} --seed ${SEED}$`),

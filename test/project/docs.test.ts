@@ -3,7 +3,7 @@ import {dirname, join, relative} from 'node:path'
 import {describe, expect, it} from 'vitest'
 import {anchor, handwrittenPart} from '../../scripts/docs/markdown.ts'
 import {GENERATED_PAGES} from '../../scripts/docs/pages.ts'
-import {CHECK_IDS} from '../../src/checks/definitions/index.ts'
+import {CHECKS} from '../../src/checks/definitions/index.ts'
 import {projectRoot} from '../helpers/chronik.ts'
 import {commandsIn, problemOf} from '../helpers/documented-commands.ts'
 import {abridged, TRANSCRIPT_COLUMNS} from '../helpers/transcripts.ts'
@@ -115,8 +115,8 @@ describe('docs', () => {
   })
 
   it('the check reference has a row for every check', () => {
-    const rows = [...read('docs/checks.md').matchAll(/^\| (\w+) \| `([a-z-]+)` \| \w/gm)]
-    expect(Object.fromEntries(rows.map(([, id, name]) => [name, id]))).toEqual(CHECK_IDS)
+    const names = [...read('docs/checks.md').matchAll(/^\| `([a-z-]+)` \| \w/gm)].map(([, name]) => name)
+    expect(names).toEqual(expect.arrayContaining([...CHECKS.keys()]))
   })
 
   it('the architecture page describes every module', () => {

@@ -24,16 +24,27 @@ function reportOf(...checks: NumberedVerdict[]): Report {
 
 it('the basis lists only evidence on which a check reached a verdict', () => {
   const summary = (...checks: NumberedVerdict[]) => basisOf(checks)?.summary
-  expect(summary(verdict('D8'), verdict('L1'), verdict('H'))).toBe('client history, Raft state and disk contents')
-  expect(summary(verdict('H1'), {...verdict('D8'), result: 'unknown'})).toBe('client history only')
-  expect(summary(verdict('E'), verdict('P0'))).toBe("the lab's own checks only")
-  expect(summary(verdict('D8', 'disk-reader'))).toBeUndefined()
+  expect(summary(verdict('hard-state-recovered'), verdict('one-leader-per-term'), verdict('history'))).toBe(
+    'client history, Raft state and disk contents',
+  )
+  expect(summary(verdict('no-lost-write'), {...verdict('hard-state-recovered'), result: 'unknown'})).toBe(
+    'client history only',
+  )
+  expect(summary(verdict('lab-assertion'), verdict('fault-happened'))).toBe("the lab's own checks only")
+  expect(summary(verdict('hard-state-recovered', 'disk-reader'))).toBeUndefined()
 })
 
 it('every format states the basis, and the terminal only counts the checks that do not apply', () => {
-  const report = reportOf(verdict('H1'), ...(['D8', 'D1', 'D8'] as const).map(id => verdict(id, 'disk-reader')))
+  const report = reportOf(
+    verdict('no-lost-write'),
+    ...(['hard-state-recovered', 'records-valid', 'hard-state-recovered'] as const).map(id =>
+      verdict(id, 'disk-reader'),
+    ),
+  )
   const lines = reportLines(report, {paint: text => text, runPath: 'run'})
-  expect(lines.filter(line => /^n\/a|D8/.test(line))).toEqual([expect.stringMatching(/^n\/a +3 checks/)])
+  expect(lines.filter(line => /^n\/a|hard-state-recovered/.test(line))).toEqual([
+    expect.stringMatching(/^n\/a +3 checks/),
+  ])
   expect(lines[1]).toContain(' 1 check ')
   const html = htmlReport(report, join(tmpdir(), 'chronik-no-such-run'))
   for (const text of [lines.at(-1), markdownReport(report), html])
@@ -41,7 +52,7 @@ it('every format states the basis, and the terminal only counts the checks that 
 })
 
 it('a suite that does not apply leaves the result to the other runs, and is no pass by itself', () => {
-  const report = reportOf(verdict('E', 'transactions'))
+  const report = reportOf(verdict('lab-assertion', 'transactions'))
   const steps = report.steps.map(step => ({...step, result: 'not applicable' as const}))
   const skipped: Report = {...report, steps, result: 'unknown', exitCode: 3}
   const of = (...reports: Report[]) =>

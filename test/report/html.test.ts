@@ -76,7 +76,7 @@ function hostileRun(): Report {
   const none = countsOfKinds(emptyEvidence())
   new EvidenceWriter(dir, {
     evidence,
-    judged: [{number: '1.1', check: 'D8', from: none, to: none, atMs: 800, about}],
+    judged: [{number: '1.1', check: 'hard-state-recovered', from: none, to: none, atMs: 800, about}],
     clock: [[0, Date.parse(report.startedAt)]],
   }).add()
   return report

@@ -30,7 +30,7 @@ export default lab('${name}', async ({cluster, load, check, step, time}) => {
     await follower.disk()
     await follower.start()
     await cluster.until(follower.caughtUp, {withinMs: 20_000})
-    await check('P0', 'D8')
+    await check('fault-happened', 'hard-state-recovered')
     check.equal('nodes', cluster.nodes.length, ${wanted})
     time('rejoinMs', 5)
   })

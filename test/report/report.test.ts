@@ -72,10 +72,16 @@ describe('terminal', () => {
     const report = sample('fail')
     const [, failed] = report.steps
     const loss = {permitted: false, summary: 'LOST 3 of 9'}
-    const lost = (['H1', 'H2'] as const).map(check => ({...failed.checks[1], number: '3.4', check, title: check, loss}))
+    const lost = (['no-lost-write', 'all-read-back'] as const).map(check => ({
+      ...failed.checks[1],
+      number: '3.4',
+      check,
+      title: check,
+      loss,
+    }))
     report.steps.push({...failed, number: 3, checks: [...failed.checks.map(c => ({...c, seen: 'other'})), ...lost]})
     expect(reportLines(report, look).filter(line => /^\S+ +\d\.\d/.test(line))).toEqual([
-      expect.stringMatching(/^FAIL {2}3.4 {2}H1: LOST 3 of 9/),
+      expect.stringMatching(/^FAIL {2}3.4 {2}no-lost-write: LOST 3 of 9/),
       'FAIL  2.1  the recovered HardState matches the disk (2 times)   n2',
       'FAIL  2.2  a leader is elected after the restart (2 times) none within 5 s',
       '????  2.3  and 1 more: this check needs a response from every node',
@@ -102,23 +108,32 @@ describe('terminal', () => {
   it('a short title and its finding do not run together where the columns between them do not fit', () => {
     const report = sample('fail')
     const [verdict] = report.steps.flatMap(step => step.checks).filter(c => c.result === 'fail')
-    Object.assign(verdict, {check: 'L8', title: 'rolling restart', seen: 'no leader since the second step', lines: []})
+    Object.assign(verdict, {
+      check: 'leader-elected',
+      title: 'rolling restart',
+      seen: 'no leader since the second step',
+      lines: [],
+    })
     const lines = reportLines(report, {...look, columns: 80})
     const at = lines.findIndex(line => line.endsWith('  rolling restart'))
     expect(lines[at + 1].trim()).toBe('no leader since the second step')
   })
 
   it('after a crash, the other failures of its step are told with their causes', () => {
-    const linesAfter = (check: 'P5' | 'D8'): string[] => {
+    const linesAfter = (check: 'no-unexpected-exit' | 'hard-state-recovered'): string[] => {
       const report = sample('fail')
       const step = report.steps.find(s => s.result === 'fail') as Report['steps'][number]
       const failure = step.checks.find(c => c.result === 'fail') as (typeof step.checks)[number]
-      const second = {...failure, check: 'D8e' as const, lines: [{label: 'cause', text: 'HardStates read as entries'}]}
+      const second = {
+        ...failure,
+        check: 'entries-recovered' as const,
+        lines: [{label: 'cause', text: 'HardStates read as entries'}],
+      }
       step.checks = [{...failure, check}, second]
       return reportLines(report, look)
     }
-    expect(linesAfter('P5')).toContain('      cause HardStates read as entries')
-    expect(linesAfter('D8')).not.toContain('      cause HardStates read as entries')
+    expect(linesAfter('no-unexpected-exit')).toContain('      cause HardStates read as entries')
+    expect(linesAfter('hard-state-recovered')).not.toContain('      cause HardStates read as entries')
   })
 
   it('an interrupted run says where, and what is left', () => {

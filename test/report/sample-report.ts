@@ -34,7 +34,7 @@ export function sample(kind: 'pass' | 'fail'): Report {
       result: 'pass',
       tookMs: 700,
       note: 'rejoin 0.3 s',
-      checks: [verdict('1.1', 'P0', 'the injected faults took effect')],
+      checks: [verdict('1.1', 'fault-happened', 'the injected faults took effect')],
     },
     {
       number: 2,
@@ -43,7 +43,7 @@ export function sample(kind: 'pass' | 'fail'): Report {
       tookMs: 1_400,
       note: 'leader after 0.6 s',
       checks: [
-        verdict('2.1', 'D8', 'the recovered HardState matches the disk', {
+        verdict('2.1', 'hard-state-recovered', 'the recovered HardState matches the disk', {
           nodes: [2],
           ...(failed
             ? {
@@ -66,8 +66,11 @@ export function sample(kind: 'pass' | 'fail'): Report {
         }),
         ...(failed
           ? [
-              verdict('2.2', 'L8', 'a leader is elected after the restart', {result: 'fail', seen: 'none within 5 s'}),
-              verdict('2.3', 'L9', 'all nodes have the same topics', {
+              verdict('2.2', 'leader-elected', 'a leader is elected after the restart', {
+                result: 'fail',
+                seen: 'none within 5 s',
+              }),
+              verdict('2.3', 'same-topics', 'all nodes have the same topics', {
                 result: 'unknown',
                 seen: 'no answer of n2',
                 because: 'this check needs a response from every node',

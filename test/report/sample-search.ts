@@ -87,7 +87,13 @@ export function searchReport(
     interrupted?: boolean
   } = {},
 ): Report {
-  const checks = judgements.map((one, at) => ({check: 'E', title: TITLE, again: '', number: `1.${at + 1}`, ...one}))
+  const checks = judgements.map((one, at) => ({
+    check: 'lab-assertion',
+    title: TITLE,
+    again: '',
+    number: `1.${at + 1}`,
+    ...one,
+  }))
   const step = {number: 1, title: 'crash states', tookMs: 1, note: '', checks}
   const pending = (o.pending ?? []).map(judgement => ({title: TITLE, judgement}))
   const lines: HostLine[] = [

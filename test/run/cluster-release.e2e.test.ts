@@ -45,7 +45,7 @@ export default lab('loads', async ({cluster, load, step, check, note}) => {
   await node.start()
   await step('read back', async () => {
     const history = await load.stop()
-    await check('H1', 'H2', 'H4', 'H6', 'H8', 'H11')
+    await check('no-lost-write', 'all-read-back', 'no-duplicate', 'nothing-skipped', 'no-aborted-read', 'group-offsets-kept')
     const foreign = history.operations.flatMap(o => o.records ?? []).filter(r => /^old /.test(r.value))
     check.equal('what was there before is neither read nor evidence', [foreign.length, records.filter(r => /^old /.test(r.value)).length], [0, 0])
   })

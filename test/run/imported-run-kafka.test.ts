@@ -81,7 +81,7 @@ describe('verify recovery --from: directories of Apache Kafka', () => {
       [2, 1, 2],
       [2, 0, 2],
     ])
-    expect(verdict(report, 'L8o').seen).toMatch(/^n2 reports leading term 3 \(n2\.log@\d+\)$/)
+    expect(verdict(report, 'leader-in-logs').seen).toMatch(/^n2 reports leading term 3 \(n2\.log@\d+\)$/)
   })
 
   it('a node that says another epoch, or another end of its log, than lies on its disk fails', () => {
@@ -90,56 +90,56 @@ describe('verify recovery --from: directories of Apache Kafka', () => {
       log(2, {epoch: 1, end: lastOffset() + 1}),
       log(3, {end: 7}),
     ])
-    expect(verdict(report, 'D8')).toMatchObject({result: 'fail', nodes: [2]})
+    expect(verdict(report, 'hard-state-recovered')).toMatchObject({result: 'fail', nodes: [2]})
     expect(
-      verdict(report, 'D8')
+      verdict(report, 'hard-state-recovered')
         .lines.map(l => l.text)
         .join('\n'),
     ).toMatch(/can vote a second time in term 2/)
-    expect(verdict(report, 'D8e')).toMatchObject({result: 'fail', nodes: [3]})
+    expect(verdict(report, 'entries-recovered')).toMatchObject({result: 'fail', nodes: [3]})
   })
 
   it('a follower may replace its vote only with a leader that it did not know yet', () => {
     state('before', 2, {leaderId: -1})
     state('after', 2, {votedId: -1, leaderId: 1})
-    expect(verdict(judged(), 'D9').result).toBe('pass')
+    expect(verdict(judged(), 'persisted-state-kept').result).toBe('pass')
     state('after', 2, {leaderId: -1})
-    expect(verdict(judged(), 'D9').result).toBe('fail')
+    expect(verdict(judged(), 'persisted-state-kept').result).toBe('fail')
   })
 
   it('a vote that is forgotten, an epoch that went back, a second vote in an epoch fail', () => {
     state('after', 2, {votedId: -1})
-    expect(verdict(judged(), 'D9')).toMatchObject({
+    expect(verdict(judged(), 'persisted-state-kept')).toMatchObject({
       result: 'fail',
       nodes: [2],
       because: 'the vote for 1 in term 2 was lost',
     })
     state('after', 2, {votedId: 3})
-    expect(verdict(judged(), 'D9').because).toBe('voted for 1 and for 3 in term 2')
+    expect(verdict(judged(), 'persisted-state-kept').because).toBe('voted for 1 and for 3 in term 2')
     state('after', 2, {votedId: 1, leaderEpoch: 1})
-    expect(verdict(judged(), 'D9').because).toBe('term 2 vote 1 was rolled back to term 1 vote 1')
+    expect(verdict(judged(), 'persisted-state-kept').because).toBe('term 2 vote 1 was rolled back to term 1 vote 1')
   })
 
   it('metadata that a quorum held and that is gone afterwards fails; what one node alone held may go', () => {
     const last = lastOffset()
     truncateSync(join(dir, 'after/node1', LOG), 2_000)
-    const gone = verdict(judged(), 'D9')
+    const gone = verdict(judged(), 'persisted-state-kept')
     expect(gone).toMatchObject({result: 'fail', nodes: [1]})
     expect(gone.because).toMatch(
       new RegExp(`^entries \\d+ to ${last} were stored on a quorum in its latest term, but are missing$`),
     )
     for (const node of [2, 3]) truncateSync(join(dir, 'before', `node${node}`, LOG), 2_000)
     for (const node of [2, 3]) truncateSync(join(dir, 'after', `node${node}`, LOG), 2_000)
-    expect(verdict(judged(), 'D9').result).toBe('pass')
+    expect(verdict(judged(), 'persisted-state-kept').result).toBe('pass')
   })
 
   it('without logs what was recovered is unknown, and says so', () => {
     const report = judged()
     expect([report.result, report.exitCode]).toEqual(['unknown', 3])
-    expect(verdict(report, 'D8').seen).toMatch(/no log was given \(--log 1=PATH\)/)
+    expect(verdict(report, 'hard-state-recovered').seen).toMatch(/no log was given \(--log 1=PATH\)/)
     const silent = join(dir, 'silent.log')
     writeFileSync(silent, 'hello\n')
-    expect(verdict(judged([[1, silent]]), 'D8').seen).toMatch(/n1: its log shows no recovery/)
+    expect(verdict(judged([[1, silent]]), 'hard-state-recovered').seen).toMatch(/n1: its log shows no recovery/)
   })
 })
 

@@ -56,7 +56,7 @@ describe('verify recovery --from: directories and logs of a run made elsewhere',
       [4, 23, 3496, {term: 1, vote: 1, commit: 0}],
       [4, 22, 3496, {term: 1, vote: 1, commit: 0}],
     ])
-    const hardState = verdict(report, 'D8')
+    const hardState = verdict(report, 'hard-state-recovered')
     expect(hardState.lines.map(l => `${l.label} ${l.text}`.trimEnd())).toEqual([
       'n1 disk  term 1 vote 1 commit 22     wal_0_0.log@3215, 63 bytes, crc ok',
       ' node  term 1 vote 1 commit 0      n1.log@428',
@@ -71,7 +71,7 @@ describe('verify recovery --from: directories and logs of a run made elsewhere',
       ' lost',
       `see chronik wal dump RUN/nodes/n2-before/${META} --at 3496 --hex`,
     ])
-    const entries = verdict(report, 'D8e')
+    const entries = verdict(report, 'entries-recovered')
     expect(entries.lines.filter(l => l.label.startsWith('n')).map(l => l.text)).toEqual([
       'disk  23 entries (1-23)   node  40 entries (1-23)   n1.log@319',
       'disk  23 entries (1-23)   node  43 entries (1-23)   n2.log@319',
@@ -87,8 +87,8 @@ describe('verify recovery --from: directories and logs of a run made elsewhere',
       bytes: 63,
       note: 'term 4 vote 2 commit 23 reads as Entry type 4 term 2 index 23 too',
     })
-    expect(verdict(report, 'L8o')).toMatchObject({result: 'unknown', seen: 'the logs end with the recovery'})
-    expect(verdict(report, 'D9').result).toBe('pass')
+    expect(verdict(report, 'leader-in-logs')).toMatchObject({result: 'unknown', seen: 'the logs end with the recovery'})
+    expect(verdict(report, 'persisted-state-kept').result).toBe('pass')
     expect(reportSchema.safeParse(JSON.parse(JSON.stringify(report))).error).toBeUndefined()
   })
 
@@ -133,17 +133,20 @@ describe('verify recovery --from: directories and logs of a run made elsewhere',
     const report = judged({logs: [soundLog(1), soundLog(2, {leader: 5}), soundLog(3)]})
     expect(verdictsOf(report).filter(v => v.result !== 'pass')).toEqual([])
     expect([report.result, report.exitCode]).toEqual(['pass', 0])
-    expect(verdict(report, 'L8o').seen).toMatch(/^n2 reports leading term 5 \(n2\.log@\d+\)$/)
+    expect(verdict(report, 'leader-in-logs').seen).toMatch(/^n2 reports leading term 5 \(n2\.log@\d+\)$/)
   })
 
   it('a leader in a term below the disks of a quorum fails, and so do logs that go on for seconds without one', () => {
     const stale = judged({logs: [soundLog(1), soundLog(2, {leader: 3}), soundLog(3)]})
-    expect(verdict(stale, 'L8o')).toMatchObject({
+    expect(verdict(stale, 'leader-in-logs')).toMatchObject({
       result: 'fail',
       because: 'a quorum had already persisted term 4',
     })
     const logs = [1, 2, 3].map(n => soundLog(n, {until: '2026-11-23T21:12:42.5Z'}))
-    expect(verdict(judged({logs}), 'L8o')).toMatchObject({result: 'fail', seen: 'none in 30.2 s of every log'})
+    expect(verdict(judged({logs}), 'leader-in-logs')).toMatchObject({
+      result: 'fail',
+      seen: 'none in 30.2 s of every log',
+    })
   })
 
   it.each(
@@ -176,10 +179,12 @@ describe('verify recovery --from: directories and logs of a run made elsewhere',
   it('without a log, what was recovered is unknown, never passed', () => {
     const report = judged({logs: [soundLog(1)]})
     expect(report.result).toBe('unknown')
-    expect(verdict(report, 'D8').seen).toBe('n2: no log was given (--log 2=PATH), n3: no log was given (--log 3=PATH)')
+    expect(verdict(report, 'hard-state-recovered').seen).toBe(
+      'n2: no log was given (--log 2=PATH), n3: no log was given (--log 3=PATH)',
+    )
     const silent = join(dir, 'silent.log')
     writeFileSync(silent, 'hello\n')
-    expect(verdict(judged({logs: [[1, silent], soundLog(2), soundLog(3)]}), 'D8')).toMatchObject({
+    expect(verdict(judged({logs: [[1, silent], soundLog(2), soundLog(3)]}), 'hard-state-recovered')).toMatchObject({
       result: 'unknown',
       seen: 'n1: its log shows no recovery',
     })
@@ -191,7 +196,7 @@ describe('verify recovery --from: directories and logs of a run made elsewhere',
     // The second half of the log, cut at the beginning of a record.
     truncateSync(join(after, 'node3', META), 1_604)
     const report = judged({after})
-    const gone = verdict(report, 'D9')
+    const gone = verdict(report, 'persisted-state-kept')
     expect(gone).toMatchObject({result: 'fail', nodes: [3]})
     expect(gone.lines.map(l => l.text)).toEqual([
       expect.stringMatching(

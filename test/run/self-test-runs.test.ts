@@ -21,7 +21,10 @@ it('verify self-test keeps the run of a false positive, and no other', async () 
     const dir = mkdtempSync(join(root, `${plant}-`))
     folders.push(dir)
     const result = plant === undefined ? 'pass' : 'fail'
-    return {dir, done: Promise.resolve({result, steps: [{checks: [{check: 'D1', result, seen: ''}]}]})} as never
+    return {
+      dir,
+      done: Promise.resolve({result, steps: [{checks: [{check: 'records-valid', result, seen: ''}]}]}),
+    } as never
   })
 
   const {controls} = await selfTest({who: {} as never, onRun() {}, onEvent() {}, stopped: () => false}, () => {})

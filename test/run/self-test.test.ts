@@ -26,7 +26,7 @@ function made(lab: string, step: string | undefined): string[] {
   )
   const written = [...parts[0].matchAll(/'([a-z-]+)'/g)].map(match => match[1])
   const ofClients = parts[0].includes('checkClients(') ? HISTORY_CHECKS : []
-  return [...written, ...groups, ...ofClients].flatMap(name => findCheck(name)?.id ?? [])
+  return [...written, ...groups, ...ofClients].flatMap(name => findCheck(name)?.name ?? [])
 }
 
 describe('verify --self-test', () => {
@@ -45,7 +45,7 @@ describe('verify --self-test', () => {
       ).not.toEqual([])
     }
     expect(new Set(SELF_TEST_CASES.map(r => r.plant)).size).toBe(SELF_TEST_CASES.length)
-    expect(made(CONTROL.lab, CONTROL.step)).toContain('D7')
+    expect(made(CONTROL.lab, CONTROL.step)).toContain('acknowledged-on-quorum')
   })
 
   it('every scenario of labs/scenarios has a row', () => {
@@ -68,7 +68,16 @@ describe('verify --self-test', () => {
   })
 
   const sound: SelfTest = {
-    plants: [{...SELF_TEST_CASES[0], name: 'ignore-hardstate', caught: true, runs: 1, by: ['D8'], also: ['L8']}],
+    plants: [
+      {
+        ...SELF_TEST_CASES[0],
+        name: 'ignore-hardstate',
+        caught: true,
+        runs: 1,
+        by: ['hard-state-recovered'],
+        also: ['leader-elected'],
+      },
+    ],
     controls: [{...CONTROL, name: 'synced-twice', change: 'every file is synced twice', result: 'pass'}],
     vacuous: [],
     notSought: ['R05 commit-old-term-by-counting'],
@@ -78,15 +87,15 @@ describe('verify --self-test', () => {
     ['a bug that escaped', {plants: [{...sound.plants[0], caught: false}]}, /R01 .*ESCAPED/],
     [
       'a control that is accused',
-      {controls: [{...sound.controls[0], result: 'fail', accused: {check: 'D1', seen: 'x\u001b[2J'}}]},
-      /synced-twice caused a false positive in recovery: D1 x/,
+      {controls: [{...sound.controls[0], result: 'fail', accused: {check: 'records-valid', seen: 'x\u001b[2J'}}]},
+      /synced-twice caused a false positive in recovery: records-valid x/,
     ],
     [
       'a control that could not be seen',
       {controls: [{...sound.controls[0], result: 'unknown'}]},
       /synced-twice .*unknown/,
     ],
-    ['a vacuous check', {vacuous: ['D1']}, /VACUOUS {2}D1: no planted bug made it fail/],
+    ['a vacuous check', {vacuous: ['records-valid']}, /VACUOUS {2}records-valid: no planted bug made it fail/],
   ])('%s fails, and is told', (_, change, told) => {
     expect(selfTestFailed(sound)).toBe(false)
     expect(selfTestText(sound, false)).toMatch(/^PASS {2}1 of 1 planted bugs caught/m)
@@ -98,6 +107,8 @@ describe('verify --self-test', () => {
   })
 
   it('that is interrupted has not failed, though no bug made a check fail so far', () => {
-    expect(interruptedText({...sound, vacuous: ['D1']})).toMatch(/^INTERRUPTED {2}so far: 1 planted bugs caught/)
+    expect(interruptedText({...sound, vacuous: ['records-valid']})).toMatch(
+      /^INTERRUPTED {2}so far: 1 planted bugs caught/,
+    )
   })
 })

@@ -16,7 +16,7 @@ it("runs a user's workload, and reruns its check only from the given file", asyn
   expect(run.code, run.stdout + run.stderr).toBe(0)
   const recheck = async (...words: string[]) => {
     const {stdout} = await home.run(['report', 'check', '--json', ...words], {env: {...env, TALLY_MISSING: '100'}})
-    return JSON.parse(stdout).checks.find(({check}: {check: string}) => check === 'W-watch')
+    return JSON.parse(stdout).checks.find(({check}: {check: string}) => check === 'workload-watch')
   }
   expect(await recheck()).toMatchObject({was: 'pass', now: null})
   expect(await recheck('--workload', WORKLOAD)).toMatchObject({was: 'pass', now: 'fail'})

@@ -132,7 +132,7 @@ export interface BrokerRules {
    * group. `checks/promise/permissions.ts` has the limits and sources of this exception.
    */
   highWatermarkMayLag: boolean
-  /** A read returns every record that was acknowledged before it began, so a stale read fails H10. */
+  /** A read returns every record that was acknowledged before it began, so a stale read fails `real-time-order`. */
   linearizableReads?: boolean
   /**
    * False: a follower always catches up from the log, so the crash search can pass without seeing a snapshot. Default:

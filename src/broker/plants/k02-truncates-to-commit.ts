@@ -7,8 +7,8 @@ export const k02: Plant = {
   id: 'K02',
   name: 'truncates-to-commit',
   change: 'a follower truncates its log to its commit index when the leader changes',
-  caughtBy: 'L6',
-  caughtInSim: ['L6', 'H3', 'D7'],
+  caughtBy: 'logs-match',
+  caughtInSim: ['logs-match', 'one-record-per-offset', 'acknowledged-on-quorum'],
   scenarios: ['failovers'],
   parts: {
     raft: {

@@ -5,7 +5,7 @@ export const k03: Plant = {
   id: 'K03',
   name: 'sequences-forgotten',
   change: 'producer state is not rebuilt from the log after a crash',
-  caughtBy: 'H4',
+  caughtBy: 'no-duplicate',
   scenarios: ['retries'],
   parts: {
     partition: {remembers: (index, recovered) => index > recovered},

@@ -5,8 +5,8 @@ export const k06: Plant = {
   id: 'K06',
   name: 'serves-before-applied',
   change: 'a new leader serves before it has applied an entry of its term',
-  caughtBy: 'H10',
-  caughtInSim: ['L8', 'H10'],
+  caughtBy: 'real-time-order',
+  caughtInSim: ['leader-elected', 'real-time-order'],
   scenarios: ['elections'],
   parts: {group: {mayLead: () => true}},
 }

@@ -4,7 +4,7 @@ export const k12: Plant = {
   id: 'K12',
   name: 'retry-appended-again',
   change: 'a batch that is retried after a late response is appended twice',
-  caughtBy: 'H4',
+  caughtBy: 'no-duplicate',
   scenarios: ['retries', 'network'],
   parts: {
     partition: {

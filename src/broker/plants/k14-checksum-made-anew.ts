@@ -13,8 +13,8 @@ export const k14: Plant = {
   id: 'K14',
   name: 'checksum-made-anew',
   change: "the broker recomputes a batch's CRC-32C instead of validating it",
-  caughtBy: 'H3',
-  caughtInSim: ['H3', 'D1'],
+  caughtBy: 'one-record-per-offset',
+  caughtInSim: ['one-record-per-offset', 'records-valid'],
   scenarios: ['damaged-on-the-way'],
   parts: {
     partition: {

@@ -5,7 +5,7 @@ export const k31: Plant = {
   id: 'K31',
   name: 'newest-batch-not-shown',
   change: 'the high watermark excludes the newest batch until another one follows',
-  caughtBy: 'H2',
+  caughtBy: 'all-read-back',
   scenarios: ['restarts', 'elections'],
   parts: {
     partition: {

@@ -4,7 +4,7 @@ export const k32: Plant = {
   id: 'K32',
   name: 'newest-batch-first',
   change: 'a fetch response lists batches in reverse order',
-  caughtBy: 'H5',
+  caughtBy: 'order-kept',
   scenarios: ['elections', 'network'],
   parts: {partition: {served: batches => [...batches].reverse()}},
 }

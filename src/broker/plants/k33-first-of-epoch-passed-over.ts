@@ -5,7 +5,7 @@ export const k33: Plant = {
   id: 'K33',
   name: 'first-of-epoch-passed-over',
   change: "a fetch at the start of a leader epoch skips the epoch's first batch",
-  caughtBy: 'H6',
+  caughtBy: 'nothing-skipped',
   scenarios: ['elections', 'leader-churn'],
   parts: {
     partition: {

@@ -6,7 +6,7 @@ export const k34: Plant = {
   id: 'K34',
   name: 'waiting-writes-refused',
   change: 'pending writes fail with a definite error when their leader steps down',
-  caughtBy: 'H8',
+  caughtBy: 'no-aborted-read',
   scenarios: ['elections', 'leader-churn'],
   parts: {partition: {deposed: () => KafkaError.INVALID_RECORD}},
 }

@@ -6,7 +6,7 @@ export const k35: Plant = {
   id: 'K35',
   name: 'retry-refused',
   change: 'a batch that is retried after a late response is rejected as out of order',
-  caughtBy: 'H4',
+  caughtBy: 'no-duplicate',
   scenarios: ['retries', 'network'],
   parts: {
     partition: {

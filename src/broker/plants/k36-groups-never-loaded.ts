@@ -9,7 +9,7 @@ export const k36: Plant = {
   id: 'K36',
   name: 'groups-never-loaded',
   change: 'a coordinator never loads its groups if its lease has expired at load time',
-  caughtBy: 'L8',
+  caughtBy: 'leader-elected',
   scenarios: ['starved'],
   parts: {
     coordinator: {

@@ -5,7 +5,7 @@ export const k37: Plant = {
   id: 'K37',
   name: 'reads-above-high-watermark',
   change: 'a fetch response includes records above its high watermark',
-  caughtBy: 'H10',
+  caughtBy: 'real-time-order',
   scenarios: ['restarts', 'elections'],
   parts: {
     partition: {

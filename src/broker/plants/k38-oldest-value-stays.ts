@@ -5,7 +5,7 @@ export const k38: Plant = {
   id: 'K38',
   name: 'oldest-value-stays',
   change: 'compaction keeps the oldest record of each key instead of the newest',
-  caughtBy: 'H12',
+  caughtBy: 'newest-value-stays',
   scenarios: ['keys'],
   parts: {partition: {newer: known => known}},
 }

@@ -5,8 +5,8 @@ export const k39: Plant = {
   id: 'K39',
   name: 'open-transactions-shown',
   change: 'read_committed consumers receive records of open transactions',
-  caughtBy: 'H9',
-  caughtInSim: ['H13'],
+  caughtBy: 'no-uncommitted-read',
+  caughtInSim: ['transactions-atomic'],
   scenarios: ['transactions'],
   parts: {partition: {stable: highWatermark => highWatermark}},
 }

@@ -5,7 +5,7 @@ export const k40: Plant = {
   id: 'K40',
   name: 'aborted-transactions-not-named',
   change: 'fetch responses omit the list of aborted transactions',
-  caughtBy: 'H13',
+  caughtBy: 'transactions-atomic',
   scenarios: ['transactions'],
   parts: {partition: {aborted: () => []}},
 }

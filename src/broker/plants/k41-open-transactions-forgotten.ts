@@ -5,8 +5,8 @@ export const k41: Plant = {
   id: 'K41',
   name: 'open-transactions-forgotten',
   change: 'a new coordinator does not abort inherited transactions when they time out',
-  caughtBy: 'H14',
-  caughtInSim: ['L8'],
+  caughtBy: 'no-transaction-hangs',
+  caughtInSim: ['leader-elected'],
   scenarios: ['transactions'],
   parts: {coordinator: {expires: loaded => !loaded}},
 }

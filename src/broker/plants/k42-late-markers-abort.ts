@@ -5,7 +5,7 @@ export const k42: Plant = {
   id: 'K42',
   name: 'late-markers-abort',
   change: 'a retried commit marker is written as an abort marker',
-  caughtBy: 'H13',
+  caughtBy: 'transactions-atomic',
   scenarios: ['transactions'],
   parts: {coordinator: {outcome: (committed, again) => committed && !again}},
 }

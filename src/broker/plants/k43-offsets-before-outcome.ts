@@ -5,7 +5,7 @@ export const k43: Plant = {
   id: 'K43',
   name: 'offsets-before-outcome',
   change: 'transactional offset commits take effect before the transaction ends',
-  caughtBy: 'H11',
+  caughtBy: 'group-offsets-kept',
   scenarios: ['transactions'],
   parts: {coordinator: {offsetsWait: false}},
 }

@@ -5,7 +5,7 @@ export const m01: Plant = {
   id: 'M01',
   name: 'second-change-before-commit',
   change: 'a leader starts a membership change before the previous one is applied',
-  caughtBy: 'L7',
+  caughtBy: 'same-members',
   scenarios: ['members'],
   parts: {raft: {changeMayFollow: () => true}},
 }

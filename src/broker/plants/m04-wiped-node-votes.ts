@@ -5,8 +5,8 @@ export const m04: Plant = {
   id: 'M04',
   name: 'wiped-node-votes',
   change: 'peers ignore the directory id, so a node with a wiped disk votes again',
-  caughtBy: 'H1',
-  caughtInSim: ['L5', 'H1'],
+  caughtBy: 'no-lost-write',
+  caughtInSim: ['leader-has-committed', 'no-lost-write'],
   scenarios: ['lost-disk'],
   parts: {metadata: {mayRegister: () => true}},
 }

@@ -6,8 +6,8 @@ export const m05: Plant = {
   id: 'M05',
   name: 'removed-leader-leads-on',
   change: 'a leader that was removed from the group does not step down',
-  caughtBy: 'L7',
-  caughtInSim: ['L7', 'L8'],
+  caughtBy: 'same-members',
+  caughtInSim: ['same-members', 'leader-elected'],
   scenarios: ['members'],
   parts: {
     group: {core: options => ({...defaultBrokerParts.group.core(options), stepDownOnRemoval: false})},

@@ -6,8 +6,8 @@ export const r01: Plant = {
   id: 'R01',
   name: 'vote-before-sync',
   change: 'a vote is granted before its HardState is fsynced',
-  caughtBy: 'D5',
-  caughtInSim: ['D5', 'L1'],
+  caughtBy: 'one-vote-per-term',
+  caughtInSim: ['one-vote-per-term', 'one-leader-per-term'],
   scenarios: ['voters', 'elections'],
   parts: {
     group: {beforeSync: (m, node) => m.type === MessageType.MsgVoteResp && m.to !== node && !m.reject},

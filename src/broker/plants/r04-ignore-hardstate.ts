@@ -5,8 +5,8 @@ export const r04: Plant = {
   id: 'R04',
   name: 'ignore-hardstate',
   change: 'a node restarts at term 0, ignoring its HardState',
-  caughtBy: 'D8',
-  caughtInSim: ['L2', 'D8'],
+  caughtBy: 'hard-state-recovered',
+  caughtInSim: ['term-monotonic', 'hard-state-recovered'],
   scenarios: ['restarts', 'storage'],
   parts: {
     wal: {recovered: found => ({...found, hardState: {term: 0, vote: 0, commit: 0}})},

@@ -5,8 +5,8 @@ export const r05: Plant = {
   id: 'R05',
   name: 'commit-old-term-by-counting',
   change: 'a leader commits entries of earlier terms by counting replicas (Raft 5.4.2)',
-  caughtBy: 'L3',
-  caughtInSim: ['L5', 'L3'],
+  caughtBy: 'commit-monotonic',
+  caughtInSim: ['leader-has-committed', 'commit-monotonic'],
   scenarios: ['figure-8'],
   parts: {raft: {mayCommit: () => true}},
 }

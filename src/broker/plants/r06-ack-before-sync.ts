@@ -6,8 +6,8 @@ export const r06: Plant = {
   id: 'R06',
   name: 'ack-before-sync',
   change: 'a follower acknowledges entries before fsync',
-  caughtBy: 'D7',
-  caughtInSim: ['D7', 'H1'],
+  caughtBy: 'acknowledged-on-quorum',
+  caughtInSim: ['acknowledged-on-quorum', 'no-lost-write'],
   scenarios: ['storage', 'random'],
   parts: {
     group: {beforeSync: (m, node) => m.type === MessageType.MsgAppResp && m.to !== node && !m.reject},

@@ -5,7 +5,7 @@ export const r08: Plant = {
   id: 'R08',
   name: 'tail-behind-conflict-kept',
   change: 'a follower overwrites conflicting entries but keeps the entries after them',
-  caughtBy: 'L6',
+  caughtBy: 'logs-match',
   scenarios: ['isolated-writers', 'figure-8'],
   parts: {
     raft: {

@@ -6,8 +6,8 @@ export const r10: Plant = {
   id: 'R10',
   name: 'truncates-on-every-append',
   change: 'a follower truncates its log after every append, even without a conflict',
-  caughtBy: 'D7',
-  caughtInSim: ['L3', 'D7'],
+  caughtBy: 'acknowledged-on-quorum',
+  caughtInSim: ['commit-monotonic', 'acknowledged-on-quorum'],
   scenarios: ['late-appends'],
   parts: {
     raft: {

@@ -5,8 +5,8 @@ export const r13: Plant = {
   id: 'R13',
   name: 'leads-on-after-restart',
   change: 'a node that voted for itself resumes as leader of that term after a restart',
-  caughtBy: 'L1',
-  caughtInSim: ['L1', 'H3'],
+  caughtBy: 'one-leader-per-term',
+  caughtInSim: ['one-leader-per-term', 'one-record-per-offset'],
   scenarios: ['leaders-back'],
   parts: {
     raft: {roleAtStart: (id, recovered) => (recovered.vote === id ? 'leader' : 'follower')},

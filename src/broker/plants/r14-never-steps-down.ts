@@ -8,8 +8,8 @@ export const r14: Plant = {
   id: 'R14',
   name: 'never-steps-down',
   change: 'a leader that loses contact with the quorum keeps serving',
-  caughtBy: 'L8',
-  caughtInSim: ['L8', 'H10'],
+  caughtBy: 'leader-elected',
+  caughtInSim: ['leader-elected', 'real-time-order'],
   scenarios: ['isolated-leaders'],
   parts: {group: {contact: {required: () => false, nowMs: () => STOPPED_AT_MS}}},
 }

@@ -6,7 +6,7 @@ export const r15: Plant = {
   id: 'R15',
   name: 'lease-by-wall-clock',
   change: 'the leader lease uses the wall clock, which can jump',
-  caughtBy: 'H10',
+  caughtBy: 'real-time-order',
   scenarios: ['slow-answers'],
   parts: {
     group: {contact: {...defaultBrokerParts.group.contact, nowMs: clock => clock.wallMs()}},

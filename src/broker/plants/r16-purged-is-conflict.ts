@@ -7,8 +7,8 @@ export const r16: Plant = {
   id: 'R16',
   name: 'purged-is-conflict',
   change: 'an append that follows a compacted entry is treated as a conflict and truncates the log',
-  caughtBy: 'D7',
-  caughtInSim: ['L3', 'D7'],
+  caughtBy: 'acknowledged-on-quorum',
+  caughtInSim: ['commit-monotonic', 'acknowledged-on-quorum'],
   scenarios: ['late-after-compaction'],
   parts: {
     raft: {

@@ -6,8 +6,8 @@ export const r31: Plant = {
   id: 'R31',
   name: 'commit-before-match',
   change: "a follower accepts an append's commit index before checking that the previous entry matches",
-  caughtBy: 'L3',
-  caughtInSim: ['L3'],
+  caughtBy: 'commit-monotonic',
+  caughtInSim: ['commit-monotonic'],
   scenarios: ['isolated-writers', 'figure-8'],
   parts: {
     raft: {

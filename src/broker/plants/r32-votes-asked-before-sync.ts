@@ -6,8 +6,8 @@ export const r32: Plant = {
   id: 'R32',
   name: 'votes-asked-before-sync',
   change: 'a candidate requests votes before its term is fsynced',
-  caughtBy: 'L1',
-  caughtInSim: ['L1', 'S1'],
+  caughtBy: 'one-leader-per-term',
+  caughtInSim: ['one-leader-per-term', 'synced-before-use'],
   scenarios: ['elections'],
   parts: {
     group: {beforeSync: m => m.type === MessageType.MsgVote},

@@ -5,7 +5,7 @@ export const r33: Plant = {
   id: 'R33',
   name: 'longest-log-wins',
   change: 'votes go to the longer log, regardless of its last term (Raft 5.4.1)',
-  caughtBy: 'L5',
+  caughtBy: 'leader-has-committed',
   scenarios: ['elections', 'figure-8'],
   parts: {raft: {logUpToDate: (candidate, ours) => candidate.index >= ours.index}},
 }

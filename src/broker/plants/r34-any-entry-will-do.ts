@@ -5,8 +5,8 @@ export const r34: Plant = {
   id: 'R34',
   name: 'any-entry-will-do',
   change: 'a follower matches entries by index and ignores their term (Raft 5.3)',
-  caughtBy: 'L6',
-  caughtInSim: ['S1'],
+  caughtBy: 'logs-match',
+  caughtInSim: ['synced-before-use'],
   scenarios: ['isolated-writers', 'figure-8'],
   parts: {
     raft: {

@@ -5,7 +5,7 @@ export const s01: Plant = {
   id: 'S01',
   name: 'snapshots-sorted-as-text',
   change: 'the latest snapshot is chosen by sorting file names as text',
-  caughtBy: 'D6',
+  caughtBy: 'snapshots-valid',
   scenarios: ['snapshots'],
   parts: {wal: {keptSnapshot: names => [...names].sort()[names.length - 1]}},
 }

@@ -6,7 +6,7 @@ export const s02: Plant = {
   id: 'S02',
   name: 'snapshot-written-in-place',
   change: 'a snapshot is written in place, and its directory is not fsynced',
-  caughtBy: 'D6',
+  caughtBy: 'snapshots-valid',
   scenarios: ['snapshots'],
   parts: {
     wal: {

@@ -6,7 +6,7 @@ export const s03: Plant = {
   id: 'S03',
   name: 'compact-before-snapshot-synced',
   change: 'the log is compacted before the snapshot is synced',
-  caughtBy: 'D6',
+  caughtBy: 'snapshots-valid',
   scenarios: ['snapshots'],
   parts: {
     wal: {

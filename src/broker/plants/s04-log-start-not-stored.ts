@@ -5,8 +5,8 @@ export const s04: Plant = {
   id: 'S04',
   name: 'log-start-not-stored',
   change: 'segment headers omit the log start',
-  caughtBy: 'L8',
-  caughtInSim: ['D3', 'D8', 'L8'],
+  caughtBy: 'leader-elected',
+  caughtInSim: ['log-without-holes', 'hard-state-recovered', 'leader-elected'],
   scenarios: ['snapshots'],
   parts: {wal: {headMarker: () => ({index: 0, term: 0})}},
 }

@@ -5,8 +5,8 @@ export const s05: Plant = {
   id: 'S05',
   name: 'install-keeps-tail',
   change: 'installing a snapshot keeps the log entries after it',
-  caughtBy: 'L6',
-  caughtInSim: ['D1', 'D3', 'L6'],
+  caughtBy: 'logs-match',
+  caughtInSim: ['records-valid', 'log-without-holes', 'logs-match'],
   scenarios: ['snapshots'],
   parts: {wal: {installDropsTail: () => false}},
 }

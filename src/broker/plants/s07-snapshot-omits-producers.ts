@@ -7,7 +7,7 @@ export const s07: Plant = {
   id: 'S07',
   name: 'snapshot-omits-producers',
   change: 'snapshots omit allocated producer ids and producer state',
-  caughtBy: 'L4',
+  caughtBy: 'same-state',
   scenarios: ['snapshots'],
   parts: {group: {snapshotOf: withoutProducers}},
 }

@@ -5,7 +5,7 @@ export const t01: Plant = {
   id: 'T01',
   name: 'metadata-error-skipped',
   change: 'a topic whose creation fails on one node is skipped there',
-  caughtBy: 'L9',
+  caughtBy: 'same-topics',
   scenarios: ['births'],
   parts: {
     metadata: {

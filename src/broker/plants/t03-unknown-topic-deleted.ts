@@ -5,8 +5,8 @@ export const t03: Plant = {
   id: 'T03',
   name: 'unknown-topic-deleted',
   change: 'at startup, topic directories that are not in the metadata are deleted',
-  caughtBy: 'D7',
-  caughtInSim: ['D7', 'P2'],
+  caughtBy: 'acknowledged-on-quorum',
+  caughtInSim: ['acknowledged-on-quorum', 'damage-refused'],
   scenarios: ['newborn'],
   parts: {
     metadata: {

@@ -5,7 +5,7 @@ export const t31: Plant = {
   id: 'T31',
   name: 'added-partitions-forgotten',
   change: 'partitions added during a reassignment are acknowledged but not created',
-  caughtBy: 'L9',
+  caughtBy: 'same-topics',
   scenarios: ['placements'],
   parts: {
     metadata: {

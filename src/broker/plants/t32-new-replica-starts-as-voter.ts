@@ -5,7 +5,7 @@ export const t32: Plant = {
   id: 'T32',
   name: 'new-replica-starts-as-voter',
   change: 'a replica added by a reassignment starts with the target replicas as its voters',
-  caughtBy: 'L7',
+  caughtBy: 'same-members',
   scenarios: ['placements'],
   parts: {
     metadata: {

@@ -5,7 +5,7 @@ export const t33: Plant = {
   id: 'T33',
   name: 'old-replica-not-reopened',
   change: 'the metadata omits replicas that a reassignment is removing, so a restarted node does not open them',
-  caughtBy: 'L8',
+  caughtBy: 'leader-elected',
   scenarios: ['placements'],
   parts: {
     metadata: {

@@ -12,8 +12,8 @@ export const w01: Plant = {
   id: 'W01',
   name: 'guess-payload-kind',
   change: 'recovery guesses payload types, so a HardState with a commit index decodes as an Entry',
-  caughtBy: 'D8',
-  caughtInSim: ['D2', 'D8', 'D8e'],
+  caughtBy: 'hard-state-recovered',
+  caughtInSim: ['payloads-decode', 'hard-state-recovered', 'entries-recovered'],
   scenarios: ['restarts', 'storage'],
   parts: {
     wal: {

@@ -7,8 +7,8 @@ export const w02: Plant = {
   id: 'W02',
   name: 'crc-not-checked',
   change: 'record CRCs are not validated on read',
-  caughtBy: 'D1',
-  caughtInSim: ['D1', 'P2'],
+  caughtBy: 'records-valid',
+  caughtInSim: ['records-valid', 'damage-refused'],
   scenarios: ['damaged-logs'],
   parts: {wal: {records: {...defaultBrokerParts.wal.records, scan: scanUnchecked}}},
 }

@@ -6,8 +6,8 @@ export const w03: Plant = {
   id: 'W03',
   name: 'damage-ends-a-segment',
   change: 'a corrupt record is treated as the end of its segment, and recovery continues with the next segment',
-  caughtBy: 'P2',
-  caughtInSim: ['P2', 'D3'],
+  caughtBy: 'damage-refused',
+  caughtInSim: ['damage-refused', 'log-without-holes'],
   scenarios: ['damaged-logs'],
   parts: {wal: {decide: facts => opened(decide(facts))}},
 }

@@ -6,8 +6,8 @@ export const w04: Plant = {
   id: 'W04',
   name: 'torn-tail-not-cut',
   change: 'a torn tail is not truncated before new records are appended',
-  caughtBy: 'D1',
-  caughtInSim: ['D1', 'D7'],
+  caughtBy: 'records-valid',
+  caughtInSim: ['records-valid', 'acknowledged-on-quorum'],
   scenarios: ['storage'],
   parts: {
     wal: {disk: disk => changedDisk(disk, {file: () => ({truncate: async () => {}})})},

@@ -6,7 +6,7 @@ export const w05: Plant = {
   id: 'W05',
   name: 'torn-tail-is-fatal',
   change: 'a log whose last batch is torn is rejected',
-  caughtBy: 'L8',
+  caughtBy: 'leader-elected',
   scenarios: ['storage'],
   parts: {
     wal: {

@@ -6,8 +6,8 @@ export const w06: Plant = {
   id: 'W06',
   name: 'ghosts-by-highest-term',
   change: 'recovery keeps the highest-term entry at each index, including stale entries that were truncated',
-  caughtBy: 'D8',
-  caughtInSim: ['D8', 'D8e', 'L5'],
+  caughtBy: 'hard-state-recovered',
+  caughtInSim: ['hard-state-recovered', 'entries-recovered', 'leader-has-committed'],
   scenarios: ['overwritten'],
   parts: {
     wal: {

@@ -5,7 +5,7 @@ export const w07: Plant = {
   id: 'W07',
   name: 'hardstate-before-entries',
   change: 'a HardState is fsynced before the entries of the same write',
-  caughtBy: 'D4',
+  caughtBy: 'hard-state-fits-log',
   scenarios: ['catch-up'],
   parts: {
     wal: {

@@ -6,8 +6,8 @@ export const w08: Plant = {
   id: 'W08',
   name: 'directory-not-synced',
   change: 'the directory is not synced after a segment was created',
-  caughtBy: 'D3',
-  caughtInSim: ['D3', 'D7'],
+  caughtBy: 'log-without-holes',
+  caughtInSim: ['log-without-holes', 'acknowledged-on-quorum'],
   scenarios: ['storage', 'restarts'],
   parts: {wal: {disk: disk => changedDisk(disk, {syncDir: async () => {}})}},
 }

@@ -6,8 +6,8 @@ export const w09: Plant = {
   id: 'W09',
   name: 'failed-sync-tried-again',
   change: 'a failed fsync is retried, and the retry is trusted',
-  caughtBy: 'D7',
-  caughtInSim: ['P1', 'D7'],
+  caughtBy: 'acknowledged-on-quorum',
+  caughtInSim: ['exits-on-failed-sync', 'acknowledged-on-quorum'],
   scenarios: ['disk-errors'],
   parts: {
     wal: {

@@ -7,8 +7,8 @@ export const w10: Plant = {
   id: 'W10',
   name: 'disk-full-ignored',
   change: 'a write that fails with ENOSPC is treated as successful',
-  caughtBy: 'D1',
-  caughtInSim: ['P4', 'D1'],
+  caughtBy: 'records-valid',
+  caughtInSim: ['P4', 'records-valid'],
   scenarios: ['full-disks'],
   parts: {
     wal: {

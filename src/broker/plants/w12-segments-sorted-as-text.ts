@@ -5,8 +5,8 @@ export const w12: Plant = {
   id: 'W12',
   name: 'segments-sorted-as-text',
   change: 'segment file names are sorted as text instead of numerically',
-  caughtBy: 'D3',
-  caughtInSim: ['D3', 'D8', 'D8e'],
+  caughtBy: 'log-without-holes',
+  caughtInSim: ['log-without-holes', 'hard-state-recovered', 'entries-recovered'],
   scenarios: ['many-segments'],
   parts: {wal: {segmentOrder: (a, b) => (a.name < b.name ? -1 : 1)}},
 }

@@ -6,8 +6,8 @@ export const w16: Plant = {
   id: 'W16',
   name: 'late-writer-after-rotation',
   change: 'the first batch after a rotation is written to an unlinked file',
-  caughtBy: 'D7',
-  caughtInSim: ['D7', 'H1'],
+  caughtBy: 'acknowledged-on-quorum',
+  caughtInSim: ['acknowledged-on-quorum', 'no-lost-write'],
   scenarios: ['rotation', 'many-segments'],
   parts: {
     wal: {

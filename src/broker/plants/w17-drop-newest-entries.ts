@@ -7,8 +7,8 @@ export const w17: Plant = {
   id: 'W17',
   name: 'drop-newest-entries',
   change: `recovery keeps the first ${KEPT} entries of a group and drops the rest`,
-  caughtBy: 'D8',
-  caughtInSim: ['D8', 'D8e', 'L3'],
+  caughtBy: 'hard-state-recovered',
+  caughtInSim: ['hard-state-recovered', 'entries-recovered', 'commit-monotonic'],
   scenarios: ['restarts', 'storage'],
   parts: {
     wal: {

@@ -23,7 +23,7 @@ export const w19: Plant = {
   id: 'W19',
   name: 'crc-of-payload-only',
   change: 'the CRC of a record covers its payload only, not its kind, group, length and index',
-  caughtBy: 'D1',
+  caughtBy: 'records-valid',
   scenarios: ['damaged-logs', 'misdirected'],
   parts: {wal: {records: {write, scan}}},
 }

@@ -5,7 +5,7 @@ export const w20: Plant = {
   id: 'W20',
   name: 'sync-of-old-segment',
   change: 'after a rotation, the previous segment is fsynced instead of the active one',
-  caughtBy: 'D7',
+  caughtBy: 'acknowledged-on-quorum',
   scenarios: ['rotation', 'many-segments'],
   parts: {
     wal: {

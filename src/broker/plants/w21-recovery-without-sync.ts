@@ -5,8 +5,8 @@ export const w21: Plant = {
   id: 'W21',
   name: 'recovery-without-sync',
   change: 'recovery uses the data it read without fsyncing it first',
-  caughtBy: 'D7',
-  caughtInSim: ['D7', 'L5'],
+  caughtBy: 'acknowledged-on-quorum',
+  caughtInSim: ['acknowledged-on-quorum', 'leader-has-committed'],
   scenarios: ['kill-then-power'],
   parts: {
     wal: {

@@ -4,8 +4,8 @@ export const w23: Plant = {
   id: 'W23',
   name: 'head-takes-pending-commit',
   change: "a new segment's header contains a HardState that is still pending",
-  caughtBy: 'D4',
-  caughtInSim: ['D4'],
+  caughtBy: 'hard-state-fits-log',
+  caughtInSim: ['hard-state-fits-log'],
   scenarios: ['rotation'],
   parts: {wal: {headHardState: (_synced, newest) => newest}},
 }

@@ -5,8 +5,8 @@ export const w24: Plant = {
   id: 'W24',
   name: 'seal-before-head',
   change: "a segment is sealed before the next segment's header is fsynced",
-  caughtBy: 'D3',
-  caughtInSim: ['D3', 'D7'],
+  caughtBy: 'log-without-holes',
+  caughtInSim: ['log-without-holes', 'acknowledged-on-quorum'],
   scenarios: ['rotation'],
   parts: {
     wal: {

@@ -21,7 +21,7 @@ export const w31: Plant = {
   id: 'W31',
   name: 'fields-out-of-order',
   change: 'HardState fields are encoded in reverse order, which decodes but differs from eraftpb',
-  caughtBy: 'D2',
+  caughtBy: 'payloads-decode',
   scenarios: ['restarts'],
   parts: {wal: {records: {...defaultBrokerParts.wal.records, write}}},
 }

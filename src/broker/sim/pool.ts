@@ -185,7 +185,7 @@ export class Pool {
         number: task.number,
         seed: schedule.seed,
         scenario: schedule.scenario,
-        violations: [{check: 'P5', text: `event ${event} ${why}`, event, at: 0}],
+        violations: [{check: 'no-unexpected-exit', text: `event ${event} ${why}`, event, at: 0}],
         steps: event,
         simulated: 0,
         acknowledged: 0,

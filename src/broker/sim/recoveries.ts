@@ -13,7 +13,14 @@ import {hasRebuildRequest} from './members.ts'
 import type {Verdicts} from './verdicts.ts'
 
 /** The checks of a disk as a crash has left it. */
-export const AFTER_CRASH = ['D1', 'D2', 'D3', 'D4', 'D5', 'D6']
+export const AFTER_CRASH = [
+  'records-valid',
+  'payloads-decode',
+  'log-without-holes',
+  'hard-state-fits-log',
+  'one-vote-per-term',
+  'snapshots-valid',
+]
 
 /** A group on a disk, with the topic whose directory it was in. */
 type Imaged = GroupReading & {is: GroupIdentity}
@@ -62,7 +69,7 @@ export class Recoveries {
     for (const id of AFTER_CRASH) this.#verdicts.judge(id, evidence, `the image that ${incarnation.name} starts from`)
   }
 
-  /** D8: this process must have recovered what the independent reader found before it began. */
+  /** `hard-state-recovered`: this process must have recovered what the independent reader found before it began. */
   recovered(incarnation: Incarnation, settled: boolean): void {
     const image = this.#images.get(incarnation)
     const {view, machine} = incarnation
@@ -78,12 +85,12 @@ export class Recoveries {
     for (const {group, damage} of known)
       if (damage.length > 0 && view.group(group))
         this.#verdicts.violate(
-          'P2',
+          'damage-refused',
           `${incarnation.name} opened ${group}, which is damaged at ${damage[0].file}@${damage[0].at}: ${damage[0].why}`,
         )
     for (const group of image.unreadable)
       if (view.group(group))
-        this.#verdicts.violate('P2', `${incarnation.name} opened ${group}, a part of which cannot be read`)
+        this.#verdicts.violate('damage-refused', `${incarnation.name} opened ${group}, a part of which cannot be read`)
     for (const {group} of view.refused)
       this.#known.count(`refused ${group.startsWith('__raft') ? 'metadata' : 'a partition'}`)
     const evidence = emptyEvidence()
@@ -108,7 +115,8 @@ export class Recoveries {
     ]
     // A recovery that hits a full disk is retried, and then finds what the first attempt wrote.
     const tried = machine.disk.refused > incarnation.refusedBefore
-    for (const id of tried ? ['D8'] : ['D8', 'D8e']) this.#verdicts.judge(id, evidence, incarnation.name)
+    for (const id of tried ? ['hard-state-recovered'] : ['hard-state-recovered', 'entries-recovered'])
+      this.#verdicts.judge(id, evidence, incarnation.name)
   }
 
   /** Counts states that only show in the bytes. */

@@ -59,11 +59,11 @@ export class RenewedTopics {
         const there = this.#there?.includes(`${topic}/${o.partition}`) ?? false
         if (o.result === 'ok' && lastKnownMs(topic) < o.invokedAtMs)
           fail(
-            'H10',
+            'real-time-order',
             `${o.process} gets a response for ${topic} (${o.do} ${o.number}), which was already deleted on every node`,
           )
         if (this.#there && !there && !isDeleted(topic))
-          fail('L9', `${topic} was written to and never deleted, but no node lists it`)
+          fail('same-topics', `${topic} was written to and never deleted, but no node lists it`)
         ;(there ? kept : gone).push(this.#checkSingleTopic({...o, topic}, topic, fail))
       }
     }
@@ -75,7 +75,10 @@ export class RenewedTopics {
     const values = o.do === 'send' ? [o.value ?? ''] : (o.records ?? []).map(r => r.value)
     for (const value of values) for (const topic of this.#writtenTo.get(value) ?? []) return topic
     if (o.do === 'send' && o.result === 'ok')
-      fail('D7', `${o.value} was acknowledged at ${o.topic}/${o.partition} offset ${o.offset}, and was never written`)
+      fail(
+        'acknowledged-on-quorum',
+        `${o.value} was acknowledged at ${o.topic}/${o.partition} offset ${o.offset}, and was never written`,
+      )
     return undefined
   }
 
@@ -85,7 +88,7 @@ export class RenewedTopics {
       const to = this.#writtenTo.get(value)
       if (to && !to.has(topic))
         fail(
-          'H3',
+          'one-record-per-offset',
           `${o.process} reads ${value} at ${topic}/${o.partition} offset ${offset}; it was written to ${[...to]}`,
         )
     }

@@ -31,7 +31,20 @@ import {HEALED_WITHIN, Verdicts} from './verdicts.ts'
 const SETTLED_EVERY = 64
 /** The log line of a node about a group that was rebuilt. */
 const REBUILT = /^(\S+) is rebuilt up to index /
-const AT_END = ['D7', 'L9', 'H1', 'H2', 'H3', 'H4', 'H5', 'H6', 'H7', 'H8', 'H10', 'H11']
+const AT_END = [
+  'acknowledged-on-quorum',
+  'same-topics',
+  'no-lost-write',
+  'all-read-back',
+  'one-record-per-offset',
+  'no-duplicate',
+  'order-kept',
+  'nothing-skipped',
+  'nothing-vanished',
+  'no-aborted-read',
+  'real-time-order',
+  'group-offsets-kept',
+]
 
 export interface RunOptions {
   schedule: Schedule
@@ -114,11 +127,11 @@ class Run {
           this.#recoveries.recovered(incarnation, false)
           if (!incarnation.node && how !== 'exit') this.#known.count('ended while it recovered')
           if (!this.#faults.ended(machine, incarnation, how, why))
-            this.#verdicts.violate('P5', `${incarnation.name} exited unexpectedly: ${why}`)
+            this.#verdicts.violate('no-unexpected-exit', `${incarnation.name} exited unexpectedly: ${why}`)
         },
         outlived: (incarnation, path) =>
           this.#verdicts.violate(
-            'P1',
+            'exits-on-failed-sync',
             `${incarnation.name} is still running one second after its fsync of ${path} failed`,
           ),
         calls: (incarnation, operation) => this.#invariants.calls(incarnation, operation),
@@ -181,7 +194,7 @@ class Run {
       const {owner} = step
       this.#invariants.after(owner && 'machine' in owner ? (owner as Incarnation) : undefined)
       if (options.eventsMax !== undefined && loop.steps > options.eventsMax && !this.#verdicts.isOver) {
-        this.#verdicts.violate('L8', `the cluster is not idle after ${loop.steps} events`)
+        this.#verdicts.violate('leader-elected', `the cluster is not idle after ${loop.steps} events`)
         this.#verdicts.isOver = true
         this.#unsettledReason = true
       }
@@ -218,7 +231,7 @@ class Run {
     }
     await loop.run(forMs * 1_000, () => this.#verdicts.isOver)
     if (!this.#verdicts.isOver) await this.#end()
-    if (this.#unsettledReason) this.#judgeEnd([...AFTER_CRASH, 'D7'])
+    if (this.#unsettledReason) this.#judgeEnd([...AFTER_CRASH, 'acknowledged-on-quorum'])
     return {
       violations: this.#verdicts.violations,
       steps: loop.steps,
@@ -252,16 +265,16 @@ class Run {
     const why = this.#unsettled()
     if (why !== undefined) {
       this.#verdicts.violate(
-        why.includes(OTHER_TOPICS) ? 'L9' : 'L8',
+        why.includes(OTHER_TOPICS) ? 'same-topics' : 'leader-elected',
         `not every group is available and converged ${HEALED_WITHIN / 1e6} s after all faults were healed: ${why}`,
       )
       // The disks can be judged even so.
-      this.#judgeEnd([...AFTER_CRASH, 'D7'])
+      this.#judgeEnd([...AFTER_CRASH, 'acknowledged-on-quorum'])
       return
     }
     for (const text of forgottenRequests(this.#clients.placements, topic => this.#replicasOf(topic)))
-      this.#verdicts.violate('L9', text)
-    for (const text of surplusReplicas(this.#topicsNow())) this.#verdicts.violate('L9', text)
+      this.#verdicts.violate('same-topics', text)
+    for (const text of surplusReplicas(this.#topicsNow())) this.#verdicts.violate('same-topics', text)
     const settled = new Set(machines.map(m => m.incarnation))
     const drainer = this.#clients.client('drainer')
     const partitions = this.#schedule.topics.flatMap(t => {
@@ -296,14 +309,14 @@ class Run {
     }
     if (this.#verdicts.isOver) return
     if (!isRead) {
-      this.#verdicts.violate('L8', 'the final read did not complete after all faults were healed')
-      this.#judgeEnd([...AFTER_CRASH, 'D7'])
+      this.#verdicts.violate('leader-elected', 'the final read did not complete after all faults were healed')
+      this.#judgeEnd([...AFTER_CRASH, 'acknowledged-on-quorum'])
       return
     }
-    for (const lost of lostValues(this.#clients.tables)) this.#verdicts.violate('H12', lost.text)
+    for (const lost of lostValues(this.#clients.tables)) this.#verdicts.violate('newest-value-stays', lost.text)
     const {written} = this.#clients.transactions
     for (const read of this.#clients.followed.values())
-      for (const {text} of tornTransactions({written, read})) this.#verdicts.violate('H13', text)
+      for (const {text} of tornTransactions({written, read})) this.#verdicts.violate('transactions-atomic', text)
     if (this.#verdicts.isOver) return
     // An earlier fault may have stopped a process meanwhile, and its successor has not settled yet.
     for (const {incarnation} of machines)
@@ -328,7 +341,7 @@ class Run {
       endFaults: () => this.#faults.end(),
     }
     const wrong = await checkAtRest(host, this.#testCases)
-    if (wrong !== undefined) this.#verdicts.violate('L8', `at rest: ${wrong}`)
+    if (wrong !== undefined) this.#verdicts.violate('leader-elected', `at rest: ${wrong}`)
     this.#invariants.full()
   }
 
@@ -348,10 +361,10 @@ class Run {
     if (this.#verdicts.isOver) return false
     const text = [...refused].map(([group, why]) => `${group} (${why})`).join(', ')
     this.#verdicts.violate(
-      'L8',
+      'leader-elected',
       `groups that cannot be joined ${HEALED_WITHIN / 1e6} s after everything was healed: ${text}`,
     )
-    this.#judgeEnd([...AFTER_CRASH, 'D7'])
+    this.#judgeEnd([...AFTER_CRASH, 'acknowledged-on-quorum'])
     return false
   }
 

@@ -19,8 +19,8 @@ import {changeCite, nodeWords} from '../words.ts'
 import {newestCopies, termAt} from './disk.ts'
 
 export const acknowledgedOnQuorum = defineCheck({
-  id: 'D7',
   name: 'acknowledged-on-quorum',
+  failureMeans: 'data loss',
   title: 'acknowledged records and committed entries are on a quorum of disks',
   description:
     'Every acknowledged record, and every entry reported as committed, is in the files of a quorum. Only a power loss tests whether it was fsynced.',
@@ -107,9 +107,9 @@ function membersSeen(readings: EvidenceSet['readings']): Map<GroupName, Map<stri
 }
 
 /** For a leader that was never replaced. With acks=1, records may be lost if the leader never returns. */
-export const acknowledgedByLeader = defineCheck({
-  id: 'D7o',
+export const acknowledgedByLeaderOnDisk = defineCheck({
   name: 'acknowledged-by-leader-on-disk',
+  failureMeans: 'data loss',
   title: 'records acknowledged with acks=1 are on at least one disk',
   description:
     'Every record acknowledged with `acks=1` is on at least one disk. After a leader change, a missing one is unknown.',

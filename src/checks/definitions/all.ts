@@ -1,36 +1,36 @@
 // Every check. Exporting one here registers it.
-export {acknowledgedByLeader, acknowledgedOnQuorum} from './acknowledged.ts'
+export {acknowledgedByLeaderOnDisk, acknowledgedOnQuorum} from './acknowledged.ts'
 export {
-  allSeen,
+  allReadBack,
   groupOffsetsKept,
-  inOrder,
   noAbortedRead,
   noDuplicate,
   noLostWrite,
-  noSkip,
+  nothingSkipped,
   nothingVanished,
-  offsetsConsistent,
+  oneRecordPerOffset,
+  orderKept,
   realTimeOrder,
 } from './client.ts'
 export {damageRefused} from './damage.ts'
-export {framesSound, hardStateFits, logWhole, oneVoteATerm, payloadsDecode} from './disk.ts'
-export {leaderInLogs, nothingTakenBack} from './imported.ts'
-export {leaderComplete} from './leader-completeness.ts'
+export {hardStateFitsLog, logWithoutHoles, oneVotePerTerm, payloadsDecode, recordsValid} from './disk.ts'
+export {leaderInLogs, persistedStateKept} from './imported.ts'
+export {leaderHasCommitted} from './leader-completeness.ts'
 export {
-  commitNeverFalls,
+  commitMonotonic,
   leaderElected,
-  oneLeaderATerm,
-  rejoinedAsFollower,
-  termNeverFalls,
-  writesGoOn,
+  oneLeaderPerTerm,
+  rejoinedAndCaughtUp,
+  termMonotonic,
+  writesResume,
 } from './live.ts'
-export {logsMatch, minorityCannotCommit, stateEqual} from './logs.ts'
-export {membersEqual} from './members.ts'
-export {faultLanded, nobodyDiedAlone} from './process.ts'
+export {logsMatch, nothingWithoutQuorum, sameState} from './logs.ts'
+export {sameMembers} from './members.ts'
+export {faultHappened, noUnexpectedExit} from './process.ts'
 export {entriesRecovered, hardStateRecovered} from './recovered.ts'
 export {replicasAgree} from './replicas.ts'
-export {snapshotsSound} from './snapshots.ts'
+export {snapshotsValid} from './snapshots.ts'
 export {newestValueStays} from './tables.ts'
-export {metadataEqual, topicsAsOrdered} from './topics.ts'
-export {noTransactionHangs, nothingOpenIsRead, transactionsWhole} from './transactions.ts'
+export {sameTopics, topicsAsRequested} from './topics.ts'
+export {noTransactionHangs, noUncommittedRead, transactionsAtomic} from './transactions.ts'
 export {voteKept} from './votes.ts'

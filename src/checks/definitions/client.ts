@@ -9,8 +9,8 @@ import {type Cite, fail, type Judgement, pass, unknown, type VerdictLine} from '
 import {inRun, placeWords} from '../words.ts'
 
 /** A check that fails on some kinds of anomaly in the client history. */
-interface Rule<Id extends string = string, Name extends string = string>
-  extends Pick<Check<Id, Name>, 'id' | 'name' | 'title' | 'description'> {
+interface Rule<Name extends string = string>
+  extends Pick<Check<Name>, 'name' | 'failureMeans' | 'title' | 'description'> {
   needs?: Check['needs']
   expected: string
   kinds: ReadonlyArray<Anomaly['kind']>
@@ -26,9 +26,9 @@ interface Rule<Id extends string = string, Name extends string = string>
   summary(h: HistoryReading): string
 }
 
-function rule<const Id extends string, const Name extends string>(r: Rule<Id, Name>): Check<Id, Name> {
-  const {id, name, title, description, needs = []} = r
-  const header = {id, name, title, description, needs}
+function rule<const Name extends string>(r: Rule<Name>): Check<Name> {
+  const {name, failureMeans, title, description, needs = []} = r
+  const header = {name, failureMeans, title, description, needs}
   return defineCheck({
     ...header,
     source: 'client history',
@@ -156,8 +156,8 @@ function placesOf(found: readonly Anomaly[], disks: readonly DiskReading[]): Cit
 }
 
 export const noLostWrite = rule({
-  id: 'H1',
   name: 'no-lost-write',
+  failureMeans: 'data loss',
   title: 'no acknowledged record is lost',
   description: 'No acknowledged record is lost, whatever its `acks`, and no log starts later than requested.',
   expected: 'the final read contains every acknowledged record that was not deleted',
@@ -168,9 +168,9 @@ export const noLostWrite = rule({
   summary: h => `${h.acknowledged} acknowledged, ${h.readBack} read back`,
 })
 
-export const allSeen = rule({
-  id: 'H2',
+export const allReadBack = rule({
   name: 'all-read-back',
+  failureMeans: 'data loss',
   title: 'the final read returns every acknowledged record',
   description: 'The final read contains every acknowledged record.',
   expected: 'a read from the first record to the last returns every acknowledged record',
@@ -181,9 +181,9 @@ export const allSeen = rule({
   summary: h => `${h.acknowledged} acknowledged, ${h.readBack} read back (${h.undecided} more indeterminate)`,
 })
 
-export const offsetsConsistent = rule({
-  id: 'H3',
+export const oneRecordPerOffset = rule({
   name: 'one-record-per-offset',
+  failureMeans: 'client anomaly',
   title: 'no offset is read with two different records',
   needs: ['offsets'],
   description: 'No offset is observed with two values.',
@@ -195,8 +195,8 @@ export const offsetsConsistent = rule({
 })
 
 export const noDuplicate = rule({
-  id: 'H4',
   name: 'no-duplicate',
+  failureMeans: 'client anomaly',
   title: 'no record is duplicated',
   needs: ['offsets'],
   description: "No value appears at two offsets, and no idempotent producer's next batch is rejected as out of order.",
@@ -209,9 +209,9 @@ export const noDuplicate = rule({
   summary: h => `${h.readBack} read back, once each`,
 })
 
-export const inOrder = rule({
-  id: 'H5',
+export const orderKept = rule({
   name: 'order-kept',
+  failureMeans: 'client anomaly',
   title: 'records are stored and read in the order they were sent',
   needs: ['offsets'],
   description: "Each client's writes and reads stay in order.",
@@ -222,9 +222,9 @@ export const inOrder = rule({
   summary: h => `${h.acknowledged} sends and their reads in order`,
 })
 
-export const noSkip = rule({
-  id: 'H6',
+export const nothingSkipped = rule({
   name: 'nothing-skipped',
+  failureMeans: 'client anomaly',
   title: 'no consumer skips a record',
   needs: ['offsets'],
   description: 'No consumer skips a record.',
@@ -236,8 +236,8 @@ export const noSkip = rule({
 })
 
 export const nothingVanished = rule({
-  id: 'H7',
   name: 'nothing-vanished',
+  failureMeans: 'data loss',
   title: 'records that were read do not disappear',
   needs: ['repeatable-reads'],
   description: 'A record that was read does not disappear.',
@@ -250,8 +250,8 @@ export const nothingVanished = rule({
 })
 
 export const noAbortedRead = rule({
-  id: 'H8',
   name: 'no-aborted-read',
+  failureMeans: 'client anomaly',
   title: 'no rejected or unsent record is read',
   description: 'No rejected, aborted or unsent record is read.',
   expected: 'every value read comes from a send that did not definitely fail',
@@ -262,8 +262,8 @@ export const noAbortedRead = rule({
 })
 
 export const realTimeOrder = rule({
-  id: 'H10',
   name: 'real-time-order',
+  failureMeans: 'client anomaly',
   title: 'operations respect real-time order',
   needs: ['offsets'],
   description:
@@ -288,8 +288,8 @@ export const realTimeOrder = rule({
 })
 
 export const groupOffsetsKept = rule({
-  id: 'H11',
   name: 'group-offsets-kept',
+  failureMeans: 'data loss',
   title: 'committed group offsets are not rolled back',
   description: "A group's offset is never older than its last commit.",
   needs: ['groups'],

@@ -16,8 +16,8 @@ function name(file: string): string {
 }
 
 export const damageRefused = defineCheck({
-  id: 'P2',
   name: 'damage-refused',
+  failureMeans: 'broken invariant',
   title: 'a corrupt log is rejected, not silently truncated',
   description: 'A restarted node refuses a corrupt log, and reports the same file and byte as the inspector.',
   source: 'disk contents',

@@ -94,9 +94,9 @@ function total(groups: readonly GroupReading[], of: (g: GroupReading) => number)
   return groups.reduce((sum, g) => sum + of(g), 0)
 }
 
-export const framesSound = defineCheck({
-  id: 'D1',
+export const recordsValid = defineCheck({
   name: 'records-valid',
+  failureMeans: 'broken invariant',
   title: 'every record on disk is framed and checksummed',
   description:
     "Every record has a valid frame and checksum. Torn data appears only where a crash can leave it; after a power loss on Kafka, that is anywhere past a partition's recovery point.",
@@ -124,8 +124,8 @@ export const framesSound = defineCheck({
 })
 
 export const payloadsDecode = defineCheck({
-  id: 'D2',
   name: 'payloads-decode',
+  failureMeans: 'broken invariant',
   title: 'every payload matches its record type',
   description: 'Every payload decodes as its declared kind and encodes to the same bytes.',
   source: 'disk contents',
@@ -156,9 +156,9 @@ export const payloadsDecode = defineCheck({
     ),
 })
 
-export const logWhole = defineCheck({
-  id: 'D3',
+export const logWithoutHoles = defineCheck({
   name: 'log-without-holes',
+  failureMeans: 'broken invariant',
   title: 'the log has no gaps and its terms never decrease',
   description: 'Indexes have no gap, and terms never decrease.',
   source: 'disk contents',
@@ -212,9 +212,9 @@ export const logWhole = defineCheck({
     ),
 })
 
-export const hardStateFits = defineCheck({
-  id: 'D4',
+export const hardStateFitsLog = defineCheck({
   name: 'hard-state-fits-log',
+  failureMeans: 'broken invariant',
   title: 'the last HardState is consistent with the log',
   description: "The last HardState's term and commit index are consistent with the log and snapshot.",
   source: 'disk contents',
@@ -243,9 +243,9 @@ export const hardStateFits = defineCheck({
 })
 
 /** Compares the votes on disk with the voters that new leaders reported. */
-export const oneVoteATerm = defineCheck({
-  id: 'D5',
+export const oneVotePerTerm = defineCheck({
   name: 'one-vote-per-term',
+  failureMeans: 'broken invariant',
   title: 'each node votes at most once per term and persists its vote',
   description:
     "No node ever stored two votes for one term, and every vote that a leader counted is on the voter's disk.",

@@ -27,9 +27,9 @@ interface Lost {
 }
 
 /** Compares two copies of the same disks, from before and after a restart. */
-export const nothingTakenBack = defineCheck({
-  id: 'D9',
+export const persistedStateKept = defineCheck({
   name: 'persisted-state-kept',
+  failureMeans: 'data loss',
   title: 'persisted state survives the restart',
   description:
     'Between two copies of a disk, term, vote and commit index do not regress, and no committed entry changes or disappears. For Kafka topics, this applies below the checkpointed high watermark.',
@@ -256,11 +256,11 @@ function nextChange(a: GroupReading, b: GroupReading, index: number): number {
 
 /** Uses only log files: what a node logged after its recovery, and how long it kept logging. */
 export const leaderInLogs = defineCheck({
-  id: 'L8o',
   name: 'leader-in-logs',
+  failureMeans: 'broken invariant',
   title: 'a leader is elected after the restart',
   description:
-    "As L8, from log output: after recovery, a node reports leadership in a term that a quorum's disks had not passed.",
+    "As `leader-elected`, from log output: after recovery, a node reports leadership in a term that a quorum's disks had not passed.",
   source: 'disk contents',
   needs: ['disk-reader', 'recovered-state'],
   evidence: ['disks', 'readings'],

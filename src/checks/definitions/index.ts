@@ -1,54 +1,34 @@
 import {type Lacks, type Need, unmetNeed} from '../../base/contracts/capabilities.ts'
-import {invariant} from '../../base/invariant.ts'
-import type {Check} from '../check.ts'
+import type {Check, FailureMeaning} from '../check.ts'
+import {nameOfStoredCheck} from '../short-ids.ts'
+import type {Verdict} from '../verdict.ts'
 import * as all from './all.ts'
 
 type Registered = (typeof all)[keyof typeof all]
-type CurrentName = Registered['name']
-export type CheckName = CurrentName | keyof typeof FORMER_NAMES
-export type CheckId = Registered['id']
+export type CheckName = Registered['name']
 
-/** The names under which some checks were released. Labs may still use them. */
-export const FORMER_NAMES = {
-  'nobody-died-alone': 'no-unexpected-exit',
-  'writes-go-on': 'writes-resume',
-  'topics-as-ordered': 'topics-as-requested',
-  'nothing-open-is-read': 'no-uncommitted-read',
-  'nothing-refused-is-read': 'no-aborted-read',
-  'one-leader-a-term': 'one-leader-per-term',
-  'one-vote-a-term': 'one-vote-per-term',
-  'one-record-an-offset': 'one-record-per-offset',
-  'term-never-falls': 'term-monotonic',
-  'commit-never-falls': 'commit-monotonic',
-  'transactions-whole': 'transactions-atomic',
-  'nothing-taken-back': 'persisted-state-kept',
-  'records-sound': 'records-valid',
-  'snapshots-sound': 'snapshots-valid',
-} as const satisfies Record<string, CurrentName>
+const ALL: readonly Registered[] = Object.values(all)
 
-/** The first letter of an id: disks, live nodes, client history, processes. */
-const FAMILIES = 'DLHP'
+/** Every built-in check by its name, in alphabetical order. */
+export const CHECKS: ReadonlyMap<string, Check> = new Map(ALL.map(check => [check.name, check]))
 
-const rank = ({id}: Check): number => 1_000 * FAMILIES.indexOf(id[0]) + Number.parseInt(id.slice(1), 10)
-const ALL: readonly Registered[] = Object.values(all).sort((a, b) => rank(a) - rank(b) || (a.id < b.id ? -1 : 1))
-
-/** Every check by its id, in the order of the ids. */
-export const CHECKS: ReadonlyMap<string, Check> = new Map(ALL.map(check => [check.id, check]))
-
-export const CHECK_IDS = Object.fromEntries(ALL.map(check => [check.name, check.id])) as Record<CurrentName, CheckId>
-
-invariant(CHECKS.size === ALL.length && Object.keys(CHECK_IDS).length === ALL.length, 'ids and names are unique')
-
-/** Finds a check by the name that labs use, or by its id. */
-export function findCheck(nameOrId: string): Check | undefined {
-  const name = FORMER_NAMES[nameOrId as keyof typeof FORMER_NAMES] ?? nameOrId
-  return CHECKS.get(CHECK_IDS[name] ?? nameOrId)
+/** Finds the check that a lab asks for. */
+export function findCheck(name: string): Check | undefined {
+  return CHECKS.get(nameOfStoredCheck(name))
 }
 
-/** The name that a check had when it was first released, for keys that are stored. */
-export function releasedName(id: string): string | undefined {
-  const name = CHECKS.get(id)?.name
-  return Object.entries(FORMER_NAMES).find(([, current]) => current === name)?.[0] ?? name
+/**
+ * What it means if this verdict is a failure. Undefined for a lab's own assertion, which can mean anything.
+ * The checks of workloads and the combined check of a history are not registered, and judge what clients have seen.
+ */
+export function meaningOf({check}: Pick<Verdict, 'check'>): FailureMeaning | undefined {
+  return check === 'lab-assertion' ? undefined : (CHECKS.get(check)?.failureMeans ?? 'client anomaly')
+}
+
+/** A workload's anomalies count too: a lost write may show only as a stale read. */
+export function showsLoss(verdict: Verdict): boolean {
+  const {anomalies, loss, result} = verdict
+  return loss !== undefined || (result === 'fail' && (meaningOf(verdict) === 'data loss' || anomalies !== undefined))
 }
 
 /**

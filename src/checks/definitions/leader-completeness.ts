@@ -32,9 +32,9 @@ interface OfTerm {
  * Leader completeness (Raft 5.4.3). A serving leader has committed an entry of its own term, so the log of each later
  * leader ends in that term or a later one, and reaches the highest reported commit index.
  */
-export const leaderComplete = defineCheck({
-  id: 'L5',
+export const leaderHasCommitted = defineCheck({
   name: 'leader-has-committed',
+  failureMeans: 'broken invariant',
   title: 'a new leader has all committed entries',
   description:
     "A new leader's last index and term are at least those committed in earlier terms. The nodes must report their last index.",

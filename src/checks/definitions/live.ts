@@ -21,9 +21,9 @@ import {fail, type Judgement, notApplicable, pass, STALLED, unknown} from '../ve
 import {changeCite, changeWords, nodeWords} from '../words.ts'
 import {deathsOf, quorumAgain, withoutQuorum} from './downtime.ts'
 
-export const oneLeaderATerm = defineCheck({
-  id: 'L1',
+export const oneLeaderPerTerm = defineCheck({
   name: 'one-leader-per-term',
+  failureMeans: 'broken invariant',
   title: 'at most one leader in each term',
   description: 'A group has at most one leader per term.',
   source: 'Raft state',
@@ -107,9 +107,9 @@ function termsSeen(e: Pick<EvidenceSet, 'changes' | 'readings'>) {
   return seen.sort((a, b) => a.atMs - b.atMs)
 }
 
-export const termNeverFalls = defineCheck({
-  id: 'L2',
+export const termMonotonic = defineCheck({
   name: 'term-monotonic',
+  failureMeans: 'broken invariant',
   title: 'terms never decrease, even across restarts',
   description: "A node's term never decreases, even across restarts.",
   source: 'Raft state',
@@ -166,9 +166,9 @@ export const termNeverFalls = defineCheck({
   },
 })
 
-export const commitNeverFalls = defineCheck({
-  id: 'L3',
+export const commitMonotonic = defineCheck({
   name: 'commit-monotonic',
+  failureMeans: 'broken invariant',
   title: 'the commit index never decreases while a node runs',
   description: 'A commit index never decreases while the node runs.',
   source: 'Raft state',
@@ -206,17 +206,17 @@ export const commitNeverFalls = defineCheck({
       permitted.size > 0 ? `; ${count(permitted.size, 'decrease')} on followers, as the engine declares` : ''
     return pass({
       expected,
-      seen: `${count(newest.size, 'replica incarnation', 'replica incarnations')} observed over ${count(changes.length, 'change')}${allowed}${disks.length > 0 ? '; initial values are compared with the disks (D8)' : ''}`,
+      seen: `${count(newest.size, 'replica incarnation', 'replica incarnations')} observed over ${count(changes.length, 'change')}${allowed}${disks.length > 0 ? '; initial values are compared with the disks by hard-state-recovered' : ''}`,
     })
   },
 })
 
-/** The only failure of L8 that is not a timeout. */
+/** The only failure of `leader-elected` that is not a timeout. */
 export const NOT_HIGHER = 'the new term is not higher'
 
 export const leaderElected = defineCheck({
-  id: 'L8',
   name: 'leader-elected',
+  failureMeans: 'unavailability',
   title: 'a leader is elected after the fault, in a higher term',
   description:
     'After a kill, a node reports leadership in a higher term. The time limit starts when a quorum is available.',
@@ -301,9 +301,9 @@ function formatLimit(ms: number): string {
   return ms % 1_000 === 0 ? `${ms / 1_000} s` : `${ms} ms`
 }
 
-export const writesGoOn = defineCheck({
-  id: 'L8w',
+export const writesResume = defineCheck({
   name: 'writes-resume',
+  failureMeans: 'unavailability',
   title: 'writes are acknowledged again',
   description: 'Writes are acknowledged again.',
   source: 'client history',
@@ -337,9 +337,9 @@ export const writesGoOn = defineCheck({
   },
 })
 
-export const rejoinedAsFollower = defineCheck({
-  id: 'L8r',
+export const rejoinedAndCaughtUp = defineCheck({
   name: 'rejoined-and-caught-up',
+  failureMeans: 'lag',
   title: 'the restarted node rejoins and catches up',
   description:
     'The node that restarted last follows until elected, and has everything committed before its return. Every other restarted node that the lab has waited for catches up too. On Kafka and attached brokers, it is in the ISR of all its partitions.',
@@ -394,8 +394,8 @@ function judgeRejoin(start: StartRecord, {readings, changes, exits}: Evidence, a
       nodes: [start.node],
       cites: [readingCite(last)],
     })
-  // A leader that a majority has elected since then was a follower before, and has what was committed; L5 checks
-  // that.
+  // A leader that a majority has elected since then was a follower before, and has what was committed;
+  // `leader-has-committed` checks that.
   const elected = led && (led.votes?.length ?? 0) >= about.quorum ? led : undefined
   // An engine need not report who voted. A term above every earlier leader's then stands for the election.
   const wonNewTerm =

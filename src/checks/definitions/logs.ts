@@ -94,8 +94,8 @@ function isWhole({damage, holes}: GroupReading): boolean {
 }
 
 export const logsMatch = defineCheck({
-  id: 'L6',
   name: 'logs-match',
+  failureMeans: 'broken invariant',
   title: 'logs match up to any entry with the same index and term',
   description:
     'Logs that share an index and term, or a committed index, are identical up to it. Kafka replicas are compared by offset, leader epoch and checkpointed high watermark, unless compacted.',
@@ -172,9 +172,9 @@ export const logsMatch = defineCheck({
   },
 })
 
-export const stateEqual = defineCheck({
-  id: 'L4',
+export const sameState = defineCheck({
   name: 'same-state',
+  failureMeans: 'broken invariant',
   title: 'nodes that applied the same entries have the same state',
   description: 'Nodes with the same applied index have the same state. So has a node before and after its restart.',
   source: 'Raft state',
@@ -223,9 +223,9 @@ function readingCite(r: NodeReading): Cite {
 /**
  * Counts the replicas of each partition: the cluster may have a quorum when a topic has none, and the other way round.
  */
-export const minorityCannotCommit = defineCheck({
-  id: 'H1m',
+export const nothingWithoutQuorum = defineCheck({
   name: 'nothing-without-quorum',
+  failureMeans: 'client anomaly',
   title: 'no acks=all write is acknowledged without a quorum',
   description: "No `acks=all` write is sent and acknowledged while a majority of the partition's replicas is down.",
   source: 'client history',

@@ -13,9 +13,9 @@ import {noCommonIndex} from './no-common-index.ts'
  * The configuration depends on the applied entries alone, so replicas that have applied the same ones agree on it; and
  * the leader is one of its voters.
  */
-export const membersEqual = defineCheck({
-  id: 'L7',
+export const sameMembers = defineCheck({
   name: 'same-members',
+  failureMeans: 'broken invariant',
   title: 'nodes that applied the same entries have the same membership',
   description:
     'Nodes with the same applied index have the same voters and learners, and the leader is a voter. A single node keeps them across a restart.',

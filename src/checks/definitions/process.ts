@@ -5,9 +5,9 @@ import type {ExitRecord} from '../evidence.ts'
 import {fail, labelled, pass, unknown, type VerdictLine} from '../verdict.ts'
 import {nodeWords} from '../words.ts'
 
-export const faultLanded = defineCheck({
-  id: 'P0',
+export const faultHappened = defineCheck({
   name: 'fault-happened',
+  failureMeans: 'missed fault',
   title: 'the injected faults took effect',
   description: 'The fault was observed to take effect. Otherwise the result is unknown.',
   source: 'processes',
@@ -36,9 +36,9 @@ export const faultLanded = defineCheck({
   },
 })
 
-export const nobodyDiedAlone = defineCheck({
-  id: 'P5',
+export const noUnexpectedExit = defineCheck({
   name: 'no-unexpected-exit',
+  failureMeans: 'crash',
   title: 'no node exits unexpectedly',
   description: 'No process exits unexpectedly.',
   source: 'processes',

@@ -292,8 +292,8 @@ function inWords(g: GroupReading): string {
 }
 
 export const hardStateRecovered = defineCheck({
-  id: 'D8',
   name: 'hard-state-recovered',
+  failureMeans: 'broken invariant',
   title: 'the recovered HardState matches the disk',
   description:
     'The recovered term, vote and commit index match the disk copy. If the node was killed again before opening a log, the next copy is used.',
@@ -358,8 +358,8 @@ function cause({onDisk}: Pair, report: Partial<RecoveryReport>): string | undefi
 }
 
 export const entriesRecovered = defineCheck({
-  id: 'D8e',
   name: 'entries-recovered',
+  failureMeans: 'broken invariant',
   title: 'the recovered entries match the disk',
   description: 'The recovered index range, entry and record counts, snapshot and truncated bytes match the disk copy.',
   source: 'disk contents',
@@ -372,7 +372,7 @@ export const entriesRecovered = defineCheck({
       p => {
         const {report, onDisk} = p
         if (!report || report.born) return undefined
-        // For such an engine, P2 reports what it did about damage.
+        // For such an engine, `damage-refused` reports what it did about damage.
         if (about.engine?.rules.cutsAndFetchesAgain && onDisk.damage.length > 0) return undefined
         const cutBytes = report.cuts?.reduce((sum, c) => sum + c.bytes, 0)
         const tornBytes = onDisk.torn.reduce((sum, t) => sum + t.bytes, 0)

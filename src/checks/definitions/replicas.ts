@@ -33,8 +33,8 @@ interface Divergence {
 }
 
 export const replicasAgree = defineCheck({
-  id: 'H15',
   name: 'replicas-agree',
+  failureMeans: 'divergence',
   title: 'every replica has the same records',
   description:
     'Every replica has the acknowledged records and the same records as the others, up to the end of the final read.',

@@ -8,12 +8,12 @@ import {placeWords} from '../words.ts'
 const SNAPSHOT_FILE = /(^|\/)snapshot_\d+_\d+\.snap$/
 
 /**
- * D6. When two disks have a snapshot of the same group at the same index, the hashes of their states must be equal,
+ * When two disks have a snapshot of the same group at the same index, the hashes of their states must be equal,
  * because both come from applying the same entries.
  */
-export const snapshotsSound = defineCheck({
-  id: 'D6',
+export const snapshotsValid = defineCheck({
   name: 'snapshots-valid',
+  failureMeans: 'broken invariant',
   title: "each log's base snapshot is intact and matches the other replicas",
   description:
     'The snapshot that a log starts from has the right CRC, index, term and hash. No replica has a different state at that index.',

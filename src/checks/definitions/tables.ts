@@ -7,8 +7,8 @@ import {fail, pass, unknown} from '../verdict.ts'
 const CITES_MAX = 20
 
 export const newestValueStays = defineCheck({
-  id: 'H12',
   name: 'newest-value-stays',
+  failureMeans: 'data loss',
   title: 'compaction keeps the latest value of each key',
   description: 'A new consumer of a compacted topic gets the latest value of each key, and no deleted key.',
   source: 'client history',

@@ -1,4 +1,4 @@
-// The part of D9 for topic partitions that are not Raft groups, as in Apache Kafka.
+// The part of `persisted-state-kept` for topic partitions that are not Raft groups, as in Apache Kafka.
 
 import type {About, DiskReading, Evidence, GroupReading} from '../evidence.ts'
 import {Permissions} from '../promise/permissions.ts'

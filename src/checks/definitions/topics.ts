@@ -14,9 +14,9 @@ import {fail, type Judgement, pass, unknown} from '../verdict.ts'
 import {nodeWords} from '../words.ts'
 import {newestMetadata} from './newest-metadata.ts'
 
-export const metadataEqual = defineCheck({
-  id: 'L9',
+export const sameTopics = defineCheck({
   name: 'same-topics',
+  failureMeans: 'lag',
   title: 'all nodes have the same topics',
   description: 'All nodes list the same topics, apart from concurrent changes.',
   source: 'client history',
@@ -37,9 +37,9 @@ export const metadataEqual = defineCheck({
   },
 })
 
-export const topicsAsOrdered = defineCheck({
-  id: 'L9a',
+export const topicsAsRequested = defineCheck({
   name: 'topics-as-requested',
+  failureMeans: 'lag',
   title: 'topic creations and deletions reach every node',
   description:
     'Topics whose creation was acknowledged exist on every node with their partitions. Deleted topics exist on none.',

@@ -14,9 +14,9 @@ function committedReads(history: readonly Operation[]): Operation[] {
   return history.filter(o => o.do === 'read' && o.lastStable !== undefined && !o.uncommitted)
 }
 
-export const nothingOpenIsRead = defineCheck({
-  id: 'H9',
+export const noUncommittedRead = defineCheck({
   name: 'no-uncommitted-read',
+  failureMeans: 'client anomaly',
   title: 'records of open transactions are not visible',
   description: 'A `read_committed` consumer receives a record only after its commit was requested.',
   source: 'client history',
@@ -58,9 +58,9 @@ export const nothingOpenIsRead = defineCheck({
   },
 })
 
-export const transactionsWhole = defineCheck({
-  id: 'H13',
+export const transactionsAtomic = defineCheck({
   name: 'transactions-atomic',
+  failureMeans: 'client anomaly',
   title: 'transactions are atomic',
   description:
     'A committed transaction is read once and in order in all its partitions, an aborted one in none, and an indeterminate one in all or none. Its offsets are committed exactly if its output is.',
@@ -106,8 +106,8 @@ export const transactionsWhole = defineCheck({
 })
 
 export const noTransactionHangs = defineCheck({
-  id: 'H14',
   name: 'no-transaction-hangs',
+  failureMeans: 'lag',
   title: 'no transaction stays open',
   description: 'After the last transaction, `read_committed` consumers reach the high watermark in time.',
   source: 'client history',

@@ -16,8 +16,8 @@ interface ChangedVote {
 }
 
 export const voteKept = defineCheck({
-  id: 'L2v',
   name: 'vote-kept',
+  failureMeans: 'broken invariant',
   title: 'a node keeps its vote for the whole term, even across restarts',
   description:
     'A vote that a node reports neither changes nor disappears within its term. Across a restart, that holds once the node has acted on the vote, because it may report one before it has stored it.',

@@ -21,7 +21,7 @@ export function selfTestText(result: SelfTest, colour: boolean): string {
   const {plants, controls, vacuous, notSought} = result
   const parts = [
     columns([
-      ['PLANT', '', 'WHERE', 'RUNS', '', 'BY', 'ALSO'],
+      ['PLANT', '', 'WHERE', 'RUNS', '', 'BY'],
       ...plants.map(p => [
         p.plant,
         p.name,
@@ -29,7 +29,6 @@ export function selfTestText(result: SelfTest, colour: boolean): string {
         String(p.runs),
         p.caught ? 'caught' : 'ESCAPED',
         (p.caught ? p.by : p.checks).join(' '),
-        p.also.join(' '),
       ]),
     ]),
     columns([

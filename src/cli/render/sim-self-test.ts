@@ -8,21 +8,15 @@ export function selfTestFailed({plants, controls, vacuous}: SelfTest): boolean {
   return plants.some(p => !p.caught) || controls.some(c => c.accused !== undefined) || vacuous.length > 0
 }
 
-/**
- * The matrix of bugs and checks. A cell holds the number of seeds until that check first failed. `*` marks a check
- * that is expected to detect the bug, and `-` an expected check that did not fail because another failed first.
- */
+/** A row for each planted bug, with the expected checks that have found it. */
 export function selfTestText(
   result: SelfTest,
   checks: ReadonlyArray<{id: string; holds: string}>,
   colour: boolean,
 ): string {
   const {plants, controls, vacuous} = result
-  const shown = checks.filter(({id}) => plants.some(p => p.named.includes(id) || p.fired[id] !== undefined))
-  const head = ['PLANT', '', 'SEEDS', ...shown.map(c => c.id)]
-  const rows = plants.map(p => [p.id, p.name, p.caught ? String(p.seeds) : 'ESCAPED', ...shown.map(c => cell(p, c.id))])
-  const right = new Set([2, ...shown.map((_, i) => i + 3)])
-  const parts = [columns([head, ...rows], right)]
+  const rows = plants.map(p => [p.id, p.name, p.caught ? String(p.seeds) : 'ESCAPED', expectedChecks(p)])
+  const parts = [columns([['PLANT', '', 'SEEDS', 'BY'], ...rows], new Set([2]))]
   if (controls.length > 0)
     parts.push(
       columns(
@@ -42,10 +36,9 @@ export function selfTestText(
   return parts.join('\n\n')
 }
 
-function cell({named, fired}: PlantRow, id: string): string {
-  const seeds = fired[id]
-  if (named.includes(id)) return seeds === undefined ? '- ' : `${seeds}*`
-  return seeds === undefined ? '' : `${seeds} `
+/** For a bug that has escaped, these are the checks that should have found it. */
+function expectedChecks({caught, named, fired}: PlantRow): string {
+  return named.filter(name => !caught || fired[name] !== undefined).join(' ')
 }
 
 function verdict({accused}: ControlRow): string {

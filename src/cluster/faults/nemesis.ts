@@ -20,6 +20,7 @@ import {
 import {COMMON_CRASH_POINTS} from './definition.ts'
 import {type Driver, type FaultOutcome, inject, runSteps, sleepUntil} from './runner.ts'
 
+/** A random fault schedule. The same seed gives the same faults at the same times. */
 export interface NemesisSpec {
   /** Those that the cluster does not support are left out. */
   faults: readonly FaultName[]

@@ -148,10 +148,10 @@ function calmSituation({nodes, faults = [], quorum}: ClusterSnapshot, evidence: 
 
 /** What a verdict has waited for. Undefined for all that are about data or about Raft's invariants. */
 function awaitedBy({check, errorCode, title, result, because}: Verdict): 'writes' | 'a stable leader' | undefined {
-  if (check === 'L8w') return 'writes'
-  if (check === 'L8') return because === NOT_HIGHER ? undefined : 'a stable leader'
-  if (check === 'L8r') return 'a stable leader'
-  if (check !== 'E') return undefined
+  if (check === 'writes-resume') return 'writes'
+  if (check === 'leader-elected') return because === NOT_HIGHER ? undefined : 'a stable leader'
+  if (check === 'rejoined-and-caught-up') return 'a stable leader'
+  if (check !== 'lab-assertion') return undefined
   if (result === 'unknown') return 'writes'
   return errorCode === 'CHRONIK_NOT_SEEN' || / nodes are caught up$/.test(title) ? 'a stable leader' : undefined
 }

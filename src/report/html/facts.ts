@@ -50,7 +50,7 @@ export class PageFacts {
       verdicts.find(v => v.result === 'fail') ??
       (report.result === 'pass' || report.partial ? verdicts.find(isViolation) : undefined)
     const {history = [], calls = [], starts = []} = stored?.evidence ?? {}
-    const wasUsed = history.length + calls.length + starts.length > 0 || verdicts.some(v => v.check !== 'E')
+    const wasUsed = history.length + calls.length + starts.length > 0 || verdicts.some(v => v.check !== 'lab-assertion')
     this.headline = (first?.crash ?? first?.restart) && first
     this.leadsWithHarm = this.headline !== undefined && !report.interrupted
     this.isOfCommand = report.cluster?.command !== undefined

@@ -24,7 +24,7 @@ export async function whyTooSmall(run: HostedRun, lab: Lab): Promise<Judgement |
 /** Emits the only step of a lab for which the cluster is too small. */
 export function reportTooFewNodes(title: string, judgement: Judgement): void {
   const verdict: NumberedVerdict = {
-    check: 'E',
+    check: 'lab-assertion',
     title: 'the cluster has enough nodes',
     number: '1.1',
     again: '',

@@ -1,5 +1,5 @@
 import type {GroupChange} from '../../base/contracts/node-state.ts'
-import {commitNeverFalls, oneLeaderATerm, termNeverFalls} from '../../checks/definitions/live.ts'
+import {commitMonotonic, oneLeaderPerTerm, termMonotonic} from '../../checks/definitions/live.ts'
 import {voteKept} from '../../checks/definitions/votes.ts'
 import {type About, emptyEvidence, type PushedChange} from '../../checks/evidence.ts'
 
@@ -7,11 +7,11 @@ const CURRENT_TERM = "`term` must be Raft's currentTerm, not the term of the las
 
 /** The checks that a wrong `state` function fails on a correct broker, each with the usual cause. */
 const CHECKS = [
-  {check: oneLeaderATerm, hint: CURRENT_TERM},
-  {check: termNeverFalls, hint: `${CURRENT_TERM}. Throw while the node has not recovered it yet`},
+  {check: oneLeaderPerTerm, hint: CURRENT_TERM},
+  {check: termMonotonic, hint: `${CURRENT_TERM}. Throw while the node has not recovered it yet`},
   {check: voteKept, hint: "`vote` must be Raft's votedFor in `term`. Leave it out while that is not known"},
   {
-    check: commitNeverFalls,
+    check: commitMonotonic,
     hint: "`commit` must be Raft's commitIndex. If followers copy a lower one from a new leader, set the rule followerCommitMayFall",
   },
 ]

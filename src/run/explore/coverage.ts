@@ -1,7 +1,7 @@
 import {WORKLOAD_NAMES} from '../../base/contracts/workload-names.ts'
 import {isFault} from '../../lab/schedule/model.ts'
 import {verdictsOf} from '../../report/report.ts'
-import {checkIdOf} from '../../workloads/calls/workload-check.ts'
+import {checkNameOf} from '../../workloads/calls/workload-check.ts'
 import {kindOf} from './fault-kinds.ts'
 import type {RunResult} from './runner.ts'
 import type {TestCase} from './test-case.ts'
@@ -45,12 +45,12 @@ export class Coverage {
     const verdicts = verdictsOf(report)
     // A workload that the broker does not support is left out, and its check is then not applicable.
     for (const [name, check] of Object.entries({
-      writes: 'H1',
-      groups: 'H11',
-      compaction: 'H12',
-      transactions: 'H13',
-      background: 'L9a',
-      ...Object.fromEntries(WORKLOAD_NAMES.map(name => [name, checkIdOf(name)])),
+      writes: 'no-lost-write',
+      groups: 'group-offsets-kept',
+      compaction: 'newest-value-stays',
+      transactions: 'transactions-atomic',
+      background: 'topics-as-requested',
+      ...Object.fromEntries(WORKLOAD_NAMES.map(name => [name, checkNameOf(name)])),
     }))
       if (verdicts.some(v => v.check === check && !v.lacks)) count(this.workloads, name)
     if (outcome === 'failed' || first.report.result === 'pass') return

@@ -1,10 +1,10 @@
 import {describeCpuShare} from '../../base/units.ts'
-import {CHECK_IDS, releasedName} from '../../checks/definitions/index.ts'
+import {meaningOf} from '../../checks/definitions/index.ts'
 import type {NumberedVerdict} from '../../lab/results.ts'
 import {incidentStepId} from '../../lab/schedule/model.ts'
 import {failuresIn} from '../../report/findings.ts'
 import {type Report, verdictsOf} from '../../report/report.ts'
-import {checkIdOf} from '../../workloads/calls/workload-check.ts'
+import {checkNameOf} from '../../workloads/calls/workload-check.ts'
 import {shortened} from './describe.ts'
 
 /** One way in which a run failed. Runs that share a key have the same finding. */
@@ -22,11 +22,7 @@ export interface Symptom {
 /** By severity. `node`: the state or the files of a node. `timeout`: a slow machine can cause that too. */
 const KINDS = ['loss', 'crash', 'client', 'node', 'timeout'] as const
 
-const WORKLOAD = checkIdOf('')
-const LOSS: ReadonlySet<string> = new Set(['H', 'H1', 'H2', 'H7'])
-/** E: the only assertion of a schedule that can fail is that the cluster recovers. */
-const RECOVERY: ReadonlySet<string> = new Set(['E', 'L8', 'L8r', 'L8w'])
-const CONVERGENCE: ReadonlySet<string> = new Set(['L9', 'L9a', 'H14'])
+const WORKLOAD = checkNameOf('')
 
 /** Data loss first, timeouts last. */
 export function symptomsOf(report: Report): Symptom[] {
@@ -34,7 +30,7 @@ export function symptomsOf(report: Report): Symptom[] {
   const wasBusy = describeCpuShare(report.tookMs, report.machine.withheldMs ?? 0) !== undefined
   const failures = failuresIn(verdictsOf(report))
     .flat()
-    .filter(v => !(wasBusy && CONVERGENCE.has(v.check)))
+    .filter(v => !(wasBusy && meaningOf(v) === 'lag'))
   const all = failures
     .flatMap(verdict => {
       const symptoms = verdict.check.startsWith(WORKLOAD) ? workloadSymptoms(verdict) : [symptomOf(verdict, report)]
@@ -75,16 +71,27 @@ function incidentOf(verdict: NumberedVerdict, {steps}: Report): number | undefin
 
 function symptomOf({check, loss, seen, title}: NumberedVerdict, {records}: Report): Symptom {
   const text = `${title}: ${shortened(seen)}`
-  if (loss && LOSS.has(check)) {
+  if (loss) {
     const lost = records?.lost ? `${records.lost} of ${records.acknowledged} acknowledged records lost` : loss.summary
     return {key: 'lost-records', text: lost, kind: 'loss'}
   }
-  if (RECOVERY.has(check)) return {key: 'no-recovery', text, kind: 'timeout'}
-  if (check === CHECK_IDS['replicas-agree']) return {key: 'replicas-diverge', text, kind: 'loss'}
-  if (check === 'P5') return {key: 'node-crash', text: shortened(seen), kind: 'crash'}
-  return {
-    key: `fails-${releasedName(check) ?? 'history'}`,
-    text: `${check} ${text}`,
-    kind: CONVERGENCE.has(check) ? 'timeout' : check.startsWith('H') ? 'client' : 'node',
+  const ofCheck = {key: `fails-${check}`, text}
+  // The only assertion of a schedule that can fail is that the cluster recovers.
+  switch (meaningOf({check}) ?? 'unavailability') {
+    case 'unavailability':
+      return {key: 'no-recovery', text, kind: 'timeout'}
+    case 'lag':
+      return {...ofCheck, kind: 'timeout'}
+    case 'divergence':
+      return {key: 'replicas-diverge', text, kind: 'loss'}
+    case 'data loss':
+      return {...ofCheck, kind: 'loss'}
+    case 'crash':
+      return {key: 'node-crash', text: shortened(seen), kind: 'crash'}
+    case 'client anomaly':
+      return {...ofCheck, kind: 'client'}
+    case 'broken invariant':
+    case 'missed fault':
+      return {...ofCheck, kind: 'node'}
   }
 }

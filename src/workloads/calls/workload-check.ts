@@ -18,8 +18,8 @@ interface Decided extends Anomaly {
   decision: Decision
 }
 
-export function checkIdOf(workload: string): string {
-  return `W-${workload}`
+export function checkNameOf(workload: string): string {
+  return `workload-${workload}`
 }
 
 /** `mayBeEmpty`: a crash has ended the workload, perhaps before it had written anything that could be read. */
@@ -27,8 +27,8 @@ export function checkOf(definition: AnyWorkload & {description?: string}, {mayBe
   const {name, title, description = title} = definition
   const judge = (evidence: Evidence, about: About): Judgement => judgeCalls(definition, evidence, about, mayBeEmpty)
   return {
-    id: checkIdOf(name),
-    name,
+    name: checkNameOf(name),
+    failureMeans: 'client anomaly',
     title,
     description,
     source: 'client history',

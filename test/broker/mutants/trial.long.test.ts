@@ -78,7 +78,14 @@ describe('mutants on trial', () => {
   it('results: a caught mutant stays caught, a survivor is tried again when the sources change', () => {
     const path = join(elsewhere, 'results.jsonl')
     const second: Mutant = {...first, nth: 1}
-    const caught: Outcome = {end: 'caught', by: 'D7', text: 'lost', seeds: 2, seed: 5, scenario: 'standard'}
+    const caught: Outcome = {
+      end: 'caught',
+      by: 'acknowledged-on-quorum',
+      text: 'lost',
+      seeds: 2,
+      seed: 5,
+      scenario: 'standard',
+    }
     const survived: Outcome = {end: 'survived', seeds: 8, differed: 3}
     const results = new Results(path, 'one')
     results.add(first, caught)
@@ -94,7 +101,7 @@ describe('mutants on trial', () => {
     const about = {file, code: first.code, change: first.change}
     const list = [{...about, harmless: 'it only costs time'}]
     const ends: Outcome[] = [
-      {end: 'caught', by: 'D7', text: 'lost', seeds: 2, seed: 5, scenario: 'standard'},
+      {end: 'caught', by: 'acknowledged-on-quorum', text: 'lost', seeds: 2, seed: 5, scenario: 'standard'},
       {end: 'survived', seeds: 8, differed: 3},
       {end: 'survived', seeds: 8, differed: 0},
       {end: 'not reached'},

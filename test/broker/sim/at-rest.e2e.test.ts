@@ -32,13 +32,13 @@ describe('a cluster at rest', () => {
     expect((await runSchedule({schedule: {...ahead, settings}, testCases: TEST_CASES})).violations).toEqual([])
   })
 
-  it('sim: a broker that appends a repeated batch again is seen (L8)', async () => {
+  it('sim: a broker that appends a repeated batch again is seen (leader-elected)', async () => {
     const plant = plantOf('K12')
     if (!plant) throw new Error('no K12')
     const testCases = [testCaseNamed('batches are repeated')]
     const {violations} = await runSchedule({schedule, testCases, parts: planted(plant)})
     expect(violations.map(v => `${v.check} ${v.text}`)).toEqual([
-      'L8 at rest: batches are repeated: the first one again: "at 4" instead of "at 0"',
+      'leader-elected at rest: batches are repeated: the first one again: "at 4" instead of "at 0"',
     ])
   }, 120_000)
 

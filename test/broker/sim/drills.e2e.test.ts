@@ -37,23 +37,27 @@ describe('drills', () => {
 
   it('sim: a broker that reads its newest entries from the disk is seen', async () => {
     const parts = {...defaultBrokerParts, group: {...defaultBrokerParts.group, tailBytesMax: () => 1}}
-    expect(await wrongIn(CHEAP_WRITES, {}, parts)).toEqual([expect.stringMatching(/^S3 reads of n\d for the newest/)])
+    expect(await wrongIn(CHEAP_WRITES, {}, parts)).toEqual([
+      expect.stringMatching(/^within-budgets reads of n\d for the newest/),
+    ])
   })
 
   it('sim: a leader that waits for each answer is seen', async () => {
     const wrong = await wrongIn(SLOW_FOLLOWERS, {core: {maxInflightMessages: 1}})
-    expect(wrong).toEqual([expect.stringMatching(/^S3 entries held back from n\d: 2; the budget is 0/)])
+    expect(wrong).toEqual([expect.stringMatching(/^within-budgets entries held back from n\d: 2; the budget is 0/)])
   })
 
   it('sim: appends that are too large are seen', async () => {
     const wrong = await wrongIn(CATCH_UP, {core: {maxSizePerMessage: 4 * 1024 * 1024}})
-    expect(wrong).toEqual([expect.stringMatching(/^S3 bytes in an append to n\d: \d+; the budget is 1048576/)])
+    expect(wrong).toEqual([
+      expect.stringMatching(/^within-budgets bytes in an append to n\d: \d+; the budget is 1048576/),
+    ])
   })
 
   it.each([
     [50, []],
-    [500, [expect.stringMatching(/^S3 ms until it happens: \d+; the budget is 100$/)]],
-    [Infinity, ['L8 not within 5100 ms: it happens']],
+    [500, [expect.stringMatching(/^within-budgets ms until it happens: \d+; the budget is 100$/)]],
+    [Infinity, ['leader-elected not within 5100 ms: it happens']],
   ])('sim: late is inefficient, and only never is a liveness failure (%d ms)', async (afterMs, expected) => {
     const play: Drill['play'] = on => {
       const atMs = on.nowMs + afterMs
@@ -64,6 +68,6 @@ describe('drills', () => {
 
   it('sim: nodes that wait five times as long for a leader are seen', async () => {
     const wrong = await wrongIn(DEAD_LEADER, {settings: {timing: 'calm'}})
-    expect(wrong).toEqual([expect.stringMatching(/^L8 not within \d+ ms: the election timeout is 150 ms/)])
+    expect(wrong).toEqual([expect.stringMatching(/^leader-elected not within \d+ ms: the election timeout is 150 ms/)])
   })
 })

@@ -67,21 +67,25 @@ describe('a full pass', () => {
     expect(findings(host(nodes, [1, 1, 2]))).toEqual([])
   })
 
-  it('D7: what was committed is synced on a majority no more', () => {
+  it('acknowledged-on-quorum: what was committed is synced on a majority no more', () => {
     const nodes = [{terms: [1, 1]}, {terms: [1, 1], synced: 1}, {terms: [1]}]
-    expect(findings(host(nodes, [1, 1]))).toEqual([expect.stringMatching(/^D7 entry 2 of orders\/0.*synced on 1 of 3/)])
+    expect(findings(host(nodes, [1, 1]))).toEqual([
+      expect.stringMatching(/^acknowledged-on-quorum entry 2 of orders\/0.*synced on 1 of 3/),
+    ])
   })
 
-  it('D7: of a topic that is deleted nothing has to be kept', () => {
+  it('acknowledged-on-quorum: of a topic that is deleted nothing has to be kept', () => {
     const h = {...host([{terms: [1, 1]}, {terms: [1]}, {terms: []}], [1, 1]), isDeleted: () => true}
     expect(findings(h)).toEqual([])
   })
 
-  it('L6: the same entry behind others', () => {
-    expect(findings(host([{terms: [1, 1, 3]}, {terms: [1, 2, 3]}]))).toEqual([expect.stringMatching(/^L6 n1 and n2/)])
+  it('logs-match: the same entry behind others', () => {
+    expect(findings(host([{terms: [1, 1, 3]}, {terms: [1, 2, 3]}]))).toEqual([
+      expect.stringMatching(/^logs-match n1 and n2/),
+    ])
   })
 
-  it('L4: another state at the same applied index', () => {
-    expect(findings(host([{hash: 'b'}]))).toEqual([expect.stringMatching(/^L4 n1.1 and n1.1/)])
+  it('same-state: another state at the same applied index', () => {
+    expect(findings(host([{hash: 'b'}]))).toEqual([expect.stringMatching(/^same-state n1.1 and n1.1/)])
   })
 })

@@ -12,14 +12,16 @@ async function found(plant: string, seeds: number, text: RegExp): Promise<string
 
 describe('what is seen before any harm comes of it', () => {
   it('sim: a group that is opened while what it has read is not synced', async () => {
-    expect(await found('recovery-without-sync', 5, /has opened .*; the content of .*\.log is not synced/)).toBe('S1')
+    expect(await found('recovery-without-sync', 5, /has opened .*; the content of .*\.log is not synced/)).toBe(
+      'synced-before-use',
+    )
   }, 120_000)
 
   it('sim: a group that is opened while the name of its folder is not synced', async () => {
-    expect(await found('directory-not-synced', 5, /has opened .*; the name .* is not synced/)).toBe('S1')
+    expect(await found('directory-not-synced', 5, /has opened .*; the name .* is not synced/)).toBe('synced-before-use')
   }, 120_000)
 
   it('sim: a lease that lasts into the time of the next leader', async () => {
-    expect(await found('lease-by-wall-clock', 10, /would serve reads of .* under its lease/)).toBe('H10')
+    expect(await found('lease-by-wall-clock', 10, /would serve reads of .* under its lease/)).toBe('real-time-order')
   }, 120_000)
 })

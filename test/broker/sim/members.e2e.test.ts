@@ -28,12 +28,19 @@ function changes(): Schedule {
 }
 
 describe('members that change', () => {
-  it('sim: a leader that half of its members elected is seen (L7q), whoever else leads', async () => {
+  it('sim: a leader that half of its members elected is seen (elected-by-majority), whoever else leads', async () => {
     const plant = plantOf('R12')
     const schedule = generate({seed: 1, scenario: scenarioNamed('halves'), forMs: 4_000})
     const parts = plant ? {parts: planted(plant)} : {}
-    const {violations} = await runSchedule({schedule, ...parts, stopAt: v => v.check === 'L7q', eventsMax: 100_000})
-    expect(violations.find(v => v.check === 'L7q')?.text).toMatch(/in term \d+ by the votes of \d \d of 1 2 3 4$/)
+    const {violations} = await runSchedule({
+      schedule,
+      ...parts,
+      stopAt: v => v.check === 'elected-by-majority',
+      eventsMax: 100_000,
+    })
+    expect(violations.find(v => v.check === 'elected-by-majority')?.text).toMatch(
+      /in term \d+ by the votes of \d \d of 1 2 3 4$/,
+    )
     expect((await runSchedule({schedule})).violations).toEqual([])
   }, 60_000)
 
@@ -48,9 +55,9 @@ describe('members that change', () => {
     expect((await runSchedule({schedule: savedSchedule('membership-change')})).violations).toEqual([])
   })
 
-  it('sim: a leader that is taken out and leads on is seen (L7)', async () => {
+  it('sim: a leader that is taken out and leads on is seen (same-members)', async () => {
     const plant = plantOf('M05')
     const {violations} = await runSchedule({schedule: changes(), ...(plant ? {parts: planted(plant)} : {})})
-    expect(violations.map(v => v.check)).toEqual(['L7'])
+    expect(violations.map(v => v.check)).toEqual(['same-members'])
   }, 60_000)
 })

@@ -46,7 +46,7 @@ it('a run of which one event never ends fails, and the next one gets another wor
   const {pool, run} = timedPool('spin()')
   const [spins, next] = await Promise.all([run(1), run(2)])
   await pool.close()
-  expect(spins.violations).toMatchObject([{check: 'P5', event: 8}])
+  expect(spins.violations).toMatchObject([{check: 'no-unexpected-exit', event: 8}])
   expect([spins.seed, spins.schedule.format]).toEqual([1, 'chronik-schedule-1'])
   expect(next.violations).toEqual([])
 })

@@ -31,48 +31,49 @@ describe('regressions', () => {
 /** Failures that were not shrunk. `scene` runs at the end, and `control` names a harmless change to the broker. */
 const FULL_LENGTH: ReadonlyArray<{title: string; schedule: string; scene?: FinalCase; control?: string}> = [
   {
-    title: 'a node that died while it deleted a topic does not lead its first term again (L1)',
+    title: 'a node that died while it deleted a topic does not lead its first term again (one-leader-per-term)',
     schedule: 'crash-during-topic-deletion',
   },
   {
-    title: 'writes at rest are not called late where each of them would begin a new segment (L8)',
+    title: 'writes at rest are not called late where each of them would begin a new segment (leader-elected)',
     schedule: 'segment-per-write',
     scene: testCaseNamed('a leader is killed'),
   },
   {
-    title: 'the first leader of a topic that changed while a stalled disk made its log is not accused (L7q)',
+    title:
+      'the first leader of a topic that changed while a stalled disk made its log is not accused (elected-by-majority)',
     schedule: 'topic-changed-during-disk-stall',
     scene: CLEAN_STOPS,
   },
   {
-    title: 'a node that starts from its sidecars after a compaction hides no committed record (H12)',
+    title: 'a node that starts from its sidecars after a compaction hides no committed record (newest-value-stays)',
     schedule: 'restart-after-compaction',
     scene: MOVES,
   },
   {
-    title: 'two nodes are not measured while they find out that they share no group any more (S3)',
+    title: 'two nodes are not measured while they find out that they share no group any more (within-budgets)',
     schedule: 'nodes-without-common-group',
   },
   {
-    title: 'a cluster is not at rest while a coordinator waits to send a lost marker again (L8)',
+    title: 'a cluster is not at rest while a coordinator waits to send a lost marker again (leader-elected)',
     schedule: 'lost-transaction-marker',
   },
   {
-    title: 'a cluster is not at rest until a transaction that its producer left open has timed out (L8)',
+    title: 'a cluster is not at rest until a transaction that its producer left open has timed out (leader-elected)',
     schedule: 'abandoned-transaction',
     scene: METADATA_SNAPSHOTS,
   },
   {
-    title: 'a drill does not begin while a slow disk still creates a replica of its topic (S3)',
+    title: 'a drill does not begin while a slow disk still creates a replica of its topic (within-budgets)',
     schedule: 'replica-created-on-slow-disk',
     scene: LONG_REST,
   },
   {
-    title: 'a node with old metadata does not acknowledge a move to where the partition used to be (L9)',
+    title: 'a node with old metadata does not acknowledge a move to where the partition used to be (same-topics)',
     schedule: 'reassignment-with-stale-metadata',
   },
   {
-    title: 'an observer that is removed before it hears of that gives up the partitions that it leads (L8)',
+    title: 'an observer that is removed before it hears of that gives up the partitions that it leads (leader-elected)',
     schedule: 'removed-observer-leads',
     scene: GROUP_COMMIT,
   },

@@ -69,8 +69,10 @@ describe('compacted logs', () => {
       },
     })
     expect(installed).toContain('n3.2')
-    // Nobody asked for what retention took: it counts as lost here (H1) or, with nothing behind it read, as never seen
-    // (H2); nothing else is wrong.
-    expect(violations.map(v => v.check).filter(c => c !== 'H1' && c !== 'H2')).toEqual(['D7'])
+    // Nobody asked for what retention took: it counts as lost here (`no-lost-write`) or, with nothing behind it read, as never seen
+    // (`all-read-back`); nothing else is wrong.
+    expect(violations.map(v => v.check).filter(c => c !== 'no-lost-write' && c !== 'all-read-back')).toEqual([
+      'acknowledged-on-quorum',
+    ])
   })
 })

@@ -22,13 +22,13 @@ describe('nodes that starve', () => {
     expect(committed.length).toBeGreaterThan(5)
   }, 60_000)
 
-  it('sim: a coordinator that gave up loading its groups is seen in the end (L8): they cannot be joined', async () => {
+  it('sim: a coordinator that gave up loading its groups is seen in the end (leader-elected): they cannot be joined', async () => {
     const plant = plantOf('K36')
     if (!plant) throw new Error('no K36')
     const file = new URL('./regressions/groups-never-loaded.json', import.meta.url)
     const schedule = JSON.parse(readFileSync(file, 'utf8')) as Schedule
     const {violations} = await runSchedule({schedule, parts: planted(plant)})
-    expect(violations.map(v => v.check)).toEqual(['L8'])
+    expect(violations.map(v => v.check)).toEqual(['leader-elected'])
     expect(violations[0].text).toMatch(/cannot be joined .* r \(COORDINATOR_LOAD_IN_PROGRESS\)$/)
   }, 60_000)
 

@@ -40,7 +40,7 @@ const place = (state: ProgressView['state'], match: number, next: number): Progr
   paused: false,
 })
 
-describe('the steps of a replica (S2)', () => {
+describe('the steps of a replica (follows-protocol)', () => {
   it('a later term is joined, unless a candidate names it', () => {
     expect(wrongTerm(message(MsgApp, {term: 3}), 2, 3)).toBeUndefined()
     expect(wrongTerm(message(MsgApp, {term: 3}), 2, 2)).toBe('stays in term 2 after a message of term 3')

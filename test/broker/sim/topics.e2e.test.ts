@@ -86,7 +86,7 @@ describe('topics that are deleted and made again', () => {
       {do: 'send', value: 'b', offset: 3},
     ])
     expect([history, gone]).toEqual([[], []])
-    expect(found).toEqual([expect.stringMatching(/^D7 b was acknowledged at again-0\/0 offset 3/)])
+    expect(found).toEqual([expect.stringMatching(/^acknowledged-on-quorum b was acknowledged at again-0\/0 offset 3/)])
   })
 
   it('history: a record of the one before is read in the next one', () => {
@@ -95,13 +95,15 @@ describe('topics that are deleted and made again', () => {
       {offset: 1, value: 'a'},
     ]
     expect(said({a: [OLD], b: [NEW]}, [{do: 'read', records}]).found).toEqual([
-      expect.stringMatching(/^H3 c1 reads a at again-0@2{16}\/0 offset 1/),
+      expect.stringMatching(/^one-record-per-offset c1 reads a at again-0@2{16}\/0 offset 1/),
     ])
   })
 
   it('history: an answer for a topic that no node knew any more when it was asked for', () => {
     const late = {do: 'send', value: 'a', invokedAtMs: 60, endedAtMs: 70} as const
-    expect(said({a: [OLD]}, [late]).found).toEqual([expect.stringMatching(/^H10 c1 gets a response for again-0@1{16}/)])
+    expect(said({a: [OLD]}, [late]).found).toEqual([
+      expect.stringMatching(/^real-time-order c1 gets a response for again-0@1{16}/),
+    ])
     expect(said({a: [OLD]}, [{...late, invokedAtMs: 40}]).found).toEqual([])
   })
 })

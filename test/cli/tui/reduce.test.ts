@@ -17,7 +17,7 @@ function verdict(
 ): NumberedVerdict {
   return {
     number,
-    check: 'D8',
+    check: 'hard-state-recovered',
     title: `check ${number}`,
     result,
     nodes: [],

@@ -28,7 +28,7 @@ it.each(['network', 'power-loss'])('passes %s', {timeout: 5 * MINUTES}, async su
 it('fails network with serializable reads', {timeout: 5 * MINUTES}, async () => {
   const report = await home.typed(`verify network ${ENGINE} --set consistency=serializable --json`, {exitCode: 1})
   const checks = (JSON.parse(report) as Report).steps.flatMap(step => step.checks)
-  expect(checks).toContainEqual(expect.objectContaining({check: 'W-kv', result: 'fail'}))
+  expect(checks).toContainEqual(expect.objectContaining({check: 'workload-kv', result: 'fail'}))
 })
 
 it('reads the same state after a kill, and each loss of an older directory', {timeout: 2 * MINUTES}, async () => {

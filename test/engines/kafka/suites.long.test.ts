@@ -64,7 +64,12 @@ describe('real Apache Kafka', {timeout: 1_200_000}, () => {
     const run = await chronik('verify', lab, '--engine', 'kafka', '--out', out)
     expect(run.code).toBe(1)
     const failed = verdictsOf(report(out)).filter(v => v.result === 'fail')
-    expect(failed.map(v => v.check)).toEqual(['D8', 'D8', 'D8e', 'D9'])
+    expect(failed.map(v => v.check)).toEqual([
+      'hard-state-recovered',
+      'hard-state-recovered',
+      'entries-recovered',
+      'persisted-state-kept',
+    ])
     const [vote, back, cut, lost] = failed.map(v => v.lines.map(l => l.text).join('\n'))
     expect(vote).toMatch(/can vote a second time in term \d+: the earlier votes/)
     expect(back).toMatch(/can vote a second time in term \d+: the earlier votes/)
@@ -111,7 +116,7 @@ describe('real Apache Kafka', {timeout: 1_200_000}, () => {
     const all = verdictsOf(report(out))
     expect(all.filter(v => v.result === 'fail')).toEqual([])
     expect(new Set(all.flatMap(v => (v.lacks === 'per-node-state' ? v.check : [])))).toEqual(
-      new Set(['L2', 'L2v', 'L3']),
+      new Set(['term-monotonic', 'vote-kept', 'commit-monotonic']),
     )
     await home.ok('cluster', 'purge', '-c', 'seen', '--yes')
     await home.ok('cluster', 'purge', '-c', 'far', '--yes')

@@ -14,12 +14,12 @@ testRelease(`NATS ${release}`, {
     {
       // After that, Raft guarantees nothing. A poll can miss the reset to term 0, but the server logs it.
       name: 'nats-falling-term',
-      exploreKeys: ['fails-term-never-falls', 'fails-one-leader-a-term'],
+      exploreKeys: ['fails-term-monotonic', 'fails-one-leader-per-term'],
       explains: (_, {failures, logs}) =>
-        failures.some(({check}) => check === 'L2') || logs.includes('Resetting WAL state'),
+        failures.some(({check}) => check === 'term-monotonic') || logs.includes('Resetting WAL state'),
     },
-    {name: 'nats-cleared-vote', exploreKeys: ['fails-vote-kept'], explains: ({check}) => check === 'L2v'},
-    {name: 'nats-lost-retry', explains: ({check}) => check === 'W-retries'},
+    {name: 'nats-cleared-vote', exploreKeys: ['fails-vote-kept'], explains: ({check}) => check === 'vote-kept'},
+    {name: 'nats-lost-retry', explains: ({check}) => check === 'workload-retries'},
     {
       // Each search meets other ones, such as a cleared vote or a deleted consumer that returns. Some sites must pass.
       name: 'bugs of recovery',

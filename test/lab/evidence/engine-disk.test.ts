@@ -23,19 +23,24 @@ it.each([
   [{term: 3, vote: 1}, {term: 3, vote: 2}, 'fail'],
   [{term: 3, vote: 0}, {term: 2, vote: 0}, 'fail'],
   [undefined, {term: 3, vote: 1}, 'unknown'],
-])('D8: disk %j, first polled state %j: %s', (onDisk, firstObserved, expected) => {
+])('hard-state-recovered: disk %j, first polled state %j: %s', (onDisk, firstObserved, expected) => {
   const readings = [reading(2, {groups: [group({recovery: undefined, firstObserved})]})]
-  expect(result('D8', {disks: [disk(2, {groups: [read(onDisk)]})], starts: [start(2)], readings})).toBe(expected)
+  expect(
+    result('hard-state-recovered', {disks: [disk(2, {groups: [read(onDisk)]})], starts: [start(2)], readings}),
+  ).toBe(expected)
 })
 
 it.each([
   [{term: 4, vote: 2, commit: 9}, 'pass'],
   [{term: 3, vote: 2, commit: 9}, 'fail'],
   [{term: 2, vote: 1, commit: 9}, 'fail'],
-])('D5 and D9: term 3 vote 1, then %j: %s', (later, expected) => {
+])('one-vote-per-term and persisted-state-kept: term 3 vote 1, then %j: %s', (later, expected) => {
   const first = {term: 3, vote: 1, commit: 7}
   const disks = [disk(2, {groups: [read(first)]}), disk(2, {groups: [read(later, first)]})]
-  expect([result('D5', {disks: disks.slice(1)}), result('D9', {disks})]).toEqual([expected, expected])
+  expect([result('one-vote-per-term', {disks: disks.slice(1)}), result('persisted-state-kept', {disks})]).toEqual([
+    expected,
+    expected,
+  ])
 })
 
 it('checks the votes of a partition that is a Raft group', () => {
@@ -47,5 +52,5 @@ it('checks the votes of a partition that is a Raft group', () => {
   const groups = ownReadings(logs(2), ownReadings(logs(1)))
   expect(groups.map(g => g.group)).toEqual([METADATA, 't/0'])
   const of = {...about, engine: nats.contract, lacks: nats.contract.lacks}
-  expect(runCheck(CHECKS.get('D5')!, evidence({disks: [disk(2, {groups})]}), of, '').result).toBe('fail')
+  expect(runCheck(CHECKS.get('one-vote-per-term')!, evidence({disks: [disk(2, {groups})]}), of, '').result).toBe('fail')
 })

@@ -39,7 +39,7 @@ describe('the evidence of a kill', () => {
     expect(book.evidence.faults).toMatchObject([{landed: true, atMs: 1_000, landedAtMs: 3_100}])
     const {operations} = new Book().sent('a', 0, {invokedAtMs: 2_000, endedAtMs: 2_010})
     const judged = (invokedAtMs: number): string | undefined => {
-      const check = CHECKS.get('H1m')
+      const check = CHECKS.get('nothing-without-quorum')
       const history = operations.map(o => ({...o, invokedAtMs, endedAtMs: invokedAtMs + 10}))
       return check && runCheck(check, {...book.evidence, history}, about, '').result
     }
@@ -68,7 +68,7 @@ describe('the evidence of a node that ends itself', () => {
   it('its disk was ordered to fail: ending is what it has to do, and only that', () => {
     const book = new EvidenceBook(() => 0)
     const judged = (): string | undefined => {
-      const check = CHECKS.get('P5')
+      const check = CHECKS.get('no-unexpected-exit')
       return check && runCheck(check, book.evidence, about, '').result
     }
     book.beforeAction({do: 'disk', who: {nodes: [1]}, trouble: {eio: {on: 'sync', times: 1}}})

@@ -53,10 +53,14 @@ const report = (checks: Array<Pick<Verdict, 'check' | 'result' | 'seen'>>): Repo
 
 describe('stored evidence', () => {
   it('what was written is read back, but the history, which has its own file', () => {
-    new EvidenceWriter(dir, {evidence: all, judged: [judged('1.1', 'H1', 9)], clock: [[0, 1_700_000_000_000]]}).add()
+    new EvidenceWriter(dir, {
+      evidence: all,
+      judged: [judged('1.1', 'no-lost-write', 9)],
+      clock: [[0, 1_700_000_000_000]],
+    }).add()
     const read = readEvidence(dir)
     expect(read?.evidence).toEqual({...all, history: []})
-    expect(read?.judged).toEqual([judged('1.1', 'H1', 9)])
+    expect(read?.judged).toEqual([judged('1.1', 'no-lost-write', 9)])
     expect(read?.clock).toEqual([[0, 1_700_000_000_000]])
   })
 
@@ -96,24 +100,32 @@ describe('stored evidence', () => {
 
   it('a verdict is judged again on what was there at its time, and on no more', () => {
     const stored = {evidence: all, judged: [], clock: []}
-    const early = asJudged(stored, {...judged('1.1', 'H1', 3.5), to: {...countsOfKinds(all), disks: 1}})
+    const early = asJudged(stored, {...judged('1.1', 'no-lost-write', 3.5), to: {...countsOfKinds(all), disks: 1}})
     expect(early.disks).toHaveLength(1)
     // At 3.5 ms the second send is under way: it began at 3, and its answer of 4 is not there yet.
     expect(early.history.map(o => o.result)).toEqual(['ok', 'open'])
     expect(early.history[1].offset).toBeUndefined()
     expect(early.starts[0].caughtUpAtMs).toBeUndefined()
-    expect(asJudged(stored, judged('1.1', 'H1', 99))).toEqual({...all, runFaults: all.faults, runStarts: all.starts})
+    expect(asJudged(stored, judged('1.1', 'no-lost-write', 99))).toEqual({
+      ...all,
+      runFaults: all.faults,
+      runStarts: all.starts,
+    })
     // Stored in whole microseconds, the last answer may seem to come after the check that followed it.
     const lastMs = Math.max(...all.history.map(o => o.endedAtMs ?? 0))
-    expect(asJudged(stored, judged('1.1', 'H1', lastMs - 0.0004)).history).toEqual(all.history)
+    expect(asJudged(stored, judged('1.1', 'no-lost-write', lastMs - 0.0004)).history).toEqual(all.history)
   })
 
   it('the same evidence gives the same verdict; a changed history another, and it says so', () => {
-    const check = CHECKS.get('H1')
-    if (!check) throw new Error('no H1')
+    const check = CHECKS.get('no-lost-write')
+    if (!check) throw new Error('no no-lost-write')
     const was = runCheck(check, all, about, '')
-    const stored = {evidence: all, judged: [judged('1.1', 'H1', 99)], clock: []}
-    const r = report([was, {check: 'E', result: 'pass', seen: 'a'}, {check: 'L1', result: 'pass', seen: 'x'}])
+    const stored = {evidence: all, judged: [judged('1.1', 'no-lost-write', 99)], clock: []}
+    const r = report([
+      was,
+      {check: 'lab-assertion', result: 'pass', seen: 'a'},
+      {check: 'one-leader-per-term', result: 'pass', seen: 'x'},
+    ])
     expect(recheck(r, stored).map(x => [x.same, x.now?.result, x.why])).toEqual([
       [true, 'pass', undefined],
       [true, undefined, 'asserted by the lab'],

@@ -40,7 +40,7 @@ export default lab(
       rmSync(await file(n.id, QUORUM_STATE))
       await n.start()
       await cluster.seen(n.caughtUp, within)
-      await check('D8', 'D8e')
+      await check('hard-state-recovered', 'entries-recovered')
     })
 
     await step('quorum-state is set back to the one of an epoch before', async () => {
@@ -62,7 +62,7 @@ export default lab(
       writeFileSync(await file(n.id, QUORUM_STATE), before.get(n.id) ?? '')
       await n.start()
       await cluster.seen(n.caughtUp, within)
-      await check('D8')
+      await check('hard-state-recovered')
     })
 
     await step('a committed batch of one node is flipped: cut, and fetched again', async () => {
@@ -77,7 +77,7 @@ export default lab(
       await n.disk()
       await n.start()
       await cluster.seen(n.caughtUp, within)
-      await check('D8e', 'D9')
+      await check('entries-recovered', 'persisted-state-kept')
     })
 
     await step('the same batch of all nodes is flipped: committed metadata is lost', async () => {
@@ -89,7 +89,7 @@ export default lab(
       await cluster.seen(s => s.readings.some(r => r.live?.groups[0]?.serving), within)
       await cluster.kill({role: 'all'})
       await cluster.disks()
-      await check('D9')
+      await check('persisted-state-kept')
     })
   },
 )

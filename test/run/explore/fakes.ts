@@ -5,7 +5,7 @@ import {symptomsOf} from '../../../src/run/explore/symptoms.ts'
 import type {TestCase} from '../../../src/run/explore/test-case.ts'
 
 export const WHO = {name: 'test', pid: 1}
-export const LOST: Partial<NumberedVerdict> = {check: 'H1', loss: {permitted: false, summary: 'LOST 3 of 9'}}
+export const LOST: Partial<NumberedVerdict> = {check: 'no-lost-write', loss: {permitted: false, summary: 'LOST 3 of 9'}}
 
 /** A report with these checks, which fail unless they say otherwise. */
 export function reportWith(checks: ReadonlyArray<Partial<NumberedVerdict>>, withheldMs = 0): Report {

@@ -81,7 +81,9 @@ describe('runs with rapid faults', () => {
 describe('search', () => {
   it('groups equal failures, shrinks the first, keeps two runs and overwrites no file', async () => {
     writeFileSync(join(outDir, 'lost-records.ts'), 'mine')
-    const runner = new FakeRunner(testCase => reportWith(pauses(testCase) > 0 ? [{check: 'H3'}, LOST] : []))
+    const runner = new FakeRunner(testCase =>
+      reportWith(pauses(testCase) > 0 ? [{check: 'one-record-per-offset'}, LOST] : []),
+    )
     const {coverage, conclusion, findings} = await searched(runner, {jobs: {min: 3, max: 3}})
     expect(conclusion.exitCode).toBe(1)
     expect(coverage.runs.failed).toBeGreaterThan(1)
@@ -114,7 +116,7 @@ describe('search', () => {
   })
 
   it('does not shrink one finding into another', async () => {
-    const runner = new FakeRunner(testCase => reportWith([pauses(testCase) > 1 ? LOST : {check: 'P5'}]))
+    const runner = new FakeRunner(testCase => reportWith([pauses(testCase) > 1 ? LOST : {check: 'no-unexpected-exit'}]))
     const {findings} = await searched(runner)
     expect(Object.fromEntries(findings.map(({summary}) => [summary.key, summary.faults]))).toEqual({
       'lost-records': 2,
@@ -142,28 +144,30 @@ describe('search', () => {
     {timeouts: 1, keys: [], exitCode: 0},
     {timeouts: 2, keys: ['no-recovery'], exitCode: 1},
   ])('a timeout is a finding only if it recurs: $timeouts in a row', async ({exitCode, keys, timeouts}) => {
-    const search = await searched(new FakeRunner((_, run) => reportWith(run <= timeouts ? [{check: 'E'}] : [])))
+    const search = await searched(
+      new FakeRunner((_, run) => reportWith(run <= timeouts ? [{check: 'lab-assertion'}] : [])),
+    )
     expect([search.findings.map(f => f.summary.key), search.conclusion.exitCode]).toEqual([keys, exitCode])
   })
 
   it('a busy machine excuses a timeout, but not a loss', () => {
     const keys = (withheldMs: number): string[] =>
-      symptomsOf(reportWith([{check: 'H14'}, LOST], withheldMs)).map(s => s.key)
+      symptomsOf(reportWith([{check: 'no-transaction-hangs'}, LOST], withheldMs)).map(s => s.key)
     expect(keys(0)).toEqual(['lost-records', 'fails-no-transaction-hangs'])
     expect(keys(600)).toEqual(['lost-records'])
   })
 
   it('a timeout whose repeat is inconclusive is no pass', async () => {
-    const reports = [reportWith([{check: 'E'}]), {...reportWith([]), result: 'unknown' as const}]
+    const reports = [reportWith([{check: 'lab-assertion'}]), {...reportWith([]), result: 'unknown' as const}]
     expect((await searched(new FakeRunner(() => reports.shift() ?? reportWith([])))).conclusion.exitCode).toBe(3)
   })
 
   it('inconclusive runs are no pass, and only one is kept', async () => {
-    const runner = new FakeRunner(() => reportWith([{check: 'H2', result: 'unknown'}]))
+    const runner = new FakeRunner(() => reportWith([{check: 'all-read-back', result: 'unknown'}]))
     expect([(await searched(runner)).conclusion.exitCode, runner.kept]).toEqual([3, 1])
   })
 
-  const UNKNOWN = reportWith([{check: 'H2', result: 'unknown'}])
+  const UNKNOWN = reportWith([{check: 'all-read-back', result: 'unknown'}])
 
   it.each([
     {unknowns: 2, exitCode: 0, runs: {total: 30, passed: 30, repeated: 1, inconclusive: 0}},
@@ -220,10 +224,12 @@ describe('search', () => {
 
   it('a frequent failure hides no other kind, and is shrunk after the search', async () => {
     const runner = new FakeRunner((_, run) =>
-      reportWith(run === 3 || run === 4 ? [{check: 'L2'}, {check: 'E'}] : [{check: 'L2'}]),
+      reportWith(
+        run === 3 || run === 4 ? [{check: 'term-monotonic'}, {check: 'lab-assertion'}] : [{check: 'term-monotonic'}],
+      ),
     )
     const {findings} = await searched(runner, {runsMax: 3})
-    expect(findings.map(f => f.summary.key)).toEqual(['fails-term-never-falls', 'no-recovery'])
+    expect(findings.map(f => f.summary.key)).toEqual(['fails-term-monotonic', 'no-recovery'])
   })
 
   it('continues without power loss if the program cannot be tracked, and says so once', async () => {
@@ -244,7 +250,7 @@ describe('search', () => {
   })
 
   it('--fail-fast ends the other runs after their current incident', async () => {
-    const fake = new FakeRunner((_, run) => reportWith(run === 1 ? [{check: 'P5'}] : []))
+    const fake = new FakeRunner((_, run) => reportWith(run === 1 ? [{check: 'no-unexpected-exit'}] : []))
     const run: Runner['run'] = async (testCase, seed, keep, finish) => {
       if (finish && fake.ran.length > 0) await once(finish, 'abort')
       return fake.run(testCase, seed, keep)
@@ -269,7 +275,7 @@ describe('search', () => {
 describe('workloads of a search', () => {
   const UNREDUCED = {shrinkMs: 0, replays: 0}
   const failed = (workload: string, ...kinds: string[]): Partial<NumberedVerdict> => ({
-    check: `W-${workload}`,
+    check: `workload-${workload}`,
     anomalies: kinds.map(kind => ({kind, text: kind})),
   })
   const RETURNED = failed('removal', 'returned')
@@ -281,7 +287,7 @@ describe('workloads of a search', () => {
       more: ['fails-removal-over-a-limit'],
     },
     {title: 'another workload', runs: [[RETURNED, failed('retries', 'lost')]], more: ['fails-retries-lost']},
-    {title: 'an unconfirmed timeout', runs: [[RETURNED, {check: 'E'}]], more: []},
+    {title: 'an unconfirmed timeout', runs: [[RETURNED, {check: 'lab-assertion'}]], more: []},
   ])('findings beside a failed workload: $title', async ({more, runs}) => {
     const {findings} = await searched(new FakeRunner((_, run) => reportWith(runs[run - 1] ?? [])), UNREDUCED)
     expect(findings.map(f => f.summary.key)).toEqual(['fails-removal-returned', ...more])

@@ -48,12 +48,12 @@ async function search(mode: string): Promise<{code: number | null; failed: strin
 describe.runIf(process.platform === 'linux')('a panic during the trace', {timeout: 300_000}, () => {
   it('fails the run, although the second trace and all its crash states pass', {tags: 'long'}, async () => {
     plantPanic('once')
-    expect(await search('correct')).toEqual({code: 1, failed: ['P5'], openTraces: []})
+    expect(await search('correct')).toEqual({code: 1, failed: ['no-unexpected-exit'], openTraces: []})
   })
 
   it('is reported once if it recurs, and the search finds the other bug before it', {tags: 'long'}, async () => {
     plantPanic('always')
-    const expected = {code: 1, failed: ['P5', 'rewritten-in-place'], openTraces: ['main']}
+    const expected = {code: 1, failed: ['no-unexpected-exit', 'rewritten-in-place'], openTraces: ['main']}
     expect(await search('manifest-in-place')).toEqual(expected)
   })
 })

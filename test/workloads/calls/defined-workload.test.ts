@@ -69,7 +69,10 @@ it('a paced generator keeps its client after a rejection, and shares it with no 
 
 describe('the verdict', () => {
   it('passes a correct broker, and fails one that loses', async () => {
-    expect((await runWorkload(counter, store(), few)).verdict).toMatchObject({check: 'W-counter', result: 'pass'})
+    expect((await runWorkload(counter, store(), few)).verdict).toMatchObject({
+      check: 'workload-counter',
+      result: 'pass',
+    })
     expect((await runWorkload(counter, store({get: async () => 1}), few)).verdict.result).toBe('fail')
   })
 

@@ -32,7 +32,7 @@ export interface Drill extends Pick<TestCase, 'name' | 'configs' | 'withinMs'> {
   play(on: DrillContext): Promise<void>
 }
 
-/** Reports behaviour that is correct, but takes more time or work than it should (check S3). */
+/** Reports behaviour that is correct, but takes more time or work than it should (check `within-budgets`). */
 export type OverBudget = (text: string) => void
 
 /** Wraps the drill as a conformance test case for this cluster. */

@@ -15,7 +15,7 @@ import {
   wrongTerm,
 } from './steps.ts'
 
-/** A Raft core whose steps are checked against the protocol (S2). Its behaviour is unchanged. */
+/** A Raft core whose steps are checked against the protocol (`follows-protocol`). Its behaviour is unchanged. */
 export class CheckedMember extends Member {
   /** Undefined during the event in which the group is opened. */
   group: Group | undefined

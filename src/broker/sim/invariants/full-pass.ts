@@ -27,7 +27,7 @@ export function fullPass(host: FullPassHost): void {
   for (const machine of host.machines) if (!host.bad.isWiped(machine)) states(host, machine)
   for (const [group, truth] of host.truths) {
     const short = host.isDeleted(group) ? undefined : notHeld(host, group, truth, 1)
-    if (short) host.fail('D7', short)
+    if (short) host.fail('acknowledged-on-quorum', short)
     matching(host, group)
   }
 }
@@ -44,14 +44,14 @@ function states(host: FullPassHost, machine: Machine): void {
     const mirror = mirrors.get(machine.id)?.groups.get(is)
     if (mirror && group.raft.term < mirror.hardState.term)
       host.fail(
-        'L2',
+        'term-monotonic',
         `${incarnation?.name} ${group.name} is in term ${group.raft.term}; the synced term is ${mirror.hardState.term}`,
       )
     const known = truths.get(is)?.states.get(group.applied)
     const hash = group.machine.stateHash()
     if (group.applied > 0 && known && known.hash !== hash)
       host.fail(
-        'L4',
+        'same-state',
         `${incarnation?.name} and ${known.by} have different states of ${group.name} at applied index ${group.applied}`,
       )
   }
@@ -100,7 +100,7 @@ function matching(host: FullPassHost, group: GroupIdentity): void {
         const equal = a.log.term(at) === b.log.term(at)
         if (same && !equal) {
           host.fail(
-            'L6',
+            'logs-match',
             `n${a.id} and n${b.id} have the same entry of ${group} at ${at + 1}, but different entries at ${at}`,
           )
           return

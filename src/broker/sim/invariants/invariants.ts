@@ -36,7 +36,7 @@ export class Invariants {
   member(options: RaftOptions): RawNode {
     const machine = this.#known.machines[options.id - 1]
     const name = machine.incarnation?.name
-    return new CheckedMember(options, text => this.#known.fail('S2', `${name} ${text}`))
+    return new CheckedMember(options, text => this.#known.fail('follows-protocol', `${name} ${text}`))
   }
 
   /** Checks everything that a node writes to a peer, before it can arrive. Each write has complete frames. */
@@ -47,7 +47,11 @@ export class Invariants {
   /** Checks each call of a node to its disk, before it begins. */
   calls(incarnation: Incarnation, operation: DiskOperation<unknown>): void {
     const wrong = outOfOrder(incarnation, operation)
-    if (wrong) this.#known.fail('S1', `${incarnation.name} begins to ${operation.call} ${operation.path}; ${wrong}`)
+    if (wrong)
+      this.#known.fail(
+        'synced-before-use',
+        `${incarnation.name} begins to ${operation.call} ${operation.path}; ${wrong}`,
+      )
   }
 
   /** A node says that it has rebuilt the log of this group. */
@@ -55,7 +59,7 @@ export class Invariants {
     const replica = incarnation.view?.group(group)
     if (replica && requestOutlivesRebuild(incarnation.machine.disk, folderOfLog(replica)))
       this.#known.fail(
-        'S1',
+        'synced-before-use',
         `${incarnation.name} votes in ${group} again before the removal of its rebuild marker is synced`,
       )
   }

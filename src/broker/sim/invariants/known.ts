@@ -91,7 +91,10 @@ export class Known {
     const given = votes.get(key)
     if (given === undefined) votes.set(key, candidate)
     else if (given !== candidate)
-      this.fail('D5', `n${voter} votes in ${group}, term ${term}, for ${given} and for ${candidate} (${where})`)
+      this.fail(
+        'one-vote-per-term',
+        `n${voter} votes in ${group}, term ${term}, for ${given} and for ${candidate} (${where})`,
+      )
   }
 
   /** The logs of these groups were moved aside, but what the node had promised to others in them still holds. */

@@ -34,7 +34,7 @@ export class Leases {
     const latest = this.#latest.get(is)
     if (latest && group.term < latest.term && group.serving)
       this.#known.fail(
-        'H10',
+        'real-time-order',
         `${incarnation.name} would serve reads of ${group.name} under its lease from term ${group.term}; ${latest.name} leads term ${latest.term}`,
       )
   }

@@ -45,16 +45,16 @@ export class OnDisk {
     const known = entries.get(key)
     if (!known) entries.set(key, {crc, before})
     else if (known.crc !== crc)
-      this.#known.fail('L6', `n${machine.id} writes a different entry ${index} of term ${term} of ${group}`)
+      this.#known.fail('logs-match', `n${machine.id} writes a different entry ${index} of term ${term} of ${group}`)
     else if (known.before !== undefined && before !== undefined && known.before !== before)
       this.#known.fail(
-        'L6',
+        'logs-match',
         `n${machine.id} writes entry ${index} of term ${term} of ${group} after one of term ${before}, others have it after term ${known.before}`,
       )
     const is = committed[index]
     if (is !== undefined && is !== term && this.#appliedBy(machine, group) >= index)
       this.#known.fail(
-        'L3',
+        'commit-monotonic',
         `n${machine.id} overwrites entry ${index} of ${group}, committed in term ${is}, by term ${term}`,
       )
   }
@@ -68,7 +68,11 @@ export class OnDisk {
     this.#known.count('overwrote entries')
     if (this.#known.isDeleted(group)) return
     const short = notHeld({mirrors: this.#known.mirrors, bad: this.#known.bad}, group, this.#known.truth(group), from)
-    if (short) this.#known.fail('D7', `n${machine.id} overwrites its log of ${group} from entry ${from} on: ${short}`)
+    if (short)
+      this.#known.fail(
+        'acknowledged-on-quorum',
+        `n${machine.id} overwrites its log of ${group} from entry ${from} on: ${short}`,
+      )
   }
 
   /**
@@ -84,14 +88,14 @@ export class OnDisk {
     for (let at = here.applied + 1; at < index; at++)
       if (configurations.isChange(at, written.term(at)))
         this.#known.fail(
-          'L7',
+          'same-members',
           `n${machine.id} leads ${group} and begins change ${index}; change ${at} is not applied yet`,
         )
     let first = index
     while (first > written.base + 1 && written.term(first - 1) === term) first--
     if (here.raft.commit < first - 1)
       this.#known.fail(
-        'L7',
+        'same-members',
         `n${machine.id} leads ${group} and begins change ${index}; entries before its term ${term} (up to ${first - 1}) are committed only up to ${here.raft.commit}`,
       )
   }
@@ -107,7 +111,7 @@ export class OnDisk {
       if (!to) this.#known.writtenTo.set(text, new Set([key]))
       else if (!to.has(key)) {
         this.#known.fail(
-          'H4',
+          'no-duplicate',
           `n${machine.id} writes ${text} to the log of ${key}; it was sent once, and is in that of ${[...to]}`,
         )
         to.add(key)
@@ -121,28 +125,28 @@ export class OnDisk {
     for (const state of states) {
       if (state.term < promised)
         this.#known.fail(
-          'L2',
+          'term-monotonic',
           `n${machine.id} ${group}: the synced term is ${state.term}, but it had responded to another node in term ${promised}`,
         )
       if (state.term < before.term)
         this.#known.fail(
-          'L2',
+          'term-monotonic',
           `n${machine.id} ${group}: the synced term decreases from ${before.term} to ${state.term}`,
         )
       else if (state.term === before.term && before.vote !== 0 && state.vote !== before.vote)
         this.#known.fail(
-          'D5',
+          'one-vote-per-term',
           `n${machine.id} ${group}: in term ${state.term} the synced vote changes from ${before.vote} to ${state.vote}`,
         )
       if (state.commit < before.commit)
         this.#known.fail(
-          'L3',
+          'commit-monotonic',
           `n${machine.id} ${group}: the synced commit decreases from ${before.commit} to ${state.commit}`,
         )
       if (state.vote !== 0) this.#known.vote(machine, group, state.term, state.vote, 'synced')
       else if (this.#known.truth(group).asked.has(`${machine.id}.${machine.incarnations} ${state.term}`))
         this.#known.fail(
-          'D5',
+          'one-vote-per-term',
           `n${machine.id} campaigns in ${group} in term ${state.term}, and stores no vote for itself`,
         )
       before = state

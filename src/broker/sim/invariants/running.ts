@@ -70,7 +70,10 @@ export class Running {
     if (this.#known.bad.isWiped(incarnation.machine)) {
       for (const {name, raft} of view.groups())
         if (raft.role === 'leader')
-          this.#known.fail('L5', `${incarnation.name} leads ${name}; its disk was replaced by an empty one`)
+          this.#known.fail(
+            'leader-has-committed',
+            `${incarnation.name} leads ${name}; its disk was replaced by an empty one`,
+          )
       return
     }
     const all = this.#seenIn(incarnation)
@@ -124,13 +127,16 @@ export class Running {
     const {term, role, commit} = raft
     if (term !== seen.term) {
       if (term < seen.term)
-        this.#known.fail('L2', `${incarnation.name} ${group.name}: the term decreases from ${seen.term} to ${term}`)
+        this.#known.fail(
+          'term-monotonic',
+          `${incarnation.name} ${group.name}: the term decreases from ${seen.term} to ${term}`,
+        )
       seen.term = term
     }
     if (commit !== seen.commit) {
       if (commit < seen.commit)
         this.#known.fail(
-          'L3',
+          'commit-monotonic',
           `${incarnation.name} ${group.name}: the commit index decreases from ${seen.commit} to ${commit}`,
         )
       else if (role === 'leader' && seen.role === 'leader') this.#ledCommit(incarnation, group)
@@ -145,7 +151,10 @@ export class Running {
       this.became(incarnation, role, group.name)
       if (role === 'leader') this.#leads(incarnation, group, seen)
       else if (role !== 'follower' && group.state().rebuilding)
-        this.#known.fail('S2', `${incarnation.name} campaigns in ${group.name}, whose log it is rebuilding`)
+        this.#known.fail(
+          'follows-protocol',
+          `${incarnation.name} campaigns in ${group.name}, whose log it is rebuilding`,
+        )
       seen.role = role
     }
     if (applied !== seen.applied) {
@@ -155,7 +164,7 @@ export class Running {
     }
     if (seen.newLeader) this.#complete(incarnation, group, seen)
     const undone = group.asleep && !group.queued ? leftUndone(group) : undefined
-    if (undone) this.#known.fail('L8', `${incarnation.name} ${group.name} is quiescent ${undone}`)
+    if (undone) this.#known.fail('leader-elected', `${incarnation.name} ${group.name} is quiescent ${undone}`)
   }
 
   #seenIn(incarnation: Incarnation): Seen[] {
@@ -183,16 +192,17 @@ export class Running {
     this.#known.truth(is).configurations.born(group.configuration)
     if (mirror && term < mirror.hardState.term)
       this.#known.fail(
-        'L2',
+        'term-monotonic',
         `${incarnation.name} ${group.name} starts in term ${term}; the synced term was ${mirror.hardState.term}`,
       )
     if (mirror && commit < mirror.hardState.commit)
       this.#known.fail(
-        'L3',
+        'commit-monotonic',
         `${incarnation.name} ${group.name} starts with commit ${commit}; the synced commit was ${mirror.hardState.commit}`,
       )
     const lacks = notDurable(incarnation.machine.disk, group)
-    if (lacks) this.#known.fail('S1', `${incarnation.name} has opened ${group.name}; ${lacks} is not synced`)
+    if (lacks)
+      this.#known.fail('synced-before-use', `${incarnation.name} has opened ${group.name}; ${lacks} is not synced`)
     // A node that leads from its first moment on counts as a new leader.
     return {
       group,
@@ -213,7 +223,10 @@ export class Running {
     const {term} = group.raft
     const other = leaders.get(term)
     if (other !== undefined && other !== incarnation.name)
-      this.#known.fail('L1', `${other} and ${incarnation.name} both lead ${group.name} in term ${term}`)
+      this.#known.fail(
+        'one-leader-per-term',
+        `${other} and ${incarnation.name} both lead ${group.name} in term ${term}`,
+      )
     leaders.set(term, incarnation.name)
     seen.newLeader = true
     this.#elected(incarnation, group, seen.is)
@@ -229,13 +242,14 @@ export class Running {
         if (votes.get(`${voter}.${disk} ${term}`) === machine.id) return true
       return false
     }
-    // Every log of the group begins with this vote, also one that is not there yet: another vote of that term is D5.
+    // Every log of the group begins with this vote, also one that is not there yet: another vote of that term is
+    // `one-vote-per-term`.
     if (term === 1 && this.#firstLeaderOf(incarnation, group) === machine.id)
       for (const voter of group.voters)
         this.#known.vote(this.#known.machines[voter - 1], is, term, machine.id, 'as it begins')
     if (!decides(group.configuration, has))
       this.#known.fail(
-        'L7q',
+        'elected-by-majority',
         `${name} leads ${group.name} in term ${term} by the votes of ${group.voters.filter(has).join(' ')} of ${formatMembers(group.configuration)}`,
       )
   }
@@ -260,7 +274,7 @@ export class Running {
       // was committed before its term.
       if (is === undefined || committedBy[at] >= group.raft.term || written.term(at) === is) continue
       this.#known.fail(
-        'L5',
+        'leader-has-committed',
         `${incarnation.name} leads ${group.name} in term ${group.raft.term}; its entry ${at} has term ${written.term(at) ?? 'none'}, but the committed entry has term ${is}`,
       )
       return
@@ -273,14 +287,17 @@ export class Running {
     const {applied} = group
     if (applied < seen.applied)
       this.#known.fail(
-        'L3',
+        'commit-monotonic',
         `${incarnation.name} ${group.name}: the applied index decreases from ${seen.applied} to ${applied}`,
       )
     for (let at = seen.applied + 1; at <= applied; at++) {
       const term = mirror?.synced.term(at) ?? mirror?.written.term(at)
       if (term === undefined) {
         if (at > (mirror?.written.base ?? 0))
-          this.#known.fail('D7', `${incarnation.name} applies entry ${at} of ${group.name}, which is not on its disk`)
+          this.#known.fail(
+            'acknowledged-on-quorum',
+            `${incarnation.name} applies entry ${at} of ${group.name}, which is not on its disk`,
+          )
         continue
       }
       const is = truth.committed[at]
@@ -291,7 +308,7 @@ export class Running {
         truth.configurations.committed(at, term)
       } else if (is !== term)
         this.#known.fail(
-          'L3',
+          'commit-monotonic',
           `${incarnation.name} applies entry ${at} of ${group.name} with term ${term}; the committed entry has term ${is}`,
         )
     }
@@ -304,7 +321,7 @@ export class Running {
     if (!known) truth.states.set(applied, {hash, by: incarnation.name})
     else if (known.hash !== hash)
       this.#known.fail(
-        'L4',
+        'same-state',
         `${incarnation.name} and ${known.by} have different states of ${group.name} at applied index ${applied}`,
       )
   }
@@ -325,7 +342,7 @@ export class Running {
     const is = this.#known.mirrors.get(incarnation.machine.id)?.groups.get(identityOf(group))?.written.term(commit)
     if (is !== undefined && is !== term)
       this.#known.fail(
-        'L5',
+        'leader-has-committed',
         `${incarnation.name} leads ${group.name} in term ${term} and commits entry ${commit} of term ${is}`,
       )
   }
@@ -345,7 +362,7 @@ export class Running {
     if (deciding.some(state => decides(state, has))) return
     const holders = group.voters.filter(has).length
     this.#known.fail(
-      'D7',
+      'acknowledged-on-quorum',
       `${incarnation.name} applies entry ${at} of ${group.name}, term ${term}: it is synced on ${holders} of ${group.voters.length} nodes`,
     )
   }
@@ -359,7 +376,7 @@ export class Running {
     const is = configurations.at(applied)
     if (is && !sameMembers(is, configuration))
       this.#known.fail(
-        'L7',
+        'same-members',
         `${incarnation.name} ${name}: the members at applied index ${applied} are ${formatMembers(configuration)}; the log specifies ${formatMembers(is)}`,
       )
     if (seen.configuration !== configuration) {
@@ -368,13 +385,13 @@ export class Running {
       const {confState} = raft.status()
       if (is && !configurations.isFrom(applied, confState))
         this.#known.fail(
-          'L7',
+          'same-members',
           `${incarnation.name} ${name}: the Raft core uses ${formatMembers(confState)} at applied index ${applied}; the log specifies ${formatMembers(is)}`,
         )
     }
     if (raft.role === 'leader' && !voters.includes(incarnation.machine.id))
       this.#known.fail(
-        'L7',
+        'same-members',
         `${incarnation.name} leads ${name} in term ${raft.term}; its voters are ${formatMembers(configuration)}`,
       )
   }
@@ -391,7 +408,7 @@ export class Running {
       const fell = other.epoch <= epoch ? other.offset > offset : other.offset < offset
       if (fell)
         this.#known.fail(
-          'L3',
+          'commit-monotonic',
           `${incarnation.name} shows high watermark ${offset} of ${name} in epoch ${epoch}; ${other.by} had shown ${other.offset} in epoch ${other.epoch}`,
         )
     }

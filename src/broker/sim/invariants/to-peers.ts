@@ -56,13 +56,13 @@ export class ToPeers {
       const synced = mirror?.hardState.term ?? 0
       if (synced < m.term)
         this.#known.fail(
-          'S1',
+          'synced-before-use',
           `n${machine.id} asks for votes in ${group} in term ${m.term}; the synced HardState is of term ${synced}`,
         )
       return
     }
     if (!mirror) {
-      this.#known.fail('S1', `n${machine.id} responds in ${group}, for which it has persisted nothing`)
+      this.#known.fail('synced-before-use', `n${machine.id} responds in ${group}, for which it has persisted nothing`)
       return
     }
     const promises = m.type === MessageType.MsgAppResp ? m.index > 0 : true
@@ -72,7 +72,10 @@ export class ToPeers {
       // The message was written before the topic's deletion, and sent afterwards.
       this.#known.isDeleted(group)
     if (promises && !m.reject && !listed)
-      this.#known.fail('S1', `n${machine.id} votes or acknowledges in ${group}, which its groups.log does not list yet`)
+      this.#known.fail(
+        'synced-before-use',
+        `n${machine.id} votes or acknowledges in ${group}, which its groups.log does not list yet`,
+      )
     const {hardState, synced} = mirror
     if (m.type === MessageType.MsgVoteResp) {
       if (m.reject) return
@@ -80,7 +83,7 @@ export class ToPeers {
       this.#promises(machine, group, m.term)
       if (hardState.term < m.term || (hardState.term === m.term && hardState.vote !== m.to))
         this.#known.fail(
-          'S1',
+          'synced-before-use',
           `n${machine.id} grants its vote in ${group}, term ${m.term}, to n${m.to}; the synced state is term ${hardState.term} and vote ${hardState.vote}`,
         )
       return
@@ -90,7 +93,7 @@ export class ToPeers {
     if (this.#known.bad.any) this.#withinRebuildRequest(machine, group, m)
     if (hardState.term < m.term)
       this.#known.fail(
-        'S1',
+        'synced-before-use',
         `n${machine.id} acknowledges in ${group} in term ${m.term}; the synced HardState is of term ${hardState.term}`,
       )
     // A later leader may have replaced these entries, also by fewer, in the batch that was to hold them. That is as if
@@ -99,13 +102,13 @@ export class ToPeers {
     if (hardState.term > m.term && synced.term(synced.last) !== m.term) return
     if (synced.last < m.index)
       this.#known.fail(
-        'S1',
+        'synced-before-use',
         `n${machine.id} acknowledges entry ${m.index} of ${group}; the log is synced only up to ${synced.last}`,
       )
     const [ours, theirs] = [synced.term(m.index), this.#ledLog(m.to, group, m.term)?.term(m.index)]
     if (ours !== undefined && theirs !== undefined && ours !== theirs)
       this.#known.fail(
-        'S1',
+        'synced-before-use',
         `n${machine.id} acknowledges entry ${m.index} of ${group} with term ${theirs}; the synced entry has term ${ours}`,
       )
   }
@@ -116,7 +119,10 @@ export class ToPeers {
     const request = replica && machine.disk.file(`${folderOfLog(replica)}/${REBUILD_FILE}`)
     const until = request && /"until":\s*(\d+)/.exec(fromUtf8(request.content()))?.[1]
     if (until !== undefined && index > Number(until))
-      this.#known.fail('S1', `n${machine.id} acknowledges entry ${index} of ${group}, which it rebuilds up to ${until}`)
+      this.#known.fail(
+        'synced-before-use',
+        `n${machine.id} acknowledges entry ${index} of ${group}, which it rebuilds up to ${until}`,
+      )
   }
 
   /**

@@ -3,7 +3,7 @@ import {Configurations} from './configurations.ts'
 
 /** An invariant of the whole cluster that does not hold. */
 export interface Violation {
-  /** The id in docs/checks.md; `S1`: nothing may be promised before it is synced. */
+  /** The name of a check in docs/checks.md. */
   check: string
   text: string
   /** How many events came before it, and simulated time, µs. */

@@ -16,7 +16,7 @@ import {detailLines} from '../../../report/tty.ts'
 import {type Rechecked, recheck} from '../../../run/recheck.ts'
 import {findRun, type RunEntry} from '../../../run/runs.ts'
 import type {AnyWorkload} from '../../../workloads/calls/definition.ts'
-import {checkIdOf} from '../../../workloads/calls/workload-check.ts'
+import {checkNameOf} from '../../../workloads/calls/workload-check.ts'
 import {BaseCommand} from '../../base.ts'
 import {withInvocation} from '../../invocation.ts'
 import {tildePath} from '../../status-table.ts'
@@ -80,7 +80,7 @@ export function judgeAgain(
       `${tildePath(run.dir)} has no ${run.report ? 'evidence' : 'report'}: the run was aborted and cannot be rechecked.`,
     )
   const checks = recheck(run.report, stored, own)
-  const absent = own.find(({name}) => !checks.some(({was}) => was.check === checkIdOf(name)))
+  const absent = own.find(({name}) => !checks.some(({was}) => was.check === checkNameOf(name)))
   if (absent) throw new UsageError(`${run.id} has not checked a workload named ${absent.name}.`, 'chronik report ls')
   const verdicts = checks.map(r => r.now ?? r.was)
   const endedEarly = run.report.interrupted || run.report.error !== undefined

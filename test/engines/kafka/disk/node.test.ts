@@ -4,7 +4,7 @@ import {join, resolve} from 'node:path'
 import {afterEach, beforeEach, describe, expect, it} from 'vitest'
 import {utf8} from '../../../../src/base/bytes.ts'
 import {nodeFiles} from '../../../../src/base/io/node/read-only-files.ts'
-import {framesSound} from '../../../../src/checks/definitions/disk.ts'
+import {recordsValid} from '../../../../src/checks/definitions/disk.ts'
 import {logsMatch} from '../../../../src/checks/definitions/logs.ts'
 import {emptyEvidence} from '../../../../src/checks/evidence.ts'
 import {readNode, readNodeAndRecords} from '../../../../src/engines/node-logs.ts'
@@ -110,7 +110,7 @@ describe('zeros in the middle of a log of Kafka', () => {
     const others = Array.from({length: 1_000}, (_, partition) => `other ${partition} 0\n`).join('')
     writeFileSync(join(dir, 'data/recovery-point-offset-checkpoint'), `0\n1001\n${others}holed 0 ${recoveryPoint}\n`)
     const disks = [disk(1, {groups: readNode(nodeFiles, dir)})]
-    expect(framesSound.judge(evidence({disks}), {...about, losesUnsynced}).result).toBe(result)
+    expect(recordsValid.judge(evidence({disks}), {...about, losesUnsynced}).result).toBe(result)
   })
 })
 

@@ -53,21 +53,23 @@ describe("Kafka's topic replicas", () => {
     ['has an uncommitted tail of another epoch', 'a1 b1 x1', 2, 'pass'],
     ['holds that tail for committed', 'a1 b1 x1', 3, 'fail'],
     ['was compacted', 'a1 - c2', 3, 'pass'],
-  ])('L6, when a follower %s', (_, log, highWatermark, expected) => {
-    expect(result('L6', replica(1, 'a1 b1 c2', {highWatermark: 3}), replica(2, log, {highWatermark}))).toBe(expected)
+  ])('logs-match, when a follower %s', (_, log, highWatermark, expected) => {
+    expect(result('logs-match', replica(1, 'a1 b1 c2', {highWatermark: 3}), replica(2, log, {highWatermark}))).toBe(
+      expected,
+    )
   })
 
   it.each([
     [2, 2, 'pass'],
     [2, 1, 'fail'],
-  ])('L6, for a difference at offset 1 of logs that start at %i and %i: %s', (one, other, expected) => {
-    expect(result('L6', replica(1, 'a1 b2 c3', {logStart: one}), replica(2, 'a1 x1 c3', {logStart: other}))).toBe(
-      expected,
-    )
+  ])('logs-match, for a difference at offset 1 of logs that start at %i and %i: %s', (one, other, expected) => {
+    expect(
+      result('logs-match', replica(1, 'a1 b2 c3', {logStart: one}), replica(2, 'a1 x1 c3', {logStart: other})),
+    ).toBe(expected)
   })
 
-  it('L6 does not compare two topics that had the same name', () => {
-    expect(result('L6', replica(1, 'a1'), replica(2, 'x1', {id: `B${'A'.repeat(21)}`}))).toBe('pass')
+  it('logs-match does not compare two topics that had the same name', () => {
+    expect(result('logs-match', replica(1, 'a1'), replica(2, 'x1', {id: `B${'A'.repeat(21)}`}))).toBe('pass')
   })
 
   it.each([
@@ -76,8 +78,8 @@ describe("Kafka's topic replicas", () => {
     ['lost a committed record', 'a1', 'fail'],
     ['has one of another epoch in its place', 'a1 b2', 'fail'],
     ['has other bytes in its place', 'a1 x1', 'fail'],
-  ])('D9, when a replica %s', (_, log, expected) => {
-    expect(result('D9', replica(1, 'a1 b1 c1', {highWatermark: 2}), replica(1, log))).toBe(expected)
+  ])('persisted-state-kept, when a replica %s', (_, log, expected) => {
+    expect(result('persisted-state-kept', replica(1, 'a1 b1 c1', {highWatermark: 2}), replica(1, log))).toBe(expected)
   })
 })
 

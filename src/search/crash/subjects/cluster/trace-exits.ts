@@ -2,7 +2,7 @@
 import {mkdirSync, writeFileSync} from 'node:fs'
 import {join} from 'node:path'
 import {runCheck} from '../../../../checks/check.ts'
-import {nobodyDiedAlone} from '../../../../checks/definitions/process.ts'
+import {noUnexpectedExit} from '../../../../checks/definitions/process.ts'
 import {type About, type ExitRecord, emptyEvidence} from '../../../../checks/evidence.ts'
 import type {SearchHost} from '../../search.ts'
 
@@ -35,7 +35,7 @@ export class TraceExits {
     mkdirSync(join(runDir, FOLDER), {recursive: true, mode: 0o700})
     writeFileSync(join(runDir, file), redact?.(output) ?? output, {mode: 0o600})
     const exits = [{...exit, log: `RUN/${file}`}]
-    const verdict = runCheck(nobodyDiedAlone, {...emptyEvidence(), exits}, about(), '')
+    const verdict = runCheck(noUnexpectedExit, {...emptyEvidence(), exits}, about(), '')
     const when = {label: 'when', text: `in the traced run of the script ${script}, without any crash`}
     judged(verdict.title, {...verdict, lines: [...verdict.lines, when]})
   }
