@@ -141,12 +141,6 @@ export function rerunCommand(request: RunRequest, {hasSeed = true} = {}): string
   return `chronik verify ${words.map(shellArgument).join(' ')}`
 }
 
-/** Up to version 0.6.0, `crash` stored `strict` although the user had not given it, and its command left it out. */
-export function withoutImpliedStrict(request: RunRequest, again: string): RunRequest {
-  const {strict, ...typed} = request
-  return strict && again === rerunCommand(typed) ? typed : request
-}
-
 /** Quotes an argument for a shell. Unlike in the first word of a command, NAME=VALUE needs no quotes. */
 export function shellArgument(word: string): string {
   // A command of several lines must stay on one, to be copied from a terminal.

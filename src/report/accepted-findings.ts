@@ -68,7 +68,7 @@ function wasTried(
   coverage: CrashCoverage | undefined,
   scope: AcceptedList['scope'],
 ): boolean {
-  if (!coverage || coverage.shard || !coverage.work?.every(({result}) => result !== 'open' && result !== 'fail'))
+  if (!coverage || coverage.shard || !coverage.work.every(({result}) => result !== 'open' && result !== 'fail'))
     return false
   if (entry.fileSystem !== scope.fileSystem) return false
   if (coverage.regression) return isOfTest(entry, coverage.regression)
@@ -76,7 +76,7 @@ function wasTried(
   const {call, file, fault, program} = entry
   const site = coverage.sites.find(one => one.call === call && one.file === file)
   if (site) return site.faults[fault] !== 'not tried'
-  // An entry of an earlier release does not say which program has it, or whether only optional work reaches it.
+  // An entry without a program may be of another one, or of a site that only optional work reaches.
   return program !== undefined || (coverage.skipped === undefined && coverage.sites.some(one => one.file === file))
 }
 

@@ -14,7 +14,7 @@ export function claimRows(report: Report): Array<[string, string]> {
   const tested = distinct(verdicts.filter(isDecided).map(({title}) => title))
   const untested = distinct(verdicts.map(({title}) => title)).filter(title => !tested.includes(title))
   const limits = (report.limits ?? []).map(({what}) => what)
-  const hasEndedEarly = report.interrupted || report.error !== undefined || (report.open ?? []).length > 0
+  const hasEndedEarly = report.interrupted || report.error !== undefined || report.open.length > 0
   const isWhole = untested.length === 0 && !hasEndedEarly && tested.length > 0
   const rows: Array<[string, string]> = [
     isWhole ? ['claim tested', report.proves] : ['tested', tested.join('; ')],

@@ -69,14 +69,14 @@ function endingOf({request, exitCode}: Report, verdict: NumberedVerdict): Ending
   return result === 'pass' ? 'passed' : result === 'fail' ? 'failure' : 'skipped'
 }
 
-function endingOfWork({result, exitCode, open = []}: Concluded): Ending {
+function endingOfWork({result, exitCode, open}: Concluded): Ending {
   if (result === 'pass' || (result === 'fail' && open.length === 0)) return 'passed'
   return result === 'fail' || exitCode === EXIT.ok || exitCode === EXIT.interrupted ? 'skipped' : 'error'
 }
 
 function workSuite(name: string, of: Concluded): string[] {
   const ending = endingOfWork(of)
-  const open = openLines(of.open ?? []).join('\n')
+  const open = openLines(of.open).join('\n')
   const message = open ? `open: ${open}` : 'the run ended early, or none of its checks applied'
   const element = ending === 'passed' ? '' : `<${ending} message="${attribute(message)}"/>`
   return [

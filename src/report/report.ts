@@ -27,12 +27,12 @@ export interface Report {
   /** With `unknown`: nothing failed, and `--for` or `--shard` accepts all that is open. */
   partial?: true
   exitCode: ExitCode
-  /** The number of items of required work. This field and the next two are absent up to version 0.4.0. */
-  required?: number
+  /** The number of items of required work. */
+  required: number
   /** The number of those that have a verdict. */
-  closed?: number
+  closed: number
   /** The others, each with its reason. With any, the result is not a pass. */
-  open?: OpenItem[]
+  open: OpenItem[]
   /** What the lab itself has left open, such as the steps for which its time did not suffice. `open` includes it. */
   leftOpen?: OpenItem[]
   /** The time that `verify all --for` gave to this run. */
@@ -45,7 +45,7 @@ export interface Report {
   promise?: PromiseName
   /** Each check is counted once. `warnings` and `accepted` are absent if there are none. */
   counts: {passed: number; failed: number; unknown: number; notApplicable: number; warnings?: number; accepted?: number}
-  /** The flags that say which program it has tested, as an accepted finding stores them. Absent up to 0.6.0. */
+  /** The flags that name the tested program, as an accepted finding stores them. Absent: no program is identified. */
   program?: string
   /** From `--accepted`. */
   acceptedFindings?: AcceptedReport
@@ -83,7 +83,7 @@ export interface Report {
   findings?: string[]
   /** Why the run ended before the lab did. */
   error?: {code: string; message: string; exitCode: number; next?: string}
-  /** What was asked for, without secrets. Absent for `verify from`, and in reports up to version 0.2.0. */
+  /** What was asked for, without secrets. Absent if no request describes the run, as for `verify from`. */
   request?: RunRequest
   /** The command that repeats it. */
   again: string
@@ -128,15 +128,12 @@ export interface SummaryReport {
   /** With `unknown`: nothing failed, and `--for` or `--shard` accepts all that is open. */
   partial?: true
   exitCode: ExitCode
-  /**
-   * The number of items of required work, in which a run is one item unless it is partial.
-   * This field and the next two are absent up to version 0.4.0.
-   */
-  required?: number
+  /** The number of items of required work, in which a run is one item unless it is partial. */
+  required: number
   /** The number of those that have a verdict. */
-  closed?: number
+  closed: number
   /** The others, each with its reason. With any, the result is not a pass. */
-  open?: OpenItem[]
+  open: OpenItem[]
   loss?: DataLoss
   runs: Array<{
     dir: string
@@ -165,7 +162,7 @@ export interface SummaryReport {
   coverage?: CrashCoverage
   /** Of merged shards that had `--accepted`. */
   acceptedFindings?: AcceptedReport
-  /** The distinct failures of all runs. Absent if there is none, and up to version 0.5.0. */
+  /** The distinct failures of all runs. Absent if there is none. */
   failures?: DistinctFailure[]
   /** Of `verify all --for`: what was reached in that time, and what was not. */
   reach?: ReachRow[]

@@ -1,5 +1,4 @@
 // The required work of one run, and its conclusion as reports store it.
-import type {CrashCoverage} from '../base/contracts/crash-search.ts'
 import type {WorkItem} from '../base/contracts/work.ts'
 import {type Circumstances, conclude} from '../checks/conclusion.ts'
 import {outcomeOf, type Verdict} from '../checks/verdict.ts'
@@ -53,28 +52,4 @@ export function circumstancesOf(verdicts: readonly Verdict[], run: Run): Circums
 
 export function concludeRun(verdicts: readonly Verdict[], run: Run): Concluded {
   return concluded(workOfRun(verdicts, run), circumstancesOf(verdicts, run))
-}
-
-/** Up to version 0.4.0, a search had no list, and passed with any part of its sites under `--for` or `--shard`. */
-export function workOfStoredRun(verdicts: readonly Verdict[], run: Run): WorkItem[] {
-  const {coverage} = run
-  const {hasTimeLimit, isShard} = circumstancesOf(verdicts, run)
-  const work = workOfRun(verdicts, run)
-  if (!coverage || coverage.work || !(hasTimeLimit || isShard)) return work
-  return [...work, ...workOfSites(coverage)]
-}
-
-/** Derives a list from the sites of a search that has none. It counts one crash state for each site. */
-export function workOfSites(coverage: CrashCoverage): WorkItem[] {
-  const {sites, covered, untraced = [], hasUntriedOperations, shard, missingShards = []} = coverage
-  const late = {result: 'open', reason: 'out of time'} as const
-  const items: WorkItem[] = [
-    {kind: 'state', name: 'covered sites', result: 'pass', count: covered},
-    {kind: 'state', name: 'sites that were not covered', ...late, count: sites.length - covered},
-    {kind: 'state', name: 'further operations', ...late, count: hasUntriedOperations ? 1 : 0},
-    ...untraced.map((name): WorkItem => ({kind: 'trace', name, ...late})),
-    {kind: 'run', name: 'other shards', result: 'open', reason: 'other shard', count: (shard?.count ?? 1) - 1},
-    {kind: 'run', name: 'shards without coverage', result: 'open', reason: 'no report', count: missingShards.length},
-  ]
-  return items.filter(({count = 1}) => count > 0)
 }

@@ -20,8 +20,8 @@ import {oneLine} from '../base/one-line.ts'
 import {savedText} from '../base/saved-text.ts'
 import {runsRoot} from '../cluster/supervisor/registry.ts'
 import {LOG_CAPTURES_FILE} from '../lab/evidence/log-captures/file.ts'
-import {withoutImpliedStrict} from '../lab/request.ts'
 import type {NumberedVerdict, StepReport} from '../lab/results.ts'
+import {migrateReport} from '../report/migration.ts'
 import type {Report, SummaryReport} from '../report/report.ts'
 
 const KEPT_PASSED = 20
@@ -233,14 +233,19 @@ export function readReport(dir: string): Report | undefined {
     const value = JSON.parse(savedText(readFileSync(join(dir, 'report.json')))) as Report
     // The summary of several runs has a report too, but no steps.
     if (value?.schema !== 1 || !Array.isArray(value.steps) || !value.steps.every(isStep)) return undefined
-    return value.request?.strict ? {...value, request: withoutImpliedStrict(value.request, value.again)} : value
+    return migrateReport(value)
   } catch {
     return undefined
   }
 }
 
+/** The part of a stored summary that is read again. Its format has never changed, so it needs no migration. */
+type StoredSummary = Pick<SummaryReport, 'result' | 'partial' | 'loss'> & {
+  runs: Array<Pick<SummaryReport['runs'][number], 'dir' | 'result'>>
+}
+
 /** The summary of several runs, if the folder holds one. */
-export function readSummary(dir: string): SummaryReport | undefined {
+export function readSummary(dir: string): StoredSummary | undefined {
   try {
     const value = JSON.parse(readFileSync(join(dir, 'report.json'), 'utf8')) as SummaryReport
     return value?.schema === 1 && Array.isArray(value.runs) && value.runs.length > 0 ? value : undefined

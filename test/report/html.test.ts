@@ -143,6 +143,9 @@ describe('report.html', () => {
     const page = htmlSummary({
       schema: 1,
       chronik: '0',
+      required: 1,
+      closed: 1,
+      open: [],
       result,
       exitCode,
       runs: [{dir: 'runs/1-recovery', suite, seed, result, exitCode, counts, tookMs}],

@@ -1,6 +1,5 @@
 import {describe, expect, it} from 'vitest'
 import {notApplicable} from '../../src/checks/verdict.ts'
-import {rerunCommand, withoutImpliedStrict} from '../../src/lab/request.ts'
 import {htmlReport, htmlSummary} from '../../src/report/html/page.ts'
 import {junitReport, junitSummary} from '../../src/report/junit.ts'
 import {markdownReport, markdownSummary} from '../../src/report/markdown.ts'
@@ -53,7 +52,7 @@ describe('a search that has left work open', () => {
   })
 
   it('lists the open work of its coverage if it has no verdict', () => {
-    const coverage = {...coverageOf(8, 82), work: partialSearch('after a failure').work}
+    const coverage = {...coverageOf(8, 82), work: partialSearch('after a failure').work ?? []}
     expect(searchReport([FINDING], {coverage})).toMatchObject({exitCode: 1, open: [{count: 212}]})
   })
 
@@ -99,12 +98,6 @@ describe('a run with a warning', () => {
   it('passes with --strict if that is an accepted finding', () => {
     expect(searchReport([RECOVERED, {...WARNING, accepted: 'known'}], strict).exitCode).toBe(0)
   })
-})
-
-it('only the --strict that `crash` of 0.6.0 has implied is taken out of a stored request', () => {
-  const request = {suite: 'crash-points', seed: '1', run: 'tsc --strict', check: 'true', strict: true}
-  expect(withoutImpliedStrict(request, "chronik crash --run 'tsc --strict' --check true").strict).toBeUndefined()
-  expect(withoutImpliedStrict(request, rerunCommand(request)).strict).toBe(true)
 })
 
 it('a run in which no check applies has a JUnit error', () => {

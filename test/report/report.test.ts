@@ -166,6 +166,9 @@ describe('Markdown', () => {
     const text = markdownSummary({
       schema: 1,
       chronik: '0.1.0',
+      required: 1,
+      closed: 1,
+      open: [],
       result: 'pass',
       exitCode: 0,
       runs: [{dir: 'runs/1-recovery', suite, seed, result: 'pass', exitCode: 0, counts, tookMs}],

@@ -1,6 +1,7 @@
 import type {Verdict} from '../../src/checks/verdict.ts'
 import type {NumberedVerdict} from '../../src/lab/results.ts'
 import {countsOf, type Report} from '../../src/report/report.ts'
+import {concludeRun} from '../../src/report/run-work.ts'
 
 function verdict(
   number: string,
@@ -90,8 +91,10 @@ export function sample(kind: 'pass' | 'fail'): Report {
     proves: 'Nothing that was acknowledged is lost.',
     startedAt: '2026-01-31T12:40:58.000Z',
     tookMs: 3_600,
-    result: kind,
-    exitCode: failed ? 1 : 0,
+    ...concludeRun(
+      steps.flatMap(s => s.checks),
+      {},
+    ),
     counts: countsOf(steps.flatMap(s => s.checks)),
     interrupted: false,
     cluster: {scratch: true, name: 'scratch', nodes: 3, engine: 'embedded'},
@@ -115,6 +118,7 @@ export function sample(kind: 'pass' | 'fail'): Report {
       undecided: 6,
       readBack: 2_114,
     },
+    request: {suite: 'recovery', seed: '7f3a91', plant: failed ? 'guess-payload-kind' : undefined},
     again,
     stopped: 3,
   }

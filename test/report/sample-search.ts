@@ -39,6 +39,7 @@ export const FINDING: Judgement = {
     file: 'data.tmp',
     fileSystems: ['ext4', 'posix'],
     repeats: {tried: 3, failed: 3},
+    cells: [],
     dir: 'crash-states/1',
     node: 1,
     operations: OPERATIONS.map(([call, path, outcome], at) => ({
@@ -66,6 +67,7 @@ export function partialSearch(reason: OpenReason = 'out of time'): Judgement {
 export function coverageOf(covered: number, sites: number): CrashCoverage {
   return {
     states: 31,
+    work: [],
     covered,
     neededMs: 700_000,
     sites: Array.from({length: sites}, (_, at) => {
@@ -99,7 +101,7 @@ export function searchReport(
   const lines: HostLine[] = [
     {say: 'step', ...step},
     {say: 'search', coverage: coverageOf(0, 82), pending: []},
-    {say: 'search', coverage: o.coverage ?? {...coverageOf(8, 82), work: judgements.at(-1)?.work}, pending},
+    {say: 'search', coverage: o.coverage ?? {...coverageOf(8, 82), work: judgements.at(-1)?.work ?? []}, pending},
     ...checks.map((verdict): HostLine => ({say: 'verdict', step: 1, verdict})),
   ]
   if (o.killed !== 'in the step')

@@ -31,8 +31,16 @@ function put(path: string, text: string): void {
 
 const between = (page: string, from: string, to: string): string => page.split(from)[1].split(to)[0]
 const all = (page: string, pattern: RegExp): string[] => [...page.matchAll(pattern)].map(match => match[1])
+const BARE: CrashFinding = {
+  isPossibleOnExt4: true,
+  selector: {},
+  fileSystems: ['ext4'],
+  repeats: {tried: 1, failed: 1},
+  operations: [],
+  cells: [],
+}
 const pageWith = (crash: Partial<CrashFinding>): string =>
-  htmlReport(searchReport([{...FINDING, crash: {isPossibleOnExt4: true, selector: {}, ...crash}}]), dir)
+  htmlReport(searchReport([{...FINDING, crash: {...BARE, ...crash}}]), dir)
 
 describe('the page of a search', () => {
   it.each([FINDING, WARNING])('opens on the harm and one lane per file ($result)', finding => {
@@ -74,8 +82,7 @@ describe('the page of a search', () => {
     const coverage = coverageOf(1, 1)
     coverage.sites[0] = {call: 'rename', file: 'db', faults: {kill: 'failed', error: 'failed'}}
     const crash: CrashFinding = {
-      isPossibleOnExt4: true,
-      selector: {},
+      ...BARE,
       cells: [{call: 'rename', file: 'db', fault: 'kill'}],
     }
     const page = htmlReport(searchReport([{...FINDING, crash}], {coverage}), dir)

@@ -33,7 +33,7 @@ describe('the coverage of a search', () => {
 
   it('counts screened and cluster states separately', () => {
     const sites = [{call: 'write', file: 'log', faults: {kill: 'screened' as const}}]
-    const report = {...searchReport([RECOVERED]), coverage: {states: 31, screened: 900, covered: 1, sites}}
+    const report = {...searchReport([RECOVERED]), coverage: {states: 31, screened: 900, work: [], covered: 1, sites}}
     expect(reportSchema.parse(report).coverage).toEqual(report.coverage)
     for (const text of [...rendered(report), terminal(report, 80).slice(-2).join(' ')])
       expect(text).toMatch(/900 screened.* 31 cluster|931 crashes \(31 on/)

@@ -42,6 +42,9 @@ describe('one suite on several engines', () => {
       chronik: '0.1.0',
       result: 'fail' as const,
       exitCode: 1 as const,
+      required: 1,
+      closed: 1,
+      open: [],
       runs: [],
       engines: [sideBySide([sample('pass'), kafka()])],
     }

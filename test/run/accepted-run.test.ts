@@ -35,14 +35,14 @@ describe('an entry that a search has not met', () => {
     ['is intermittent', {intermittent: true}, 0],
     ['is of a search for XFS alone', {fileSystem: 'xfs', program: undefined}, 0],
     ['has a site that the fix has removed', {call: 'rename', file: 'gone'}, 1],
-    ['is of an earlier release, and of a file of this program', {program: undefined, call: 'rename'}, 1],
-    ['is of an earlier release, and of another file', {program: undefined, file: 'other'}, 0],
+    ['names no program, and is of a file of this program', {program: undefined, call: 'rename'}, 1],
+    ['names no program, and is of another file', {program: undefined, file: 'other'}, 0],
   ])('that %s', (_, change, exitCode) => {
     expect(ended({...ENTRY, ...change} as AcceptedFinding).exitCode).toBe(exitCode)
   })
 
   it('does not fail a partial search, a shard, or a search that has not tried its fault', () => {
-    const partial = ended(ENTRY, {...COVERAGE, work: partialSearch().work}, [partialSearch()])
+    const partial = ended(ENTRY, {...COVERAGE, work: partialSearch().work ?? []}, [partialSearch()])
     const shard = ended(ENTRY, {...COVERAGE, shard: {index: 1, count: 2}})
     const untried = ended(ENTRY, {
       ...COVERAGE,

@@ -78,12 +78,17 @@ describe('merging shards', () => {
       [1, 2].map(n => ({id: `${n}-crash-points`, shard: n})),
       flags,
     )
-    const sites = own.map(file => ({call: 'write', file, faults: {kill: index === 1 ? 'screened' : 'passed'}}))
+    const sites = own.map(file => ({call: 'write', file, faults: {kill: index === 1 ? 'screened' : 'passed'}}) as const)
     const leftToOthers = others.map(file => ({call: 'write', file}))
-    const coverage = {states: 2, screened: 5, covered: own.length, sites, shard, leftToOthers}
+    const work = [
+      ...own.map((name): WorkItem => ({kind: 'state', name, result: 'pass'})),
+      ...others.map((name): WorkItem => ({kind: 'state', name, result: 'open', reason: 'other shard'})),
+    ]
+    const coverage = {states: 2, screened: 5, work, covered: own.length, sites, shard, leftToOthers}
+    const report = searchReport([{...(others.length > 0 ? partialSearch() : RECOVERED), work}], {coverage, flags})
     const run = join(dir, 'runs', `${index}-crash-points`)
     mkdirSync(run, {recursive: true})
-    writeFileSync(join(run, 'report.json'), JSON.stringify({...sample('pass'), coverage}))
+    writeFileSync(join(run, 'report.json'), JSON.stringify(report))
     return dir
   }
 
@@ -112,16 +117,6 @@ describe('merging shards', () => {
     const shards = [shard(1, sample('pass'), flags), shard(2, searchReport([partialSearch()], {flags}), flags)]
     expect(mergeShards(shards, out, {allowsPartial})).toMatchObject({partial: true, exitCode, open: [{count: 212}]})
     expect(readFileSync(join(out, 'report.xml'), 'utf8')).toContain(allowsPartial ? '<skipped ' : '<error ')
-  })
-
-  it('is partial with a search of an earlier release that passed with a part of its sites', () => {
-    const flags = {for: '1m'}
-    const {open: _, ...earlier} = searchReport([RECOVERED], {flags})
-    expect(mergeShards([shard(1, sample('pass'), flags), shard(2, earlier, flags)], out)).toMatchObject({
-      partial: true,
-      exitCode: 3,
-      open: [{kind: 'state', count: 74}],
-    })
   })
 
   it('takes the shards of 0.6.0, whose partial runs exited 0, and whose warnings passed with --strict', () => {

@@ -58,7 +58,9 @@ describe('the closing table', () => {
 
   it('lists a pause as reached if the crash search has paused a leader', () => {
     const events = [{name: 'paused leader', isReached: true, states: 3, detail: ''}] as const
-    const report = searchReport([RECOVERED], {coverage: {states: 3, covered: 0, sites: [], events: [...events]}})
+    const report = searchReport([RECOVERED], {
+      coverage: {states: 3, covered: 0, work: [], sites: [], events: [...events]},
+    })
     expect(faultsOf(report, true)).toContain('pause')
     expect(faultsOf(reportOf('wal', [RECOVERED]), false)).toContain('pause')
   })
@@ -91,7 +93,7 @@ describe('the last line of several runs', () => {
   })
 
   it('names the damage that replication hides in one of several searches', () => {
-    const coverage = {states: 1, covered: 0, sites: []}
+    const coverage = {states: 1, covered: 0, work: [], sites: []}
     expect(lineOf({coverage}, {coverage: {...coverage, hiddenDamage: 1}})).toContain(HIDDEN_DAMAGE)
   })
 })

@@ -48,7 +48,16 @@ describe('run folders', () => {
       {...sample('pass'), dir: 'runs/1-raft'},
       {...sample('fail'), dir: 'runs/2-network'},
     ]
-    writeSummary(merged, {schema: 1, chronik: '0.0.0', result: 'fail', exitCode: 1, runs})
+    writeSummary(merged, {
+      schema: 1,
+      chronik: '0.0.0',
+      required: 1,
+      closed: 1,
+      open: [],
+      result: 'fail',
+      exitCode: 1,
+      runs,
+    })
     expect(() => findRun(merged, root)).toThrow(join(merged, 'runs/2-network'))
   })
 
@@ -87,7 +96,16 @@ describe('run folders', () => {
   it('what sums several runs up stays as long as one of them does', () => {
     const dir = makeRunDir('side-by-side', {root, atWallMs: AT + 3_600_000})
     const runs = [run(0, 'pass'), run(1, 'pass')].map(at => ({...sample('pass'), dir: `../${basename(at)}`}))
-    writeSummary(dir, {schema: 1, chronik: '0.0.0', result: 'pass', exitCode: 0, runs})
+    writeSummary(dir, {
+      schema: 1,
+      chronik: '0.0.0',
+      required: 1,
+      closed: 1,
+      open: [],
+      result: 'pass',
+      exitCode: 0,
+      runs,
+    })
     expect(listRuns(root)[0]).toMatchObject({dir, report: undefined})
     for (let i = 2; i < 21; i++) run(i, 'pass')
     prune(root)

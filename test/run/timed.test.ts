@@ -102,6 +102,7 @@ describe('the deadline of a suite', () => {
 describe('what was reached', () => {
   const coverage: CrashCoverage = {
     states: 9,
+    work: [],
     covered: 2,
     absent: ['a snapshot'],
     sites: [

@@ -23,7 +23,7 @@ export interface CrashSignature {
   workload?: string
   /** The kinds of anomaly that the check has reported. */
   anomalies?: string[]
-  /** The kinds of request whose data it loses, such as `delete`. An entry of an earlier release lacks it. */
+  /** The kinds of request whose data it loses, such as `delete`. An entry without it accepts all. */
   requests?: string[]
   /** The kinds of request that make the guilty operation. An entry without it accepts all. */
   during?: string[]
@@ -56,7 +56,10 @@ export type AcceptedFinding<Of extends Signature = Signature> = Of &
     reason: string
     /** For the reader only. */
     title?: string
-    /** The flags of the search that has found it. It applies only to searches with the same ones. */
+    /**
+     * The flags of the search that has found it. It applies only to searches with the same ones. Absent, as when the
+     * flags hold a secret: it applies to every program.
+     */
     program?: string
     /** A search does not meet it every time, so it does not expire. */
     intermittent?: true

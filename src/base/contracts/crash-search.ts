@@ -169,7 +169,7 @@ export interface EventCoverage {
   isReached: boolean
   /** What has confirmed it, or why it was not reached. */
   detail: string
-  /** Why it was not reached. Absent in the runs of earlier releases. */
+  /** Why it was not reached. Absent if it was. */
   reason?: OpenReason | 'not applicable'
   /** The crash states of its script that the cluster has checked. */
   states: number
@@ -183,14 +183,14 @@ export interface CrashCoverage {
   /** The states that were checked on the whole cluster, and those on the crashed node alone. */
   states: number
   screened?: number
-  /** The required work, and how each item has ended. Absent in the runs of earlier releases. */
-  work?: WorkItem[]
-  /** Which crash states were required. Absent in the runs of earlier releases. */
+  /** The required work, and how each item has ended. */
+  work: WorkItem[]
+  /** Which crash states were required. Absent: the search makes no claim about the whole program. */
   extent?: 'every state' | 'each kind of state'
   sensitivity?: Sensitivity
   /** What the verdict does not cover. */
   limits?: Limit[]
-  /** A state has counted if one of these allows it. Absent without power losses, and up to version 0.6.0. */
+  /** A state has counted if one of these allows it. Absent without power losses. */
   fileSystems?: FileSystemModel[]
   /** The number of warnings of a damaged node whose cluster recovers. */
   hiddenDamage?: number
@@ -278,7 +278,6 @@ export interface FailedCell {
   fault: CrashFault
 }
 
-/** The optional fields after `selector` are absent in the runs of earlier releases. */
 export interface CrashFinding {
   /** The class of the bug, and the site to blame. Absent: no cause was established. */
   cause?: string
@@ -287,11 +286,12 @@ export interface CrashFinding {
   isPossibleOnExt4: boolean
   /** Selects its crash states in `crashStates.check`. */
   selector: object
+  /** Absent: it was not classified. */
   harm?: Harm
   /** The models that allow its state. */
-  fileSystems?: FileSystemModel[]
+  fileSystems: FileSystemModel[]
   /** How often its state was tried, and how often it failed. */
-  repeats?: {tried: number; failed: number}
+  repeats: {tried: number; failed: number}
   /** Only a lone node shows it, and the cluster does not. */
   isRepaired?: true
   /** The program had acknowledged nothing yet. Such findings are listed last. */
@@ -302,12 +302,12 @@ export interface CrashFinding {
   dir?: string
   /** The node whose `operations` are listed, in the order of its trace. */
   node?: NodeId
-  operations?: OperationAtCrash[]
+  operations: OperationAtCrash[]
   /** Up to three frames for each operation. */
   code?: OperationCode[]
   files?: FileAtCrash[]
   /** The sites and faults whose failures it explains. */
-  cells?: FailedCell[]
+  cells: FailedCell[]
   /** For an adapter: the number of requests before the first crash, besides the first `open` and the reads. */
   requests?: number
 }

@@ -160,7 +160,7 @@ export default class Explore extends BaseCommand {
     const counts = `${totals(search)} in ${formatDuration(elapsedMs())}${runner.isInterrupted ? ' (interrupted)' : ''}`
     const limits = conclusion.result === 'fail' ? undefined : limitWords(search.limits)
     const line = oneLine([counts, settingWarningWords(search.warnings), limits].filter(Boolean).join('; '))
-    this.#print(conclusion.result === 'unknown' && conclusion.open?.length ? openWorkLine(conclusion, line) : line)
+    this.#print(conclusion.result === 'unknown' && conclusion.open.length > 0 ? openWorkLine(conclusion, line) : line)
     if (conclusion.result === 'fail' && findings.length === 0) this.#print(`FAIL: ${STRICT_WORDS}`)
     return conclusion.exitCode
   }

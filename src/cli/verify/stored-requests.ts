@@ -19,24 +19,15 @@ export interface SuiteCall {
  * How to repeat a run on a temporary cluster; undefined for any other run. A report may come from a bundle, so its
  * request is validated as flags are.
  */
-export async function storedCall(report: Report): Promise<SuiteCall | undefined> {
+export async function storedCall({request}: Report): Promise<SuiteCall | undefined> {
+  if (typeof request?.suite !== 'string') return undefined
+  const {suite, ...options} = request
   try {
-    const [suite, ...argv] = argumentsOf(report)
-    return typeof suite === 'string' ? {suite, flags: (await Parser.parse(argv, {flags: runFlags})).flags} : undefined
+    return {suite, flags: (await Parser.parse(optionArguments(options), {flags: runFlags})).flags}
   } catch {
-    // It has other flags: -c, --from, or those of verify app.
+    // It has other flags: -c, or those of verify app.
     return undefined
   }
-}
-
-function argumentsOf({request, again}: Report): string[] {
-  if (request) {
-    const {suite, ...options} = request
-    return [suite, ...optionArguments(options)]
-  }
-  // Up to version 0.2.0, reports have only the command.
-  const words = again.match(/(?:'[^']*'|\\'|[^\s'])+/g) ?? []
-  return words.slice(2).map(word => word.replace(/'([^']*)'|\\(')/g, '$1$2'))
 }
 
 /** The newest stored run of each suite and engine, where that did not pass. */

@@ -181,7 +181,7 @@ class TimedVerification {
     const stop = AbortSignal.any([this.#failure.signal, (isSearch ? this.#untraceable : this.#overtime).signal])
     const onEvent = (line: HostLine): void => {
       if (!isSearch || line.say !== 'search') return
-      this.#openInSearch = line.coverage.work?.filter(item => item.result === 'open')
+      this.#openInSearch = line.coverage.work.filter(item => item.result === 'open')
       this.#noteRequiredWork()
       this.#events.emit('search')
     }

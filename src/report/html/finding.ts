@@ -18,7 +18,7 @@ const LINKS = {
 /** The name comes from report.json, so it must not lead out of the run folder. */
 const RELATIVE_FOLDER = /^\w[\w.-]*(\/\w[\w.-]*)*$/
 
-export function findingPicture({node, operations = []}: CrashFinding, isOfCommand: boolean): string {
+export function findingPicture({node, operations}: CrashFinding, isOfCommand: boolean): string {
   return fileLanes(
     operations,
     `The file operations${node === undefined || isOfCommand ? '' : ` of n${node}`} around the crash, numbered as in the trace`,

@@ -100,7 +100,7 @@ function recordsOf({records, steps}: Report): string | undefined {
   return examples ? `<details><summary>${counts}</summary><ul>${examples}</ul></details>` : counts
 }
 
-export function openWorkSentence({open = []}: Pick<Report, 'open'>): string {
+export function openWorkSentence({open}: Pick<Report, 'open'>): string {
   return `Nothing failed, but required work is open: ${text(openWords(open))}.`
 }
 

@@ -68,7 +68,7 @@ function totals(sites: readonly SiteCoverage[], fault: CrashFault): string {
 
 function findingsAt({call, file}: SiteCoverage, fault: CrashFault, verdicts: readonly NumberedVerdict[]): string[] {
   const isHere = (cell: FailedCell): boolean => cell.call === call && cell.file === file && cell.fault === fault
-  return verdicts.flatMap(({number, crash}) => (crash?.cells?.some(isHere) ? number : []))
+  return verdicts.flatMap(({number, crash}) => (crash?.cells.some(isHere) ? number : []))
 }
 
 function cell(result: FaultCoverage | undefined, findings: readonly string[]): string {

@@ -49,7 +49,7 @@ ${body}
 
 /** The summary has the trigger. The picture shows the trace, and the links replace the line about the files. */
 function crashBody(v: NumberedVerdict, crash: CrashFinding, facts: PageFacts): string {
-  const pictured = crash.operations?.length ? ['trace'] : []
+  const pictured = crash.operations.length > 0 ? ['trace'] : []
   const rows = (labels: readonly string[]): Array<[string, string]> =>
     labelledGroups(v.lines).flatMap(
       ([label, lines]): Array<[string, string]> =>

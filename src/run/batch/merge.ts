@@ -11,7 +11,7 @@ import {longFlag} from '../../lab/request.ts'
 import {GONE_TITLE, mergeAccepted} from '../../report/accepted-findings.ts'
 import {writeSummary} from '../../report/json.ts'
 import {countsOf, type Report, type SummaryReport, verdictsOf} from '../../report/report.ts'
-import {circumstancesOf, concluded, concludeRun, workOfSites, workOfStoredRun} from '../../report/run-work.ts'
+import {circumstancesOf, concluded, concludeRun, workOfRun} from '../../report/run-work.ts'
 import {differencesOf} from '../../search/crash/continuation/earlier-runs.ts'
 import {readProgress} from '../../search/crash/continuation/progress-file.ts'
 import {addShards} from '../../search/crash/summary/site-results.ts'
@@ -62,7 +62,7 @@ export function mergeShards(
   }
   const searches = runs.flatMap(({report: {coverage}}) => (coverage?.shard ? coverage : []))
   const coverage = searches.length > 0 ? addShards(searches, plan.count) : undefined
-  const searched = coverage ? (coverage.work ?? workOfSites(coverage)) : []
+  const searched = coverage?.work ?? []
   const work: WorkItem[] = [
     // What a partial shard of a search has left open is in the merged list.
     ...runs.flatMap(({report}) => (report.partial && report.coverage?.shard ? [] : workOfFinished(report))),
@@ -94,7 +94,7 @@ export function mergeShards(
 /** The result of a run without the work that it has left to other shards. */
 function asMerged(report: Report): Report {
   const verdicts = verdictsOf(report)
-  const own = workOfStoredRun(verdicts, report).filter(item => item.result !== 'open' || item.reason !== 'other shard')
+  const own = workOfRun(verdicts, report).filter(item => item.result !== 'open' || item.reason !== 'other shard')
   const merged = concluded(own, circumstancesOf(verdicts, report))
   const counts = countsOf(verdicts.map(v => (v.partial && merged.result === 'pass' ? merged : v)))
   return {...report, ...merged, counts}
@@ -132,7 +132,7 @@ function difference(a: ShardManifest, b: ShardManifest): string | undefined {
   return isDeepStrictEqual(a.runs, b.runs) ? undefined : 'their suites'
 }
 
-/** The shards of a crash search add up only if all have tested the same program. Early releases did not record that. */
+/** The shards of a crash search add up only if all have tested the same program. */
 function checkSameProgram(runDirs: readonly string[]): void {
   const [first, ...others] = runDirs.flatMap(dir => {
     const file = join(dir, PROGRESS_FILE)
@@ -156,7 +156,7 @@ function checkSeparate(dirs: readonly string[], out: string): void {
 /** Whether the totals of a report follow from its checks. */
 function isConsistent(report: Report): boolean {
   const verdicts = verdictsOf(report)
-  // The release that wrote it decides whether a warning fails it, and which exit code a partial result has.
+  // The merge decides again whether a warning fails the run, and which exit code a partial result has.
   const request = report.request && {...report.request, strict: report.request.strict && report.result === 'fail'}
   const {result, partial, exitCode} = concludeRun(verdicts, {...report, request})
   const isSameEnd = report.result === result && (partial === true || report.exitCode === exitCode)

@@ -59,7 +59,7 @@ export class RequiredSuites<Suite extends Planned> {
     const isSameReason = ({result, seen}: Verdict): boolean => result === 'unknown' && seen.includes(why)
     if (!this.#work.has(suite) || run?.report.error || !verdicts.every(isSameReason)) return
     this.#work.set(suite, [{kind: 'suite', name, result: 'not applicable', detail: why}])
-    if (run) run.report = {...run.report, result: 'not applicable', open: undefined}
+    if (run) run.report = {...run.report, result: 'not applicable', open: []}
   }
 
   /** Sets the required work of a suite that several runs share. Each of those runs is then optional. */

@@ -15,7 +15,7 @@ import {distinctFailures} from '../../report/distinct-failures.ts'
 import {limitWords, settingWarningWords} from '../../report/limit-words.ts'
 import {distinctLimits} from '../../report/limits.ts'
 import {type Report, type SideBySide, type SummaryReport, verdictsOf} from '../../report/report.ts'
-import {concluded, hasWarning, whyOnlySummaryFails, workOfStoredRun} from '../../report/run-work.ts'
+import {concluded, hasWarning, whyOnlySummaryFails, workOfRun} from '../../report/run-work.ts'
 import {sideBySide} from '../../report/side-by-side.ts'
 import {hasOpenWork, openWorkLine} from '../../report/text.ts'
 import {briefCoverage, HIDDEN_DAMAGE, sitesWords} from '../../search/crash/summary/coverage-words.ts'
@@ -37,9 +37,9 @@ export function wasSkipped({steps, error, interrupted, loss}: Report): boolean {
 export function workOfFinished(report: Report): WorkItem[] {
   const [name, {result}] = [runName(report), report]
   if (wasSkipped(report)) return [{kind: 'run', name, result: 'not applicable'}]
-  if (report.partial) return workOfStoredRun(verdictsOf(report), report)
+  if (report.partial) return workOfRun(verdictsOf(report), report)
   if (result === 'pass' || result === 'fail') return [{kind: 'run', name, result}]
-  const detail = hasOpenWork(report) ? openWords(report.open ?? []) : undefined
+  const detail = hasOpenWork(report) ? openWords(report.open) : undefined
   return [{kind: 'run', name, result: 'open', reason: 'no verdict', detail}]
 }
 
@@ -79,7 +79,7 @@ export function summaryOf(
       result: wasSkipped(report) ? 'not applicable' : report.result,
       partial: report.partial,
       exitCode: report.exitCode,
-      open: report.open?.length ? report.open : undefined,
+      open: report.open.length > 0 ? report.open : undefined,
       loss: report.loss,
       counts: report.counts,
       coverage: report.coverage,

@@ -17,7 +17,7 @@ afterEach(() => rmSync(root, {recursive: true, force: true}))
 function stored(hour: number, report: Partial<Report>): void {
   const dir = join(root, `2026-01-31T${String(hour).padStart(2, '0')}-00-00Z-x`)
   mkdirSync(dir)
-  writeFileSync(join(dir, 'report.json'), JSON.stringify({...sample('pass'), ...report}))
+  writeFileSync(join(dir, 'report.json'), JSON.stringify({...sample('pass'), request: undefined, ...report}))
 }
 
 describe('rerun-failed', () => {

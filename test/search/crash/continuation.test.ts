@@ -78,7 +78,10 @@ it('takes the latest run that matches, and otherwise refuses or starts anew', ()
   expect(() => continuationOf('latest', {root})).toThrow(expect.objectContaining({exitCode: 2}))
   expect(continuationOf('absent', {root, orStart: true}).candidates).toEqual([])
   for (const day of [1, 2])
-    recordOf(`2027-01-0${day}T00`, undefined, {'the release': `${day}`}).save({states: day, covered: 0, sites: []}, [])
+    recordOf(`2027-01-0${day}T00`, undefined, {'the release': `${day}`}).save(
+      {states: day, work: [], covered: 0, sites: []},
+      [],
+    )
   const runsOf = (word: string, orStart = false) =>
     earlierProgress(IDENTITY, continuationOf(word, {root, orStart})).progress.runs
   expect(runsOf('latest')).toMatchObject([{states: 1}])

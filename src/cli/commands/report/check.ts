@@ -10,7 +10,7 @@ import {readEvidence, type StoredEvidence} from '../../../lab/evidence/stored-ev
 import {loadWorkload} from '../../../lab/own-workload.ts'
 import {distinctLimits} from '../../../report/limits.ts'
 import {countsOf, type Report} from '../../../report/report.ts'
-import {type Concluded, circumstancesOf, concluded, workOfStoredRun} from '../../../report/run-work.ts'
+import {type Concluded, circumstancesOf, concluded, workOfRun} from '../../../report/run-work.ts'
 import {resultLine, WORD} from '../../../report/text.ts'
 import {detailLines} from '../../../report/tty.ts'
 import {type Rechecked, recheck} from '../../../run/recheck.ts'
@@ -88,7 +88,7 @@ export function judgeAgain(
     id: run.id,
     dir: run.dir,
     checks,
-    ...concluded(workOfStoredRun(verdicts, run.report), {
+    ...concluded(workOfRun(verdicts, run.report), {
       ...circumstancesOf(verdicts, run.report),
       allowsPartial,
       ...(isStrict && {isStrict}),

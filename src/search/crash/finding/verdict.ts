@@ -57,7 +57,7 @@ export interface Presentation {
 
 export function verdictOf(findings: SameFix, presentation: Presentation): TitledJudgement {
   const finding = shownOf(findings[0])
-  const {known, original, accepted, saved, files, cells} = presentation
+  const {known, original, accepted, saved, files, cells = []} = presentation
   const whyWarning = presentation.whyWarning === 'accepted' ? undefined : presentation.whyWarning
   const {state, violation, culprit, repeats, fileSystems} = finding
   const first = firstCrashOf(state)

@@ -50,7 +50,7 @@ export function crashesWords({states, screened = 0}: CrashCoverage): string {
  * one.
  */
 export function briefCoverage(coverage: CrashCoverage): string {
-  const {screened, extent, work = [], fileSystems, hiddenDamage} = coverage
+  const {screened, extent, work, fileSystems, hiddenDamage} = coverage
   return [
     screened && `${crashesWords(coverage)} at `,
     sitesWords([coverage]),

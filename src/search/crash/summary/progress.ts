@@ -24,7 +24,7 @@ export function progressOf({ledger, timeLeft, budget, pool, options, results}: S
 }
 
 /** The same for a search that has ended early. */
-export function progressAtEnd({work = []}: CrashCoverage): string {
+export function progressAtEnd({work}: CrashCoverage): string {
   const sum = (items: typeof work): number => items.reduce((total, item) => total + (item.count ?? 1), 0)
   return doneWords(sum(work.filter(({result}) => result !== 'open')), sum(work))
 }

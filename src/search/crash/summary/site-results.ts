@@ -49,7 +49,7 @@ export function addShards(shards: readonly CrashCoverage[], count: number): Cras
   return {
     states: sum(shard => shard.states),
     screened: sum(shard => shard.screened) || undefined,
-    work: shards.every(shard => shard.work) ? addWork(shards, missing) : undefined,
+    work: addWork(shards, missing),
     extent: (shards.find(shard => shard.extent === 'each kind of state') ?? shards.at(0))?.extent,
     sensitivity: shards.find(shard => shard.sensitivity)?.sensitivity,
     limits: limits.size > 0 ? [...limits.values()] : undefined,
@@ -74,7 +74,7 @@ export function addShards(shards: readonly CrashCoverage[], count: number): Cras
 
 /** Each shard traces for itself, so the owner of a site may not have seen it. That work stays open. */
 function addWork(shards: readonly CrashCoverage[], missing: readonly number[]): WorkItem[] {
-  const all = shards.flatMap(shard => shard.work ?? [])
+  const all = shards.flatMap(shard => shard.work)
   const isLeft = (item: WorkItem): boolean => item.result === 'open' && item.reason === 'other shard'
   const nameOf = ({kind, name}: WorkItem): string => `${kind} ${name}`
   const own = all.filter(item => !isLeft(item))

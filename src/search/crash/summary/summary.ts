@@ -123,7 +123,7 @@ export function originalOf({results}: SearchState): OriginalProgram {
 export function judgeCoverage(search: SearchState): Judgement {
   const coverage = coverageOf(search)
   const {forMs, shard} = search.options
-  const work = coverage.work ?? []
+  const {work} = coverage
   const {result, isPartial, open} = conclude(work, {hasTimeLimit: forMs !== undefined, isShard: shard !== undefined})
   const parts = {expected: 'a verdict on all required work', seen: describeCoverage(coverage)}
   if (search.traces.hasUnobservedFiles) parts.seen += `; ${UNOBSERVED_MAPPINGS}`

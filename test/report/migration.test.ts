@@ -1,0 +1,114 @@
+import {mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync} from 'node:fs'
+import {tmpdir} from 'node:os'
+import {join} from 'node:path'
+import {afterAll, beforeAll, describe, expect, it} from 'vitest'
+import type {CrashCoverage, CrashFinding} from '../../src/base/contracts/crash-search.ts'
+import {rerunCommand} from '../../src/lab/request.ts'
+import {migrateReport} from '../../src/report/migration.ts'
+import {type Report, verdictsOf} from '../../src/report/report.ts'
+import {mergeShards} from '../../src/run/batch/merge.ts'
+import {released, unpack} from '../helpers/released.ts'
+import {sample} from './sample-report.ts'
+import {coverageOf, FINDING, searchReport} from './sample-search.ts'
+
+const root = mkdtempSync(join(tmpdir(), 'chronik-migration-'))
+const RELEASES = readdirSync(released)
+const [V4, V6] = ['7c97355f', '2892b6ff']
+
+const stored = (...path: string[]): Report => JSON.parse(readFileSync(join(root, ...path, 'report.json'), 'utf8'))
+const onlyEntry = (...path: string[]): string[] => [...path, readdirSync(join(root, ...path))[0]]
+const findingOf = (report: Report): CrashFinding | undefined => verdictsOf(report).find(one => one.crash)?.crash
+
+beforeAll(async () => {
+  const archives = [
+    ...RELEASES.map(release => [release, 'run-recovery']),
+    ...[V4, V6].map(release => [release, 'searches']),
+  ]
+  for (const [release, name] of archives) {
+    mkdirSync(join(root, release, name), {recursive: true})
+    await unpack(join(released, release, `${name}.tgz`), join(root, release, name))
+  }
+})
+afterAll(() => rmSync(root, {recursive: true, force: true}))
+
+it.each(RELEASES)('the run of %s keeps all that it has, and gains its request and its work', release => {
+  const old = stored(...onlyEntry(release, 'run-recovery'))
+  const report = migrateReport(old)
+  expect(report).toMatchObject(old)
+  expect(report).toMatchObject({required: old.counts.passed, closed: old.counts.passed, open: []})
+  expect(report.request && rerunCommand(report.request)).toBe(old.again)
+  expect(migrateReport(report)).toEqual(report)
+})
+
+it("today's reports do not change", () => {
+  const coverage: CrashCoverage = {...coverageOf(1, 2), fileSystems: ['ext4', 'xfs']}
+  const today = [
+    searchReport([{...FINDING, loss: undefined}], {coverage, flags: {strict: true}}),
+    {...sample('fail'), request: undefined, again: 'chronik verify from a b'},
+  ]
+  for (const report of today) expect(migrateReport(report)).toEqual(report)
+})
+
+describe('the request', () => {
+  const requestOf = (again: string) => migrateReport({...sample('pass'), request: undefined, again}).request
+
+  it('of a report that has only a command has every flag of that command', () => {
+    const flags = "-n 5 --controllers 0 --kafka-home /k --set a=1 --set 'b=c d' --power-loss --rate 30/m --seed 007"
+    expect(requestOf(`chronik verify './it'\\''s.ts' ${flags}`)).toEqual({
+      suite: "./it's.ts",
+      nodes: 5,
+      controllers: 0,
+      kafkaHome: '/k',
+      set: ['a=1', 'b=c d'],
+      powerLoss: true,
+      rate: 0.5,
+      seed: '007',
+    })
+    expect(requestOf('chronik verify wal -c mine --seed aa')).toEqual({suite: 'wal', cluster: 'mine', seed: 'aa'})
+    expect(requestOf('chronik verify app --input orders --seed aa -- node billing.js')).toBeUndefined()
+  })
+
+  it('loses only the --strict that `crash` of 0.6.0 has implied', () => {
+    const old = stored(V6, 'searches', 'passed')
+    expect([old.request?.strict, migrateReport(old).request?.strict]).toEqual([true, undefined])
+    expect(migrateReport({...old, again: old.request ? rerunCommand(old.request) : ''}).request?.strict).toBe(true)
+  })
+})
+
+describe('a search of 0.4.0', () => {
+  it.each([
+    ['passed', {result: 'pass', exitCode: 0, open: [], coverage: {fileSystems: ['ext4']}}],
+    ['finding', {result: 'fail', exitCode: 1}],
+    ['out-of-time', {result: 'unknown', exitCode: 3}],
+  ])('keeps its result: %s', (name, expected) => {
+    const report = migrateReport(stored(V4, 'searches', name))
+    expect(report).toMatchObject(expected)
+    expect([report.partial, report.coverage?.extent]).toEqual([undefined, undefined])
+  })
+
+  it('is partial if it passed with a part of its sites under --for', () => {
+    const old = stored(V4, 'searches', 'passed')
+    const site = {call: 'unlink', file: 'old', faults: {kill: 'not tried' as const}}
+    old.coverage?.sites.push(site)
+    Object.assign(old.request ?? {}, {for: '1m'})
+    const open = [{kind: 'state', name: 'unlink old', reason: 'out of time'}]
+    expect(migrateReport(old)).toMatchObject({result: 'unknown', partial: true, open})
+  })
+
+  it('is partial as a shard, and passes only together with the other shard', () => {
+    const shards = ['shard-1', 'shard-2'].map(name => join(root, V4, 'searches', name))
+    const first = migrateReport(stored(...onlyEntry(V4, 'searches', 'shard-1', 'runs')))
+    expect(first).toMatchObject({result: 'unknown', partial: true, exitCode: 0})
+    expect(mergeShards(shards, join(root, 'both'))).toMatchObject({result: 'pass', exitCode: 0, open: []})
+    expect(mergeShards([shards[0]], join(root, 'one'))).toMatchObject({result: 'unknown', exitCode: 3})
+  })
+})
+
+it('a finding of 0.3.0 gets its details from its verdict', () => {
+  const crash = {isPossibleOnExt4: false, selector: {}} as CrashFinding
+  const lines = [{label: 'state', text: 'fails 2 of 3; its disks are beside this lab:'}]
+  const loss = {permitted: false, summary: '1 record lost'}
+  const expected = {...crash, fileSystems: ['posix'], repeats: {failed: 2, tried: 3}, operations: [], cells: []}
+  expect(findingOf(migrateReport(searchReport([{...FINDING, crash, lines, loss: undefined}])))).toEqual(expected)
+  expect(findingOf(migrateReport(searchReport([{...FINDING, crash, lines, loss}])))?.harm).toBe('loss')
+})
