@@ -31,7 +31,7 @@ it('each lab of examples/programs has a row, and gives its command', () => {
 
 it('each group of findings has a test file', () => {
   for (const group of new Set(FINDINGS.map(groupOf)))
-    expect(read(`test/findings/${group}.test.ts`)).toMatch(new RegExp(`^test\\w+\\('${group}'`, 'm'))
+    expect(read(`test/findings/${group}.long.test.ts`)).toMatch(new RegExp(`^test\\w+\\('${group}'`, 'm'))
 })
 
 it('a control has a command only where a test runs it', () => {

@@ -1,4 +1,4 @@
-// The supervisor of one cluster: `node dist/supervisor.cjs REQUEST` (JSON, see cluster/supervisor/main.ts). Commands start it
+// The supervisor of one cluster: `node dist/supervisor.cjs REQUEST` (JSON, see main.ts). Commands start it
 // detached. The request's engine options arrive on standard input.
 
 import '../../base/tuning/young-generation.ts'

@@ -12,7 +12,7 @@ export interface Entry {
   index: Index
   data: Uint8Array
   /**
-   * One byte that says what `data` is (protocol/wal/metadata-command.ts): 1 record batch, 2 log start, 3 metadata command.
+   * One byte that says what `data` is (metadata-command.ts): 1 record batch, 2 log start, 3 metadata command.
    * Empty for no-ops.
    */
   context: Uint8Array
