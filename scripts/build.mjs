@@ -65,6 +65,7 @@ const SELDOM = {
   avsc: 'avro',
   protobufjs: 'protobuf',
   'protobufjs/ext/protojson.js': 'protojson',
+  'protobufjs/google/protobuf/descriptor.json': 'protobuf-descriptor',
 }
 const seldomApart = {
   name: 'seldom apart',
@@ -206,6 +207,8 @@ async function buildCommonJsLibrary() {
     format: 'cjs',
     entryPoints: {index: 'src/library/index.ts'},
     plugins: [yamlIn('.')],
+    // Only `verify restart` loads it, and the library runs no suite.
+    external: [...external, 'protobufjs'],
     outExtension: {'.js': '.cjs'},
     supported: {'dynamic-import': false},
     define: {...common.define, 'import.meta.url': '__url'},

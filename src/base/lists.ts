@@ -17,6 +17,18 @@ export function groupedBy<T, Key>(items: readonly T[], keyOf: (item: T) => Key):
   return groups
 }
 
+/** Binary search: the number of items that pass the test, all of which precede those that do not. */
+export function partitionPoint<T>(items: readonly T[], test: (item: T) => boolean): number {
+  let low = 0
+  let high = items.length
+  while (low < high) {
+    const middle = (low + high) >>> 1
+    if (test(items[middle])) low = middle + 1
+    else high = middle
+  }
+  return low
+}
+
 /** `a, b, c and 2 more` */
 export function some(items: readonly string[], most = 3): string {
   return items.length <= most ? items.join(', ') : `${items.slice(0, most).join(', ')} and ${items.length - most} more`

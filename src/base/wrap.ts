@@ -1,10 +1,9 @@
 // In this file, an undefined width stands for a pipe or a file, where lines are never wrapped.
-
-const COLOUR = /\u001b\[[\d;]*m/g
+import {stripVTControlCharacters} from 'node:util'
 
 /** The length of a line without its colour codes. */
 export function visibleLength(text: string): number {
-  return text.replace(COLOUR, '').length
+  return stripVTControlCharacters(text).length
 }
 
 /** Breaks a line between words. A word longer than `width`, such as a path, stays whole so that it can be copied. */

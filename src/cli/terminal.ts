@@ -1,3 +1,4 @@
+import {styleText} from 'node:util'
 import {wrapText} from '../base/wrap.ts'
 import type {TermColour} from '../cluster/replica-logs/diagram.ts'
 import {type Row, table} from './render/table.ts'
@@ -17,21 +18,21 @@ export function hasUnicode(env: NodeJS.ProcessEnv): boolean {
 
 type Tone = 'good' | 'bad' | 'warn' | 'dim' | 'strong' | TermColour
 
-const CODES: Record<Tone, string> = {
-  good: '32',
-  bad: '31',
-  warn: '33',
-  dim: '2',
-  strong: '1',
-  blue: '94',
-  cyan: '36',
-  yellow: '33',
-  magenta: '35',
-  green: '32',
-}
+const STYLES = {
+  good: 'green',
+  bad: 'red',
+  warn: 'yellow',
+  dim: 'dim',
+  strong: 'bold',
+  blue: 'blueBright',
+  cyan: 'cyan',
+  yellow: 'yellow',
+  magenta: 'magenta',
+  green: 'green',
+} as const satisfies Record<Tone, string>
 
 export function painted(text: string, tone: Tone, colour: boolean): string {
-  return colour && text !== '' ? `\u001b[${CODES[tone]}m${text}\u001b[0m` : text
+  return colour && text !== '' ? styleText(STYLES[tone], text, {validateStream: false}) : text
 }
 
 /** A table that fits the terminal; in a pipe, each row is one line. The columns in `right` are right-aligned. */

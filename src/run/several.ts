@@ -1,23 +1,23 @@
+import {pMapSettled} from 'p-map'
+
 /**
- * Runs `tasks` in order, `width` at a time, and returns the results of those that were started. Once `stop` returns
- * true, no more are started, and the running ones finish.
+ * Runs `tasks` in order, `width` at a time. Once `stop` returns true, no more are started. If a task throws, the
+ * other tasks end first, because each has a cluster to remove.
  */
-export async function several<T, R>(
+export async function several<T>(
   tasks: readonly T[],
   width: number,
   stop: () => boolean,
-  run: (task: T, number: number) => Promise<R>,
-): Promise<R[]> {
-  const results: Array<{number: number; result: R}> = []
-  let next = 0
-  const worker = async (): Promise<void> => {
-    while (next < tasks.length && !stop()) {
-      const number = next++
-      results.push({number, result: await run(tasks[number], number)})
-    }
+  run: (task: T, number: number) => Promise<unknown>,
+): Promise<void> {
+  let hasFailed = false
+  const attempt = async (task: T, number: number): Promise<void> => {
+    if (hasFailed || stop()) return
+    await run(task, number).catch((error: unknown) => {
+      hasFailed = true
+      throw error
+    })
   }
-  // All workers are awaited, even if one throws.
-  const outcomes = await Promise.allSettled(Array.from({length: Math.min(width, tasks.length)}, worker))
-  for (const outcome of outcomes) if (outcome.status === 'rejected') throw outcome.reason
-  return results.sort((a, b) => a.number - b.number).map(r => r.result)
+  for (const outcome of await pMapSettled(tasks, attempt, {concurrency: Math.max(1, width)}))
+    if (outcome.status === 'rejected') throw outcome.reason
 }

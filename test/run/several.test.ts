@@ -1,3 +1,4 @@
+import {setImmediate} from 'node:timers/promises'
 import {describe, expect, it} from 'vitest'
 import {several} from '../../src/run/several.ts'
 
@@ -5,40 +6,47 @@ import {several} from '../../src/run/several.ts'
 function tasks(names: string[], width: number, stop = () => false) {
   const begun: string[] = []
   const ends = new Map<string, {end(): void; fail(error: Error): void}>()
-  const done = several(names, width, stop, (name, number) => {
+  const done = several(names, width, stop, name => {
     begun.push(name)
-    return new Promise<string>((resolve, reject) => {
-      ends.set(name, {end: () => resolve(`${number} ${name}`), fail: reject})
+    return new Promise<void>((resolve, reject) => {
+      ends.set(name, {end: resolve, fail: reject})
     })
   })
   const turn = async (name: string, how: 'end' | Error = 'end'): Promise<void> => {
+    await setImmediate()
     if (how === 'end') ends.get(name)?.end()
     else ends.get(name)?.fail(how)
-    for (let i = 0; i < 10; i++) await Promise.resolve()
+    await setImmediate()
   }
   return {begun, done, turn}
 }
 
 describe('several suites in one call', () => {
-  it('no more than so many at a time, begun in their order, told in their order whichever ends first', async () => {
+  it('starts the tasks in order, and no more at a time than the width', async () => {
     const {begun, done, turn} = tasks(['wal', 'raft', 'chaos'], 2)
+    await setImmediate()
     expect(begun).toEqual(['wal', 'raft'])
     await turn('raft')
     expect(begun).toEqual(['wal', 'raft', 'chaos'])
     await turn('chaos')
     await turn('wal')
-    expect(await done).toEqual(['0 wal', '1 raft', '2 chaos'])
+    await done
   })
 
   it('one after the other with a width of one; when it is to stop no more is begun', async () => {
     let over = false
     const {begun, done, turn} = tasks(['wal', 'raft', 'chaos'], 1, () => over)
+    await setImmediate()
     expect(begun).toEqual(['wal'])
     await turn('wal')
     over = true
     await turn('raft')
-    expect(await done).toEqual(['0 wal', '1 raft'])
+    await done
     expect(begun).toEqual(['wal', 'raft'])
+  })
+
+  it('accepts an empty shard, whose width is 0', async () => {
+    await expect(tasks([], 0).done).resolves.toBeUndefined()
   })
 
   it('one that is broken is told when the others have ended', async () => {

@@ -3,6 +3,7 @@ import {afterEach, expect, it, vi} from 'vitest'
 import {LEFT_OPEN_MS} from '../../src/checks/transactions.ts'
 import {WaitLimits} from '../../src/lab/wait-limits.ts'
 import {type TransactionsContext, TransactionWorkload} from '../../src/workloads/transactions/transactions.ts'
+import {useFakeTimers} from './fake-timers.ts'
 
 afterEach(() => {
   vi.useRealTimers()
@@ -10,7 +11,7 @@ afterEach(() => {
 })
 
 it('the final reads wait for the timeout of a transaction that was left open while the machine was busy', async () => {
-  vi.useFakeTimers({now: 40_000})
+  useFakeTimers(40_000)
   vi.spyOn(performance, 'now').mockImplementation(() => Date.now())
   let abortedAtMs = Number.POSITIVE_INFINITY
   const readAtMs: number[] = []

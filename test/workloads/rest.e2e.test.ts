@@ -1,6 +1,7 @@
 import {afterEach, beforeEach, describe, expect, it, vi} from 'vitest'
 import {timeoutClock} from '../../src/base/io/node/timeout-clock.ts'
 import {rest} from '../../src/workloads/rest.ts'
+import {useFakeTimers} from './fake-timers.ts'
 
 /** How long a rest of 200 ms takes on the wall when the machine gives the run this share of its time. */
 async function tookMs(share: number, signal?: AbortSignal): Promise<number> {
@@ -12,7 +13,7 @@ async function tookMs(share: number, signal?: AbortSignal): Promise<number> {
 
 describe('the rest of a client', () => {
   beforeEach(() => {
-    vi.useFakeTimers({now: 0})
+    useFakeTimers(0)
   })
   afterEach(() => {
     vi.useRealTimers()

@@ -1,9 +1,9 @@
 import type {Offset} from '../../base/ids.ts'
+import {partitionPoint} from '../../base/lists.ts'
 import type {Operation} from '../evidence.ts'
 import {valueWords} from '../words.ts'
 import type {Anomalies} from './anomaly.ts'
 import type {Columns, PartitionColumns} from './columns.ts'
-import {firstWhere} from './first-where.ts'
 
 /** Checks DeleteRecords (KIP-107): it removes no more than was requested, and acknowledged deletions are permanent. */
 export function deletions(p: PartitionColumns, c: Columns, anomalies: Anomalies): void {
@@ -17,14 +17,14 @@ export function deletions(p: PartitionColumns, c: Columns, anomalies: Anomalies)
   )
   /** The deletion that removed this offset before the operation began. */
   const took = (offset: Offset, {invokedAtMs}: Operation): Operation | undefined => {
-    const last: Step | undefined = done[firstWhere(done, ({atMs}) => atMs >= invokedAtMs) - 1]
+    const last: Step | undefined = done[partitionPoint(done, ({atMs}) => atMs < invokedAtMs) - 1]
     return last && last.offset > offset ? last.by : undefined
   }
 
   for (const o of [...asked, ...p.lists.map(at => history[at])]) {
     const {logStart, endedAtMs = Infinity} = o
     if (logStart === undefined) continue
-    const most = begun[firstWhere(begun, ({atMs}) => atMs > endedAtMs) - 1]?.offset ?? 0
+    const most = begun[partitionPoint(begun, ({atMs}) => atMs <= endedAtMs) - 1]?.offset ?? 0
     if (logStart > most)
       anomalies.add('deleted-too-much', () => ({
         key: p.key,

@@ -1,6 +1,6 @@
 import type {Offset} from '../../base/ids.ts'
+import {partitionPoint} from '../../base/lists.ts'
 import type {Columns, PartitionColumns} from './columns.ts'
-import {firstWhere} from './first-where.ts'
 
 /**
  * Has a read covered this offset? A response holds every record from the requested offset to its last record. A record
@@ -20,7 +20,7 @@ export function passedIn(p: PartitionColumns, c: Columns): (offset: Offset) => b
     else joined.push({from, to})
   }
   return offset => {
-    const stretch = joined.at(firstWhere(joined, ({to}) => to >= offset))
+    const stretch = joined.at(partitionPoint(joined, ({to}) => to < offset))
     return stretch !== undefined && stretch.from <= offset
   }
 }

@@ -1,10 +1,10 @@
 import type {Offset} from '../../base/ids.ts'
+import {partitionPoint} from '../../base/lists.ts'
 import type {Operation} from '../evidence.ts'
 import {valueWords} from '../words.ts'
 import type {Anomalies} from './anomaly.ts'
 import {type Columns, type PartitionColumns, promised} from './columns.ts'
 import {type Drain, survived} from './drain.ts'
-import {firstWhere} from './first-where.ts'
 
 /**
  * How far reads lagged behind writes that completed before them. Fetch may lag, because it does not contact a quorum.
@@ -34,13 +34,13 @@ class Heights {
 
   /** The highest value before `atMs`; undefined when there was none. */
   before(atMs: number): {height: number; place: number} | undefined {
-    const n = firstWhere(this.#times, time => time >= atMs) - 1
+    const n = partitionPoint(this.#times, time => time < atMs) - 1
     return n < 0 ? undefined : {height: this.#heights[n], place: this.#places[n]}
   }
 
   /** When `height` was first reached or exceeded. */
   reached(height: number): number | undefined {
-    return this.#times[firstWhere(this.#heights, one => one >= height)]
+    return this.#times[partitionPoint(this.#heights, one => one < height)]
   }
 }
 

@@ -10,9 +10,9 @@ import {type Action, actionArguments, definitionOf, hasTarget, presetsFor} from 
 import type {Preset} from '../../cluster/faults/definition.ts'
 import {BaseCommand} from '../base.ts'
 import {nodeFlags} from '../nodes.ts'
+import {splitArguments} from '../split-arguments.ts'
 import type {MenuContext} from '../tui/host.ts'
 import type {Field, MenuItem} from '../tui/menu.ts'
-import {splitArguments} from '../tui/split-arguments.ts'
 
 /** The value of a switch that is set. */
 const ON = 'on'

@@ -6,12 +6,14 @@
 // The progress is in a file beside the copy, which exists only once the copy is complete. It has the number of each
 // action that is done, and ends with a checksum of the directory's listing, so that a repetition notices if a broker
 // has run in between. A repetition runs an unfinished action from its beginning.
+
 import {createHash} from 'node:crypto'
 import {realpathSync} from 'node:fs'
 import {basename, dirname, join} from 'node:path'
 import type {FileTree} from '../../base/io/node/file-tree.ts'
 import {isWithin, linkedFiles} from '../../base/io/node/linked-files.ts'
 import {filesIn} from '../../base/io/node/live-files.ts'
+import {unusedPath} from '../../base/io/node/make-folder.ts'
 import {distinct} from '../../base/lists.ts'
 import {once} from '../../base/once.ts'
 import {all, type Check, COPY, Command, type Commands, inCopy, sh, WRONG_USER} from './commands.ts'
@@ -94,7 +96,7 @@ export function scriptOf(parts: readonly Commands[], dir: VerifiedDirectory): st
       ? [...dir.damageIsUnchanged(), ...areUnchanged(dir.undamaged(parts.flatMap(part => part.dependsOn ?? [])))]
       : []
   const owner = parts.some(({creates = []}) => creates.length > 0) ? [isOwnerOrRoot(dir)] : []
-  const place = sh`copy=\${COPY:-${unusedPath(dir.defaultCopy)}}\nprogress=$copy.step-${idOf(actions)}`
+  const place = sh`copy=\${COPY:-${unusedPath(dir.defaultCopy, '')}}\nprogress=$copy.step-${idOf(actions)}`
   const room = parts.flatMap(part => part.writes ?? [])
 
   const lines = subshell([
@@ -305,11 +307,4 @@ function giveToOwner(created: readonly string[]): Command[] {
 
 function oneInEachLine(paths: readonly string[]): Command {
   return new Command(paths.map(path => sh`${path}`.text).join(' \t'))
-}
-
-function unusedPath(path: string): string {
-  for (let n = 1; ; n++) {
-    const candidate = n > 1 ? `${path}${n}` : path
-    if (linkedFiles.stat(candidate) === undefined) return candidate
-  }
 }

@@ -1,9 +1,9 @@
 import {describe, expect, it} from 'vitest'
+import {splitArguments} from '../../../src/cli/split-arguments.ts'
 import type {Effect} from '../../../src/cli/tui/effects.ts'
 import {pressed} from '../../../src/cli/tui/keys.ts'
 import type {Model} from '../../../src/cli/tui/model.ts'
 import {shownRows} from '../../../src/cli/tui/pane-state.ts'
-import {splitArguments} from '../../../src/cli/tui/split-arguments.ts'
 import type {Action} from '../../../src/cluster/faults/catalogue.ts'
 import {drawn, empty, figure, killedLeader, NOW, snapshot, told, upNode} from './sample.ts'
 
@@ -172,6 +172,8 @@ describe('keys', () => {
       ['a', 'b c', 'd"e', 'f g', ''],
       undefined,
     ])
+    const plain = ['$HOME', '*.log', 'a|b', '1,2;3', '>', '(x)', '#1', '~']
+    expect(splitArguments(plain.join(' '))).toEqual(plain)
   })
 
   it('m sets a mark with the text that was typed', () => {

@@ -71,17 +71,17 @@ const FILES = [
 ]
 const programOf = (files: Uint8Array[]) =>
   Buffer.concat(files.flatMap(file => [Buffer.from('code'), file, Buffer.from('data')]))
-const api = apiOf(programOf(FILES))
+const api = await apiOf(programOf(FILES))
 
 describe("etcd's generated calls", () => {
-  it('reads the same API from plain and from compressed descriptors', () => {
+  it('reads the same API from plain and from compressed descriptors', async () => {
     const compressed = FILES.map(file => gzipSync(file, {level: 9}).fill(0xff, 9, 10))
     expect(api.methods[0]).toEqual({service: 'KV', name: 'Txn', request: TXN, path: 'kv/txn'})
-    expect(apiOf(programOf(compressed))).toEqual(api)
+    expect(await apiOf(programOf(compressed))).toEqual(api)
   })
 
-  it('refuses a program without descriptors', () => {
-    expect(() => apiOf(Buffer.from('#!/bin/sh'))).toThrow(expect.objectContaining({code: 'CHRONIK_ENGINE_MISSING'}))
+  it('refuses a program without descriptors', async () => {
+    await expect(apiOf(Buffer.from('#!/bin/sh'))).rejects.toMatchObject({code: 'CHRONIK_ENGINE_MISSING'})
   })
 
   it('generates unknown options, and leaves unknown services to the owner of the server', () => {

@@ -1,4 +1,4 @@
-import {lstatSync, mkdirSync, mkdtempSync, readlinkSync, statSync} from 'node:fs'
+import {existsSync, lstatSync, mkdirSync, mkdtempSync, readlinkSync, statSync} from 'node:fs'
 import {tmpdir} from 'node:os'
 import {dirname, join, resolve} from 'node:path'
 import {ChronikError, EXIT, environmentError, systemCode} from '../../errors.ts'
@@ -28,6 +28,13 @@ export function makeTemporaryFolder(prefix: string, root: string = tmpdir()): st
   } catch (error) {
     throw environmentError(error, root) ?? error
   }
+}
+
+/** The first of `path`, `path.2`, `path.3` and so on that does not exist. */
+export function unusedPath(path: string, separator = '.'): string {
+  let candidate = path
+  for (let number = 2; existsSync(candidate); number++) candidate = `${path}${separator}${number}`
+  return candidate
 }
 
 /** False if the path does not exist. */

@@ -1,8 +1,9 @@
 // The keys of a menu: first its list, then the form of the chosen item.
+
+import {splitArguments} from '../../split-arguments.ts'
 import {begun, type Key, only, type Pressed} from '../effects.ts'
 import {commandOf, type Field, type Form, type Menu, type MenuItem, matchingItems} from '../menu.ts'
 import type {Model} from '../model.ts'
-import {splitArguments} from '../split-arguments.ts'
 import {edited, runLine} from './prompt.ts'
 import {startVerify, verifyLine} from './verify.ts'
 

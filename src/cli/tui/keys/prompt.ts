@@ -1,9 +1,9 @@
 // The keys while the user types a line or answers a question.
 import {definitionOf} from '../../../cluster/faults/catalogue.ts'
+import {splitArguments} from '../../split-arguments.ts'
 import {act, alive, begun, type Key, only, type Pressed, withMessage} from '../effects.ts'
 import {emptied, type Model} from '../model.ts'
 import {withPane} from '../pane-state.ts'
-import {splitArguments} from '../split-arguments.ts'
 import {DEFAULT_SUITE, startVerify} from './verify.ts'
 
 const TYPED_MAX = 500
@@ -33,7 +33,7 @@ export function typed(model: Model, key: Key): Pressed {
 
 export function runLine(model: Model, text: string): Pressed {
   const words = splitArguments(text)
-  if (words === undefined) return withMessage(model, ': unclosed quote')
+  if (words === undefined) return withMessage(model, ': unclosed quote or escape')
   if (words[0] === 'chronik') words.shift()
   if (words.length === 0) return only(model)
   if (words[0] === 'dashboard' || words[0] === 'dash') return withMessage(model, ': the dashboard is already open')

@@ -2,6 +2,7 @@ import {createInterface} from 'node:readline'
 import {ChronikError, EXIT, UsageError} from '../../../base/errors.ts'
 import {executable} from '../../../base/io/node/on-path.ts'
 import {signalTree} from '../../../base/io/node/signal-tree.ts'
+import {splitArguments} from '../../split-arguments.ts'
 
 const RESPONSE_TIMEOUT_MS = 10_000
 const LINE_MAX = 64 * 1024
@@ -17,7 +18,9 @@ export class Decoder {
   #ended: string | undefined
 
   static async start(command: string): Promise<Decoder> {
-    const [file, ...args] = splitArguments(command)
+    const words = splitArguments(command)
+    if (!words) throw new UsageError('--decoder has an unclosed quote, or ends with a backslash.')
+    const [file, ...args] = words
     if (file === undefined) throw new UsageError('--decoder needs a command: --decoder "node my-decoder.js"')
     const {execa} = await import('execa')
     return new Decoder(command, startProgram(execa, file, args))
@@ -61,12 +64,4 @@ export class Decoder {
 
 function startProgram(execa: typeof import('execa').execa, file: string, args: string[]) {
   return execa(executable(file), args, {stderr: 'inherit', buffer: false, cleanup: false, reject: false})
-}
-
-/** Splits a command line at spaces outside quotes. There is no shell expansion. */
-function splitArguments(command: string): string[] {
-  const args: string[] = []
-  for (const [, double, single, plain] of command.matchAll(/"([^"]*)"|'([^']*)'|([^\s"']+)/g))
-    args.push(double ?? single ?? plain)
-  return args
 }

@@ -7,6 +7,7 @@ import type {GroupState} from '../../../base/contracts/node-state.ts'
 import type {Rebuild} from '../../../base/contracts/rebuild.ts'
 import {ChronikError, EXIT} from '../../../base/errors.ts'
 import {type GroupName, METADATA_GROUP, type NodeId, splitGroupName} from '../../../base/ids.ts'
+import {unusedPath} from '../../../base/io/node/make-folder.ts'
 import {nodeFiles} from '../../../base/io/node/read-only-files.ts'
 import {timeoutClock} from '../../../base/io/node/timeout-clock.ts'
 import {oneLine} from '../../../base/one-line.ts'
@@ -87,7 +88,10 @@ export async function repairNode(
   for (const rebuild of rebuilds) {
     const found = damaged.find(g => g.group === rebuild.group)?.damage[0]
     const topicFile = topicFileOf(dataDir, rebuild.group)
-    const aside = newAside(w, node, rebuild.group)
+    const {topic, partition} = splitGroupName(rebuild.group)
+    // A repair that has failed may have left the originals under the same name.
+    const aside = unusedPath(join(w.dir, ASIDE, `n${node}-${w.journal.number + 1}-${topic}-${partition}`))
+    mkdirSync(aside, {recursive: true, mode: 0o700})
     // Without this file, and with only logs that are being rebuilt, the node writes it again. It goes first, because a
     // repetition would not check it for a log that has its rebuild file.
     if (invalid.delete(topicFile)) putTopicFileAside(join(dataDir, topicFile), aside)
@@ -188,16 +192,6 @@ function putTopicFileAside(path: string, aside: string): void {
   if (!existsSync(path)) return
   renameSync(path, join(aside, TOPIC_FILE))
   sync(dirname(path))
-}
-
-/** Creates a folder for a log's files. A repair that has failed may have left the originals under the same name. */
-function newAside({dir, journal}: RepairContext, node: NodeId, group: GroupName): string {
-  const {topic, partition} = splitGroupName(group)
-  const first = join(dir, ASIDE, `n${node}-${journal.number + 1}-${topic}-${partition}`)
-  let aside = first
-  for (let attempt = 2; existsSync(aside); attempt++) aside = `${first}.${attempt}`
-  mkdirSync(aside, {recursive: true, mode: 0o700})
-  return aside
 }
 
 /** Moves the whole directory to `aside`, and creates a new one with only the rebuild file. Durable on return. */

@@ -1,6 +1,8 @@
 // The changes to one node's directory, and when each became durable.
+
 import {constants} from 'node:fs'
 import {FILE_SYSTEM_MODELS, type FileSystemModel} from '../../../base/contracts/power-loss.ts'
+import {partitionPoint} from '../../../base/lists.ts'
 import {StringPool} from '../../../base/string-pool.ts'
 import {type FileOperation, markerRecord, type OperationKind, parseRecords, readOnlyCopy} from '../../tracer/records.ts'
 import {isSync, siteName, siteOf} from '../../tracer/sites.ts'
@@ -8,7 +10,7 @@ import {DurabilityTracker} from './durability.ts'
 import {type Content, Image, type Inode, isSpecial, ROOT} from './image.ts'
 import type {InodeMap} from './image-files.ts'
 import {PAGE_BYTES, SparseFile} from './sparse-file.ts'
-import {applyStep, changesAttributes, changesData, type Entry, partitionPoint, type Step} from './step.ts'
+import {applyStep, changesAttributes, changesData, type Entry, type Step} from './step.ts'
 
 export {changesData, grows, isChange, type Step} from './step.ts'
 

@@ -1,21 +1,14 @@
 // Follows the steps of a history, and records in each what it depends on and which sync makes it durable.
+
 import {FILE_SYSTEM_MODELS, type FileSystemModel} from '../../../base/contracts/power-loss.ts'
+import {partitionPoint} from '../../../base/lists.ts'
 import type {FileOperation} from '../../tracer/records.ts'
 import {isSync} from '../../tracer/sites.ts'
 import {committedBy, type SyncedPositions} from '../file-system-rules.ts'
 import {Blocks} from './blocks.ts'
 import type {Image, Inode} from './image.ts'
 import {SparseFile} from './sparse-file.ts'
-import {
-  changesAttributes,
-  changesData,
-  type Entry,
-  grows,
-  isChange,
-  isWrite,
-  partitionPoint,
-  type Step,
-} from './step.ts'
+import {changesAttributes, changesData, type Entry, grows, isChange, isWrite, type Step} from './step.ts'
 
 /** The changes of one file or directory. Every list is in the order of the steps. */
 class InodeChanges {

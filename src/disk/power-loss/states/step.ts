@@ -83,15 +83,3 @@ export function applyStep(image: Image, step: Step): void {
   if (zeroes) file.zero(at, at + length)
   if (data) file.write(at, data, true)
 }
-
-/** The number of items that pass the test, all of which precede those that do not. */
-export function partitionPoint<T>(items: readonly T[], test: (item: T) => boolean): number {
-  let low = 0
-  let high = items.length
-  while (low < high) {
-    const middle = (low + high) >>> 1
-    if (test(items[middle])) low = middle + 1
-    else high = middle
-  }
-  return low
-}

@@ -48,7 +48,7 @@ export async function etcdCalls(options: EngineOptions): Promise<GeneratedCalls<
       return {...session, snapshotEntries: node.settings['snapshot.interval.entries']}
     },
     close: client => client.agent.destroy(),
-    calls: callsOf(apiOf(await readFile(program))),
+    calls: callsOf(await apiOf(await readFile(program))),
     state: (client, scope, {signal}) => gateway.readState(client, namesOf(scope), revisionsOf(scope), signal),
     ignored: IGNORED,
     replay: REPLAY,

@@ -1,6 +1,8 @@
 // The directory of a consumer: its configuration in `meta.inf`, and its state in `o.dat`.
+
 import {basename, dirname, join} from 'node:path'
-import {bytesOf, configProblem, type FileItem, isEncrypted, natsWill, trustedConfig, varints} from './side-files.ts'
+import {bytesOf, configProblem, type FileItem, isEncrypted, natsWill, trustedConfig} from './side-files.ts'
+import {varints} from './varints.ts'
 
 const STATE_FILE = 'o.dat'
 const MAGIC = 22

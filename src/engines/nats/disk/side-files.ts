@@ -101,19 +101,3 @@ function keyFile(file: string, key: Buffer): FileItem {
   const problem = linkedFiles.stat(file.replace(/key$/, 'blk'))?.size ? 'corrupt' : 'torn'
   return {...place, problem, why, nextStart: natsWill('truncates', 'delete the block of this key')}
 }
-
-/** The unsigned varints in these bytes. Large ones are rounded. */
-export function varints(bytes: Buffer): number[] {
-  const numbers: number[] = []
-  let value = 0
-  let scale = 1
-  for (let at = 0; at < bytes.length; at++) {
-    value += (bytes[at] & 0x7f) * scale
-    scale *= 128
-    if (bytes[at] >= 0x80) continue
-    numbers.push(value)
-    value = 0
-    scale = 1
-  }
-  return numbers
-}

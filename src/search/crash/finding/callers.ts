@@ -1,6 +1,8 @@
 // Says which part of a program has made an operation: for which kind of request, and through which functions.
+
 import {CALLER_SEPARATOR} from '../../../base/contracts/accepted-findings.ts'
-import {partitionPoint, type Step} from '../../../disk/power-loss/states/step.ts'
+import {partitionPoint} from '../../../base/lists.ts'
+import type {Step} from '../../../disk/power-loss/states/step.ts'
 import {linesOf} from '../../../disk/source-lines/lookup.ts'
 import {knownInterpreterStack} from '../diagnosis/interpreter-stacks.ts'
 import type {SentRequest, Timeline} from '../trace/timeline.ts'

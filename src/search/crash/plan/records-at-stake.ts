@@ -1,8 +1,10 @@
 // A second crash proves nothing in a recovery that has nothing to lose. So recoveries that remove data from a file
 // count as different, depending on whether acknowledged writes have gone into that file.
+
 import type {NodeId} from '../../../base/ids.ts'
+import {partitionPoint} from '../../../base/lists.ts'
 import type {Inode} from '../../../disk/power-loss/states/image.ts'
-import {isWrite, partitionPoint, type Step} from '../../../disk/power-loss/states/step.ts'
+import {isWrite, type Step} from '../../../disk/power-loss/states/step.ts'
 import type {Timeline} from '../trace/timeline.ts'
 
 /** A file with one acknowledged write may hold only its header. One with two has a record. */

@@ -1,11 +1,15 @@
 // What the workers of a search know about each other: who is waiting, what is running, and what has been taken.
-import {Admission} from './admission.ts'
+import pLimit from 'p-limit'
 import type {Activity, Progress} from './schedule.ts'
 
 export class WorkerPool {
   /** The number of workers that have been started. */
   size = 1
-  readonly admission = new Admission()
+  /**
+   * Limits how many workers are busy at once. A worker cannot be stopped, because it alone has its traces. So if there
+   * are more workers than the CPUs can serve, they take turns.
+   */
+  readonly admission = pLimit(Infinity)
   /** The symptoms that are being diagnosed. */
   readonly diagnoses = new Set<string>()
   readonly #running = perActivity()
@@ -17,7 +21,7 @@ export class WorkerPool {
 
   /** The number of workers that may be busy at once. */
   get concurrency(): number {
-    return Math.min(this.size, this.admission.limit)
+    return Math.min(this.size, this.admission.concurrency)
   }
 
   /** Some worker has no job, so a further one would have none either. */

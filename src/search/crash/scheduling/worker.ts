@@ -81,21 +81,21 @@ export class Worker {
     search.pool.join()
     try {
       while (!search.isOver) {
-        await search.pool.admission.enter()
-        let next: ClaimedJob | undefined
-        try {
-          do {
-            next = this.#nextJob()
-            if (next) await this.#perform(next.source, next.job)
-          } while (next && isUrgent(next.source.priority))
-        } finally {
-          search.pool.admission.leave()
-        }
-        if (!next && !(await search.pool.waitForWork())) return
+        const mayHaveWork = await search.pool.admission(() => this.#takeTurn())
+        if (!mayHaveWork && !(await search.pool.waitForWork())) return
       }
     } finally {
       search.pool.leave()
     }
+  }
+
+  /** Performs jobs up to the first that is not urgent. Returns false if no job was left. */
+  async #takeTurn(): Promise<boolean> {
+    for (let next = this.#nextJob(); next; next = this.#nextJob()) {
+      await this.#perform(next.source, next.job)
+      if (!isUrgent(next.source.priority)) return true
+    }
+    return false
   }
 
   #nextJob(): ClaimedJob | undefined {

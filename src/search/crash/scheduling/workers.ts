@@ -36,11 +36,11 @@ export async function checkAndDiagnose(
       track(newSubject().then(subject => new Worker(subject, search).run()))
   }
   const adjustTo = (load: CpuLoad): void => {
-    if (load === 'overloaded') pool.admission.limit = Math.max(count.first, pool.concurrency - 1)
+    if (load === 'overloaded') pool.admission.concurrency = Math.max(count.first, pool.concurrency - 1)
     else if (load === 'idle' && !search.isOver) {
       const wanted = pool.concurrency + 1
       if (ledger.pending > pool.size && !pool.hasIdleWorker) growTo(wanted)
-      pool.admission.limit = wanted
+      pool.admission.concurrency = wanted
     }
   }
   let stopAdjusting = (): void => undefined

@@ -1,7 +1,9 @@
 // A traced conversation with an adapter. The trace has the time of each response.
+
 import {createHash} from 'node:crypto'
+import {partitionPoint} from '../../../../base/lists.ts'
 import type {Image} from '../../../../disk/power-loss/states/image.ts'
-import {partitionPoint, type Step} from '../../../../disk/power-loss/states/step.ts'
+import type {Step} from '../../../../disk/power-loss/states/step.ts'
 import type {Acknowledgement, CrashState, SentRequest} from '../../trace/timeline.ts'
 import {CommandTimeline} from '../directory/command-timeline.ts'
 import type {TimedCall} from './conversation.ts'

@@ -1,7 +1,7 @@
 // Tells the user which files the requests went through. A log that is missing there was bypassed, and so not tested.
-import {some} from '../../../../base/lists.ts'
+import {partitionPoint, some} from '../../../../base/lists.ts'
 import {formatCount} from '../../../../base/units.ts'
-import {isWrite, partitionPoint} from '../../../../disk/power-loss/states/step.ts'
+import {isWrite} from '../../../../disk/power-loss/states/step.ts'
 import {siteOf} from '../../../../disk/tracer/sites.ts'
 import {NODE} from '../directory/command-timeline.ts'
 import type {AdapterTimeline} from './adapter-timeline.ts'

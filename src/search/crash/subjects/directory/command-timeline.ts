@@ -1,7 +1,7 @@
 // A traced run of a command. What it prints is what it acknowledges.
+import {partitionPoint} from '../../../../base/lists.ts'
 import {DiskHistory} from '../../../../disk/power-loss/states/disk-history.ts'
 import type {Image} from '../../../../disk/power-loss/states/image.ts'
-import {partitionPoint} from '../../../../disk/power-loss/states/step.ts'
 import {monotonicMs} from '../../../../disk/tracer/records.ts'
 import {filePattern} from '../../../../disk/tracer/sites.ts'
 import {type Acknowledgement, type CrashState, disksAfter, Timeline} from '../../trace/timeline.ts'
