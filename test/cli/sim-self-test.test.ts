@@ -61,7 +61,7 @@ describe('chronik sim --self-test', () => {
     }
     const vacuous: SelfTest = {...green, vacuous: ['one-leader-per-term']}
     for (const [result, words] of [
-      [escaped, /R01 +vote-before-sync +ESCAPED +- +- +1/],
+      [escaped, /R01 +vote-before-sync +ESCAPED +one-vote-per-term one-leader-per-term/],
       [
         accused,
         /FALSE POSITIVE in leader-elected[\s\S]*synced-twice caused a false positive at seed 7: leader-elected nobody serves/,
