@@ -25,7 +25,6 @@ export default defineConfig({
         include: ['test/**/*.test.{ts,tsx}'],
         exclude: [...ISOLATED, ...NOT_QUICK],
         isolate: false,
-        restoreMocks: true,
       },
       {name: 'isolated', include: ISOLATED, exclude: [...NOT_QUICK]},
       {name: 'e2e', include: E2E},
@@ -40,6 +39,7 @@ export default defineConfig({
         // Expected screens show times of day.
         env: {TZ: 'UTC'},
         pool: 'forks',
+        setupFiles: ['test/helpers/clean-up.ts'],
         hookTimeout: 120_000,
         disableConsoleIntercept: true,
         tags: [{name: 'long', description: 'Runs in `npm run test:long`, not with the rest of its file.'}],

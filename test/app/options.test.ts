@@ -1,11 +1,10 @@
 import {once} from 'node:events'
-import {mkdtempSync, rmSync, writeFileSync} from 'node:fs'
+import {writeFileSync} from 'node:fs'
 import {createServer} from 'node:http'
 import type {AddressInfo} from 'node:net'
-import {tmpdir} from 'node:os'
 import {join} from 'node:path'
 import {text} from 'node:stream/consumers'
-import {afterAll, describe, expect, it, onTestFinished} from 'vitest'
+import {describe, expect, it, onTestFinished} from 'vitest'
 import {listenOnLocalhost} from '../../src/app/broker-port.ts'
 import type {AppFunctions} from '../../src/app/config.ts'
 import {Query} from '../../src/app/query.ts'
@@ -15,9 +14,9 @@ import {Templates} from '../../src/app/templates.ts'
 import {type AppOptions, withConfigFile} from '../../src/cli/verify/app/config-file.ts'
 import {appSpecOf} from '../../src/cli/verify/app/spec.ts'
 import {anInput} from '../helpers/app.ts'
+import {tempDir} from '../helpers/temp-dir.ts'
 
-const dir = mkdtempSync(join(tmpdir(), 'chronik-app-'))
-afterAll(() => rmSync(dir, {recursive: true}))
+const dir = tempDir()
 
 function file(name: string, content: string | Buffer): string {
   writeFileSync(join(dir, name), content)

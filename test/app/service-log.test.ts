@@ -1,14 +1,13 @@
-import {mkdtempSync, rmSync, writeFileSync} from 'node:fs'
-import {tmpdir} from 'node:os'
+import {writeFileSync} from 'node:fs'
 import {join} from 'node:path'
-import {afterAll, expect, it} from 'vitest'
+import {expect, it} from 'vitest'
 import {withLoggedErrors} from '../../src/app/checks/logged-errors.ts'
 import {excerptOf} from '../../src/app/service-log.ts'
 import {exitHint} from '../../src/app/start-hints.ts'
 import {fail, pass} from '../../src/checks/verdict.ts'
+import {tempDir} from '../helpers/temp-dir.ts'
 
-const dir = mkdtempSync(join(tmpdir(), 'chronik-log-'))
-afterAll(() => rmSync(dir, {recursive: true}))
+const dir = tempDir()
 
 function excerpt(text: string, from = 0): string[] {
   writeFileSync(join(dir, 'log'), text)

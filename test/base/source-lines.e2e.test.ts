@@ -1,14 +1,14 @@
-import {mkdtempSync, readFileSync, rmSync, writeFileSync} from 'node:fs'
+import {readFileSync, writeFileSync} from 'node:fs'
 import {tmpdir} from 'node:os'
 import {join} from 'node:path'
 import {pathToFileURL} from 'node:url'
 import {execa} from 'execa'
-import {afterAll, expect, it} from 'vitest'
+import {expect, it} from 'vitest'
 import {packageRoot, programPath} from '../../src/base/package-root.ts'
 import {withSourceLines} from '../../src/base/source-lines.ts'
+import {tempDir} from '../helpers/temp-dir.ts'
 
-const dir = mkdtempSync(join(tmpdir(), 'chronik maps (ü) '))
-afterAll(() => rmSync(dir, {recursive: true}))
+const dir = tempDir(tmpdir(), 'chronik maps (ü) ')
 
 /** The source text from the position of the first TypeScript frame to the end of its line. */
 function sourceAtFirstFrame(trace: string): string {

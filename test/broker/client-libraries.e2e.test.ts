@@ -1,6 +1,4 @@
 import {execFile, spawnSync} from 'node:child_process'
-import {mkdtempSync, rmSync} from 'node:fs'
-import {tmpdir} from 'node:os'
 import {join} from 'node:path'
 import {promisify} from 'node:util'
 import {afterAll, beforeAll, describe, expect, it} from 'vitest'
@@ -8,6 +6,7 @@ import type {KafkaInstall} from '../../src/engines/kafka/find.ts'
 import {projectRoot} from '../helpers/chronik.ts'
 import {installedKafka} from '../helpers/installed-kafka.ts'
 import {Nodes} from '../helpers/nodes.ts'
+import {tempDir} from '../helpers/temp-dir.ts'
 
 const run = promisify(execFile)
 const programs = join(projectRoot, 'test/app/programs')
@@ -38,8 +37,7 @@ describe('clients of other languages make a topic, and read only what they commi
   })
 
   it.skipIf(!hasGo)(`Go${hasGo ? '' : ' (skipped: no Go, or no franz-go)'}`, async ({onTestFinished}) => {
-    const dir = mkdtempSync(join(tmpdir(), 'chronik-go-'))
-    onTestFinished(() => rmSync(dir, {recursive: true}))
+    const dir = tempDir()
     await run('go', ['build', '-o', dir, '.'], inGo)
     await readsWhatItCommitted('go', join(dir, 'ledger'))
   })

@@ -1,17 +1,16 @@
-import {mkdtempSync, readdirSync, readFileSync, rmSync, symlinkSync, writeFileSync} from 'node:fs'
-import {tmpdir} from 'node:os'
+import {readdirSync, readFileSync, symlinkSync, writeFileSync} from 'node:fs'
 import {join} from 'node:path'
-import {afterEach, beforeEach, expect, it} from 'vitest'
+import {beforeEach, expect, it} from 'vitest'
 import {UsageError} from '../../src/base/errors.ts'
 import {STARTER_LANGUAGES, writeAdapterStarter} from '../../src/cli/adapter-starters.ts'
 import {STORE_KINDS} from '../../src/search/crash/subjects/adapter/protocol.ts'
 import {expectProtocol} from '../helpers/starters.ts'
+import {tempDir} from '../helpers/temp-dir.ts'
 
 let dir: string
 beforeEach(() => {
-  dir = mkdtempSync(join(tmpdir(), 'chronik-starter-'))
+  dir = tempDir()
 })
-afterEach(() => rmSync(dir, {recursive: true}))
 
 it.for(STORE_KINDS)('the JavaScript starter for %s follows the protocol, in a path that needs quotes', async kind => {
   const {adapter} = writeAdapterStarter(join(dir, "it's $new"), 'javascript', kind)

@@ -1,14 +1,13 @@
 import {createPrivateKey, X509Certificate} from 'node:crypto'
-import {mkdtempSync, readFileSync, rmSync, writeFileSync} from 'node:fs'
-import {tmpdir} from 'node:os'
+import {readFileSync, writeFileSync} from 'node:fs'
 import {join} from 'node:path'
-import {afterAll, describe, expect, it} from 'vitest'
+import {describe, expect, it} from 'vitest'
 import {parseAddresses} from '../../src/cli/attach/addresses.ts'
 import {readCommandConfig} from '../../src/cli/attach/command-config.ts'
 import {store, storePath} from '../helpers/key-stores.ts'
+import {tempDir} from '../helpers/temp-dir.ts'
 
-const dir = mkdtempSync(join(tmpdir(), 'chronik-command-config-'))
-afterAll(() => rmSync(dir, {recursive: true}))
+const dir = tempDir()
 
 function read(...lines: string[]) {
   writeFileSync(join(dir, 'client.properties'), lines.join('\r\n'))

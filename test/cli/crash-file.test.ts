@@ -1,18 +1,15 @@
-import {mkdtempSync, readFileSync, rmSync} from 'node:fs'
-import {tmpdir} from 'node:os'
+import {readFileSync} from 'node:fs'
 import {join} from 'node:path'
 import {expect, it, onTestFinished, vi} from 'vitest'
 import {EXIT} from '../../src/base/errors.ts'
 import {reported} from '../../src/cli/errors.ts'
+import {tempDir} from '../helpers/temp-dir.ts'
 
 it('crash.txt has the command line and the stack, without secrets', () => {
-  const state = mkdtempSync(join(tmpdir(), 'chronik-crash-'))
+  const state = tempDir()
   const {argv} = process
   onTestFinished(() => {
     process.argv = argv
-    vi.unstubAllEnvs()
-    vi.restoreAllMocks()
-    rmSync(state, {recursive: true})
   })
   vi.stubEnv('XDG_STATE_HOME', state)
   const write = vi.spyOn(process.stderr, 'write').mockReturnValue(true)

@@ -16,9 +16,6 @@ beforeEach(() => {
 })
 afterEach(() => {
   clearLine(OUTPUT)
-  vi.useRealTimers()
-  vi.unstubAllEnvs()
-  vi.restoreAllMocks()
 })
 
 describe('progress in a pipe', () => {

@@ -1,6 +1,6 @@
 // `wal verify` reads what the broker would read, or names what it left out.
 import {execFileSync} from 'node:child_process'
-import {chmodSync, cpSync, mkdirSync, mkdtempSync, rmSync, symlinkSync, writeFileSync} from 'node:fs'
+import {chmodSync, cpSync, mkdirSync, rmSync, symlinkSync, writeFileSync} from 'node:fs'
 import {dirname, join, relative} from 'node:path'
 import {afterAll, beforeAll, beforeEach, describe, expect, it} from 'vitest'
 import {EXIT} from '../../src/base/errors.ts'
@@ -11,6 +11,7 @@ import {NODE, unpack} from '../engines/remedies/recorded.ts'
 import {isRoot, NOBODY} from '../engines/remedies/shell.ts'
 import {listing, SegmentBuilder} from '../engines/wal/fixtures.ts'
 import {Home} from '../helpers/chronik.ts'
+import {tempDir} from '../helpers/temp-dir.ts'
 
 const home = new Home()
 beforeAll(() => chmodSync(home.dir, 0o755))
@@ -47,7 +48,7 @@ describe.each(Object.entries(LOGS))('%s', (broker, pattern) => {
   let dir: string
   let log: string
   beforeEach(() => {
-    work = mkdtempSync(join(home.dir, 'node-'))
+    work = tempDir(home.dir)
     dir = join(work, NODE)
     if (broker === 'embedded') writeEmbedded(dir)
     else unpack({broker, size: 1}, work)
@@ -121,7 +122,7 @@ describe.each(Object.entries(LOGS))('%s', (broker, pattern) => {
 })
 
 it.each(['etcd', 'NATS', 'RabbitMQ'])('knows every file of %s after a crash and after a clean stop', async broker => {
-  const work = mkdtempSync(join(home.dir, 'node-'))
+  const work = tempDir(home.dir)
   unpack({broker, size: 3}, work)
   for (const dir of [NODE, 'older']) {
     const {files} = await verified(join(work, dir))

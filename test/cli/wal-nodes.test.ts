@@ -1,10 +1,11 @@
-import {cpSync, mkdirSync, mkdtempSync, writeFileSync} from 'node:fs'
+import {cpSync, mkdirSync, writeFileSync} from 'node:fs'
 import {dirname, join} from 'node:path'
 import {afterAll, describe, expect, it} from 'vitest'
 import {diff} from '../../src/cli/wal/diff.ts'
 import {detect, nodesOf} from '../../src/cli/wal/inspect-command.ts'
 import {listing, SegmentBuilder} from '../engines/wal/fixtures.ts'
 import {Home, projectRoot} from '../helpers/chronik.ts'
+import {tempDir} from '../helpers/temp-dir.ts'
 
 const home = new Home()
 afterAll(() => home.remove())
@@ -39,7 +40,7 @@ async function compared(paths: string[]) {
 
 describe.each(Object.entries(WRITERS))('a folder with nodes of %s', (_name, write) => {
   function volumes(): string {
-    const dir = mkdtempSync(join(home.dir, 'volumes-'))
+    const dir = tempDir(home.dir)
     for (const node of ['host1', 'host2']) write(join(dir, node, 'var/data'))
     mkdirSync(join(dir, 'lost+found'))
     return dir

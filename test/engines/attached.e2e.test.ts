@@ -1,7 +1,6 @@
-import {existsSync, mkdtempSync, readFileSync, rmSync} from 'node:fs'
-import {tmpdir} from 'node:os'
+import {existsSync, readFileSync} from 'node:fs'
 import {join} from 'node:path'
-import {afterAll, describe, expect, it} from 'vitest'
+import {describe, expect, it} from 'vitest'
 import type {AttachedOptions} from '../../src/base/contracts/attached.ts'
 import {SeededRandom} from '../../src/base/random.ts'
 import {attachedConfigs, attachedSpec} from '../../src/cluster/supervisor/attached/attached.ts'
@@ -13,9 +12,9 @@ import {attached} from '../../src/engines/attached/index.ts'
 import type {MetadataResponseInit} from '../../src/protocol/kafka/generated/metadata-response.ts'
 import {fakeBroker} from '../helpers/fake-broker.ts'
 import {until} from '../helpers/nodes.ts'
+import {tempDir} from '../helpers/temp-dir.ts'
 
-const dir = mkdtempSync(join(tmpdir(), 'chronik-attached-'))
-afterAll(() => rmSync(dir, {recursive: true, force: true}))
+const dir = tempDir()
 
 /** What a broker may say of itself, and a shell must never take for more than a name. */
 const HOSTILE = [
@@ -105,7 +104,7 @@ const unlessLinux = process.platform === 'linux' ? '' : ' (skipped: needs Linux)
 
 describe.skipIf(unlessLinux)(`a program that is started behind {lossy}${unlessLinux}`, () => {
   it('loses with its power what it has not synced', async () => {
-    const dataDir = mkdtempSync(join(dir, "it's data "))
+    const dataDir = tempDir(dir, "it's data ")
     const exec = {start: 'echo record | {lossy} dd of=log'}
     const options: AttachedOptions = {nodes: [{node: 1, host: '127.0.0.1', port: 1, dataDir}], exec, cwd: dataDir}
     const [config] = attachedConfigs(dir, attachedSpec('own', options, true), options)

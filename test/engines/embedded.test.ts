@@ -1,18 +1,15 @@
-import {mkdtempSync, rmSync} from 'node:fs'
 import net from 'node:net'
-import {tmpdir} from 'node:os'
-import {join} from 'node:path'
 import {Readable} from 'node:stream'
-import {afterEach, beforeEach, expect, it} from 'vitest'
+import {beforeEach, expect, it} from 'vitest'
 import type {NodeLive} from '../../src/base/contracts/node-state.ts'
 import {embedded} from '../../src/engines/embedded.ts'
 import {scriptedConfig} from '../helpers/scripted-node.ts'
+import {tempDir} from '../helpers/temp-dir.ts'
 
 let dir: string
 beforeEach(() => {
-  dir = mkdtempSync(join(tmpdir(), 'chronik-embedded-'))
+  dir = tempDir()
 })
-afterEach(() => rmSync(dir, {recursive: true, force: true}))
 
 it('a watcher whose connection ends while the node lives watches again, and learns what it missed', async () => {
   const config = scriptedConfig(dir)

@@ -1,17 +1,16 @@
-import {existsSync, mkdtempSync, readFileSync, realpathSync, rmSync, writeFileSync} from 'node:fs'
-import {tmpdir} from 'node:os'
+import {existsSync, readFileSync, writeFileSync} from 'node:fs'
 import {join} from 'node:path'
-import {afterEach, beforeEach, describe, expect, it} from 'vitest'
+import {beforeEach, describe, expect, it} from 'vitest'
 import {diskReaderOf} from '../../src/engines/disk-reader.ts'
 import {chooseEngine, contractOf, resolveEngine} from '../../src/engines/index.ts'
 import {lackedForSync} from '../../src/run/promise.ts'
 import {scriptedConfig} from '../helpers/scripted-node.ts'
+import {tempDir} from '../helpers/temp-dir.ts'
 
 let dir: string
 beforeEach(() => {
-  dir = realpathSync(mkdtempSync(join(tmpdir(), 'chronik-engine-')))
+  dir = tempDir()
 })
-afterEach(() => rmSync(dir, {recursive: true, force: true}))
 
 const COMMAND = "command: () => ['true']"
 const PROMISE = "durability: {acknowledged: 'fsynced'}"

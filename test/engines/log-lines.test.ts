@@ -1,11 +1,11 @@
-import {appendFileSync, mkdtempSync, readFileSync, rmSync, writeFileSync} from 'node:fs'
-import {tmpdir} from 'node:os'
+import {appendFileSync, readFileSync, writeFileSync} from 'node:fs'
 import {join} from 'node:path'
 import {describe, expect, it} from 'vitest'
 import {containersIn, type Line, logLines} from '../../src/engines/log-lines.ts'
 import {LogTail} from '../../src/engines/log-tail.ts'
 import {readRecovery} from '../../src/engines/recorded.ts'
 import {projectRoot} from '../helpers/chronik.ts'
+import {tempDir} from '../helpers/temp-dir.ts'
 import {SAVED_AS} from './saved-logs.ts'
 
 const log = readFileSync(join(projectRoot, 'test/fixtures/chronik-server/after/node2/recovery.log'), 'utf8')
@@ -47,21 +47,17 @@ describe('log lines', () => {
   })
 
   it.each(Object.entries(SAVED_AS))('a log that grows, saved by %s, is followed line by line', (_, save) => {
-    const dir = mkdtempSync(join(tmpdir(), 'chronik-log-'))
-    try {
-      const path = join(dir, 'n.log')
-      const saved = save(log)
-      writeFileSync(path, saved.subarray(0, 401))
-      const seen: Line[] = []
-      const tail = new LogTail(path, 0, line => seen.push(line))
-      tail.readNew()
-      expect(seen.length).toBeGreaterThan(0)
-      appendFileSync(path, saved.subarray(401))
-      tail.readNew()
-      tail.close()
-      expect(seen).toEqual([...logLines(saved)])
-    } finally {
-      rmSync(dir, {recursive: true, force: true})
-    }
+    const dir = tempDir()
+    const path = join(dir, 'n.log')
+    const saved = save(log)
+    writeFileSync(path, saved.subarray(0, 401))
+    const seen: Line[] = []
+    const tail = new LogTail(path, 0, line => seen.push(line))
+    tail.readNew()
+    expect(seen.length).toBeGreaterThan(0)
+    appendFileSync(path, saved.subarray(401))
+    tail.readNew()
+    tail.close()
+    expect(seen).toEqual([...logLines(saved)])
   })
 })

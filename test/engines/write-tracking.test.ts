@@ -1,4 +1,4 @@
-import {afterEach, beforeEach, expect, it, vi} from 'vitest'
+import {beforeEach, expect, it, vi} from 'vitest'
 import {WRITE_TRACKING} from '../../src/disk/power-loss/undo/mechanism.ts'
 import {chooseMechanism, powerLossSupport} from '../../src/disk/tracer/mechanism.ts'
 import {type Program, programAt} from '../../src/disk/tracer/program.ts'
@@ -11,7 +11,6 @@ beforeEach(({skip}) => {
   skip(process.platform !== 'linux', 'Linux only')
   vi.mocked(whyNoTracing).mockResolvedValue(undefined)
 })
-afterEach(() => vi.unstubAllEnvs())
 
 const choose = (kind: Program['kind']) => chooseMechanism({path: 'broker', kind, arch: 'x64'})
 

@@ -1,9 +1,9 @@
 import {type ChildProcess, spawn} from 'node:child_process'
-import {existsSync, mkdirSync, mkdtempSync, realpathSync, rmSync, symlinkSync} from 'node:fs'
+import {existsSync, mkdirSync, rmSync, symlinkSync} from 'node:fs'
 import {tmpdir} from 'node:os'
 import {delimiter, dirname, join} from 'node:path'
 import {fileURLToPath} from 'node:url'
-import {removeAtEndOfRun} from './no-left-overs.ts'
+import {tempDir} from './temp-dir.ts'
 
 export const projectRoot = dirname(dirname(dirname(fileURLToPath(import.meta.url))))
 const program = join(projectRoot, 'bin', 'run.js')
@@ -17,12 +17,11 @@ export interface Outcome {
 
 /** A home of its own for the command line: its clusters, runs and sockets go when `remove` is called. */
 export class Home {
-  readonly dir = realpathSync(mkdtempSync(join(tmpdir(), 'chronik-home-')))
+  readonly dir = tempDir(tmpdir(), 'chronik-home-')
   readonly #bin = join(this.dir, '.bin')
   readonly #commands = new Set<ChildProcess>()
 
   constructor() {
-    removeAtEndOfRun(this.dir)
     mkdirSync(this.#bin)
     symlinkSync(program, join(this.#bin, 'chronik'))
   }

@@ -1,7 +1,8 @@
-import {mkdtempSync, readFileSync} from 'node:fs'
+import {readFileSync} from 'node:fs'
 import {join} from 'node:path'
 import {type Report, verdictsOf} from '../../src/report/report.ts'
 import {type Home, projectRoot} from './chronik.ts'
+import {tempDir} from './temp-dir.ts'
 
 export const STORE = ['--engine', join(projectRoot, 'test/servers/store/engine.ts')]
 export const SCREENED_STORE = ['--engine', join(projectRoot, 'test/servers/store/alone.ts')]
@@ -9,7 +10,7 @@ export const SQLITE = ['--engine', join(projectRoot, 'test/servers/store/sqlite.
 
 /** Runs `chronik verify`, and returns the bugs that its crash states showed. */
 export async function verifyIn(home: Home, ...words: string[]) {
-  const out = join(mkdtempSync(join(home.dir, 'run-')), 'out')
+  const out = join(tempDir(home.dir), 'out')
   const {code, stdout} = await home.run(['verify', ...words, '--out', out])
   const report: Report = JSON.parse(readFileSync(join(out, 'report.json'), 'utf8'))
   return {

@@ -1,6 +1,5 @@
 // Compares what `wal verify` predicts for damaged directories with what the broker does, or once did.
-import {cpSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync} from 'node:fs'
-import {tmpdir} from 'node:os'
+import {cpSync, mkdirSync, readFileSync, rmSync, writeFileSync} from 'node:fs'
 import {join} from 'node:path'
 import {expect} from 'vitest'
 import {ChronikError, EXIT} from '../../src/base/errors.ts'
@@ -8,6 +7,7 @@ import {type Diagnosis, diagnose} from '../../src/cli/wal/diagnosis.ts'
 import {detect} from '../../src/cli/wal/inspect-command.ts'
 import {exitOfDiagnoses} from '../../src/cli/wal/verdicts.ts'
 import {applyDamage, type CaseOptions, type DamageCase, type Directories, damageCases, nameOf} from './damage-cases.ts'
+import {tempDir} from './temp-dir.ts'
 
 export interface Outcome {
   started: boolean
@@ -161,7 +161,7 @@ function withoutUnchecked(node: Diagnosis): Diagnosis {
 }
 
 async function onDamagedCopy<T>(dirs: Directories, one: DamageCase, use: (dir: string) => Promise<T>): Promise<T> {
-  const dir = mkdtempSync(join(tmpdir(), 'chronik-damage-'))
+  const dir = tempDir()
   try {
     cpSync(dirs.intact, dir, {recursive: true})
     applyDamage(dir, dirs.older, one)

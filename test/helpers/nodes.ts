@@ -1,8 +1,7 @@
 import {type ChildProcess, spawn} from 'node:child_process'
 import {randomBytes} from 'node:crypto'
-import {mkdirSync, mkdtempSync, openSync, readFileSync, realpathSync, rmSync, writeFileSync} from 'node:fs'
+import {mkdirSync, openSync, readFileSync, rmSync, writeFileSync} from 'node:fs'
 import net from 'node:net'
-import {tmpdir} from 'node:os'
 import {dirname, join} from 'node:path'
 import {fileURLToPath} from 'node:url'
 import {
@@ -13,12 +12,13 @@ import {
 } from '../../src/base/contracts/node-config.ts'
 import type {GroupState, NodeLive} from '../../src/base/contracts/node-state.ts'
 import {takeAny} from '../../src/cluster/supervisor/files/ports.ts'
+import {tempDir} from './temp-dir.ts'
 
 const root = dirname(dirname(dirname(fileURLToPath(import.meta.url))))
 
 /** Three node programs without a supervisor: what the tests of the broker itself need. */
 export class Nodes {
-  readonly dir = realpathSync(mkdtempSync(join(tmpdir(), 'chronik-nodes-')))
+  readonly dir = tempDir()
   readonly configs: NodeConfig[] = []
   readonly children = new Map<number, ChildProcess>()
   readonly program: string

@@ -1,5 +1,4 @@
-import {mkdirSync, mkdtempSync, rmSync, writeFileSync} from 'node:fs'
-import {tmpdir} from 'node:os'
+import {mkdirSync, writeFileSync} from 'node:fs'
 import {join} from 'node:path'
 import {describe, expect, it} from 'vitest'
 import type {EngineName} from '../../src/base/contracts/engine.ts'
@@ -12,6 +11,7 @@ import type {Condition, NodeHandle} from '../../src/lab/api.ts'
 import {LabCluster} from '../../src/lab/cluster.ts'
 import {EvidenceBook} from '../../src/lab/evidence/evidence-book.ts'
 import {about, disk, group, METADATA, onDisk, reading, report} from '../checks/evidence.ts'
+import {tempDir} from '../helpers/temp-dir.ts'
 
 const TOPIC = ['orders/0', 'orders/1']
 
@@ -213,21 +213,17 @@ describe('a foreign broker', () => {
   })
 
   it('with files in an unknown format gives no evidence of an empty disk', async () => {
-    const dir = mkdtempSync(join(tmpdir(), 'chronik-unknown-'))
-    try {
-      const dataDir = join(dir, 'data')
-      mkdirSync(dataDir)
-      writeFileSync(join(dataDir, 'log'), 'its own format')
-      const {book, cluster} = clusterOf(
-        {},
-        {engine: 'attached', attached: {files: [1], logs: []}, nodes: [{id: 1, state: 'killed', dataDir}]},
-        dir,
-      )
-      await cluster.disks()
-      expect([book.evidence.disks, cluster.nodeDisks.hasUnknownFiles]).toEqual([[], true])
-    } finally {
-      rmSync(dir, {recursive: true})
-    }
+    const dir = tempDir()
+    const dataDir = join(dir, 'data')
+    mkdirSync(dataDir)
+    writeFileSync(join(dataDir, 'log'), 'its own format')
+    const {book, cluster} = clusterOf(
+      {},
+      {engine: 'attached', attached: {files: [1], logs: []}, nodes: [{id: 1, state: 'killed', dataDir}]},
+      dir,
+    )
+    await cluster.disks()
+    expect([book.evidence.disks, cluster.nodeDisks.hasUnknownFiles]).toEqual([[], true])
   })
 })
 

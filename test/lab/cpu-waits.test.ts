@@ -1,13 +1,11 @@
 // Times that leave out waits for a CPU are marked.
-import {afterEach, expect, it, vi} from 'vitest'
+import {expect, it, vi} from 'vitest'
 import {pass} from '../../src/checks/verdict.ts'
 import {EvidenceBook} from '../../src/lab/evidence/evidence-book.ts'
 import {sideBySide} from '../../src/report/side-by-side.ts'
 import {stepLines} from '../../src/report/tty.ts'
 import {sample} from '../report/sample-report.ts'
 import {fakeRun} from './fake-run.ts'
-
-afterEach(() => void vi.restoreAllMocks())
 
 it.each([
   ['election 204 ms', 'found', 700, ['70 %']],

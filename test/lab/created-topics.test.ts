@@ -1,9 +1,9 @@
-import {existsSync, mkdtempSync, readFileSync, rmSync} from 'node:fs'
-import {tmpdir} from 'node:os'
+import {existsSync, readFileSync} from 'node:fs'
 import {join} from 'node:path'
-import {afterEach, beforeEach, describe, expect, it} from 'vitest'
+import {beforeEach, describe, expect, it} from 'vitest'
 import {CreatedTopics} from '../../src/lab/created-topics.ts'
 import type {KafkaClients} from '../../src/workloads/clients/kafkajs.ts'
+import {tempDir} from '../helpers/temp-dir.ts'
 
 const SEEDS = ['7f3a91', '1x2y3z']
 
@@ -11,11 +11,10 @@ let dir: string
 let topics: Set<string>
 let deaf: number
 beforeEach(() => {
-  dir = mkdtempSync(join(tmpdir(), 'made-topics-'))
+  dir = tempDir()
   topics = new Set(['orders'])
   deaf = 0
 })
-afterEach(() => rmSync(dir, {recursive: true}))
 
 /** A cluster that has `topics`, and does not answer the first `deaf` clients. */
 const clients = {

@@ -1,16 +1,15 @@
-import {appendFileSync, existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync} from 'node:fs'
-import {tmpdir} from 'node:os'
+import {appendFileSync, existsSync, mkdirSync, readFileSync, writeFileSync} from 'node:fs'
 import {dirname, join} from 'node:path'
-import {describe, expect, it, onTestFinished} from 'vitest'
+import {describe, expect, it} from 'vitest'
 import {kafka} from '../../src/engines/built-in.ts'
 import type {ClusterState, Condition, History, LabContext} from '../../src/lab/api.ts'
 import {type Damage, DamageTest} from '../../src/lab/damage/damage-test.ts'
 import {patternTarget, recordTarget} from '../../src/lab/damage/target.ts'
 import {DeadNodeFiles} from '../../src/lab/evidence/node-files.ts'
+import {tempDir} from '../helpers/temp-dir.ts'
 
 function directory(contents: Record<string, string>, patterns?: readonly string[]) {
-  const dir = mkdtempSync(join(tmpdir(), 'chronik-damage-'))
-  onTestFinished(() => rmSync(dir, {recursive: true}))
+  const dir = tempDir()
   for (const [file, text] of Object.entries(contents)) {
     mkdirSync(dirname(join(dir, file)), {recursive: true})
     writeFileSync(join(dir, file), text)

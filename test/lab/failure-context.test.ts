@@ -1,7 +1,6 @@
-import {appendFileSync, mkdtempSync, rmSync, writeFileSync} from 'node:fs'
-import {tmpdir} from 'node:os'
+import {appendFileSync, writeFileSync} from 'node:fs'
 import {join} from 'node:path'
-import {expect, it, onTestFinished} from 'vitest'
+import {expect, it} from 'vitest'
 import {packageRoot} from '../../src/base/package-root.ts'
 import type {Operation} from '../../src/checks/evidence.ts'
 import {fail, type Verdict} from '../../src/checks/verdict.ts'
@@ -9,12 +8,12 @@ import {FailureContext} from '../../src/lab/failure-context.ts'
 import {labLine} from '../../src/lab/source-location.ts'
 import type {Report} from '../../src/report/report.ts'
 import {afterSteps} from '../../src/report/tty.ts'
+import {tempDir} from '../helpers/temp-dir.ts'
 
 const stall: Verdict = {check: 'writes-resume', title: 'writes', again: '', ...fail({expected: '20', seen: '0'})}
 
 function runOf({isNewCluster = true, output = ''} = {}) {
-  const dir = mkdtempSync(join(tmpdir(), 'chronik-context-'))
-  onTestFinished(() => rmSync(dir, {recursive: true}))
+  const dir = tempDir()
   const log = join(dir, 'n2.log')
   writeFileSync(log, output)
   const history: Operation[] = []

@@ -1,7 +1,6 @@
-import {mkdtempSync, rmSync, writeFileSync} from 'node:fs'
-import {tmpdir} from 'node:os'
+import {writeFileSync} from 'node:fs'
 import {join} from 'node:path'
-import {afterEach, beforeEach, expect, it} from 'vitest'
+import {beforeEach, expect, it} from 'vitest'
 import type {Operation} from '../../src/checks/evidence.ts'
 import {TraceControl} from '../../src/disk/tracer/control.ts'
 import {markerRecord, type OperationKind} from '../../src/disk/tracer/records.ts'
@@ -9,6 +8,7 @@ import {KillTraces} from '../../src/lab/kill-traces.ts'
 import {htmlReport} from '../../src/report/html/page.ts'
 import {markdownReport} from '../../src/report/markdown.ts'
 import {reportLines} from '../../src/report/tty.ts'
+import {tempDir} from '../helpers/temp-dir.ts'
 import {reportSchema} from '../report/report-schema.ts'
 import {sample} from '../report/sample-report.ts'
 
@@ -18,14 +18,13 @@ const UNCITED = {cites: [], nodes: []}
 let dir: string
 let traces: KillTraces
 beforeEach(() => {
-  dir = mkdtempSync(join(tmpdir(), 'chronik-kills-'))
+  dir = tempDir()
   traces = new KillTraces(() => dir)
   // The trace was rotated just before the power loss.
   new TraceControl(dir).mark('power-loss')
   const kinds: OperationKind[] = [...Array(500).fill('write'), 'start', 'write', 'fsync', 'write']
   writeFileSync(join(dir, 'trace.1'), Buffer.concat(kinds.map(recordOf)))
 })
-afterEach(() => rmSync(dir, {recursive: true}))
 
 /** One byte at the start of `data/journal`. */
 function recordOf(kind: OperationKind): Buffer {

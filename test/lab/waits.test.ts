@@ -1,12 +1,7 @@
-import {afterEach, describe, expect, it, vi} from 'vitest'
+import {describe, expect, it, vi} from 'vitest'
 import {timeoutClock} from '../../src/base/io/node/timeout-clock.ts'
 import {awaitedBy, SlowCalls} from '../../src/lab/slow-calls.ts'
 import {WaitLimits} from '../../src/lab/wait-limits.ts'
-
-afterEach(() => {
-  vi.useRealTimers()
-  vi.restoreAllMocks()
-})
 
 describe('a wait', () => {
   /** The second at which a wait of a minute ends, if it polls once a second. */

@@ -1,11 +1,11 @@
-import {cpSync, mkdtempSync, readFileSync, rmSync, writeFileSync} from 'node:fs'
-import {tmpdir} from 'node:os'
+import {cpSync, readFileSync, writeFileSync} from 'node:fs'
 import {join} from 'node:path'
 import {execa} from 'execa'
-import {beforeEach, expect, it, onTestFinished} from 'vitest'
+import {beforeEach, expect, it} from 'vitest'
 import {BUILDS, rebuild} from '../../scripts/binaries/builds.ts'
 import {onPath} from '../../src/base/io/node/on-path.ts'
 import {projectRoot} from '../helpers/chronik.ts'
+import {tempDir} from '../helpers/temp-dir.ts'
 
 const INSTALLERS = ['python3', 'micromamba', 'java', 'mvn']
 /** These are inputs of tests, and pictures. */
@@ -24,8 +24,7 @@ it('every committed binary is what its sources give with the pinned tools', asyn
 })
 
 it('one changed byte is reported, and is replaced only on request', async () => {
-  const root = mkdtempSync(join(tmpdir(), 'chronik-changed-byte-'))
-  onTestFinished(() => rmSync(root, {recursive: true}))
+  const root = tempDir()
   cpSync(join(projectRoot, 'java'), join(root, 'java'), {recursive: true})
   const build = BUILDS.find(({folder}) => folder === 'java')!
   const file = 'java/lone-nodes.jar'

@@ -1,15 +1,14 @@
-import {mkdtempSync, rmSync, writeFileSync} from 'node:fs'
-import {tmpdir} from 'node:os'
+import {writeFileSync} from 'node:fs'
 import {delimiter, join} from 'node:path'
 import {execa} from 'execa'
-import {afterEach, beforeEach, describe, expect, it} from 'vitest'
+import {beforeEach, describe, expect, it} from 'vitest'
 import {projectRoot} from '../helpers/chronik.ts'
+import {tempDir} from '../helpers/temp-dir.ts'
 
 let dir: string
 beforeEach(() => {
-  dir = mkdtempSync(join(tmpdir(), 'chronik-runner-'))
+  dir = tempDir()
 })
-afterEach(() => rmSync(dir, {recursive: true, force: true}))
 
 describe('.ci/run', () => {
   const PASS = 'echo "2 passed, 0 failed"'

@@ -3,22 +3,21 @@ import {
   cpSync,
   existsSync,
   mkdirSync,
-  mkdtempSync,
   readdirSync,
   readFileSync,
   renameSync,
-  rmSync,
   statSync,
   symlinkSync,
   writeFileSync,
 } from 'node:fs'
-import {homedir, tmpdir} from 'node:os'
+import {homedir} from 'node:os'
 import {join} from 'node:path'
-import {afterAll, beforeAll, describe, expect, it} from 'vitest'
+import {beforeAll, describe, expect, it} from 'vitest'
 import {projectRoot} from '../helpers/chronik.ts'
 import {sized} from '../helpers/sized.ts'
+import {tempDir} from '../helpers/temp-dir.ts'
 
-const dir = mkdtempSync(join(tmpdir(), 'chronik-pack-'))
+const dir = tempDir()
 const home = join(dir, 'home')
 let tarball = ''
 let sizes = new Map<string, number>()
@@ -75,10 +74,6 @@ beforeAll(() => {
   names = [...sizes.keys()].sort()
   mkdirSync(home)
 }, 180_000)
-
-afterAll(() => {
-  rmSync(dir, {recursive: true, force: true})
-})
 
 describe('package', () => {
   it('holds what is needed and no more', () => {

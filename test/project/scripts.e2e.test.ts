@@ -1,9 +1,10 @@
-import {existsSync, mkdtempSync, readdirSync, readFileSync, writeFileSync} from 'node:fs'
+import {existsSync, readdirSync, readFileSync, writeFileSync} from 'node:fs'
 import {dirname, join} from 'node:path'
 import {execa} from 'execa'
 import {afterAll, beforeAll, expect, it} from 'vitest'
 import {EXIT} from '../../src/base/errors.ts'
 import {Home, projectRoot} from '../helpers/chronik.ts'
+import {tempDir} from '../helpers/temp-dir.ts'
 
 const home = new Home()
 const RAFT_FILE = join(home.dir, 'raft.txt')
@@ -49,7 +50,7 @@ for (const [script, args, exitCode] of STARTS)
   })
 
 it('npm start refuses an unknown flag, and removes its temporary folder', async () => {
-  const temporary = mkdtempSync(join(home.dir, 'tmp-'))
+  const temporary = tempDir(home.dir)
   const env = {...home.env, PATH: process.env.PATH, TMPDIR: temporary, npm_config_update_notifier: 'false'}
   const done = await execa('npm', ['start', '-s', '--', '--no-such-flag'], {cwd: projectRoot, env, reject: false})
   expect(done.exitCode, done.stderr).toBe(EXIT.usage)

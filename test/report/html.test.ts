@@ -1,8 +1,7 @@
 import {execFile} from 'node:child_process'
-import {existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync} from 'node:fs'
-import {tmpdir} from 'node:os'
+import {existsSync, mkdirSync, readFileSync, writeFileSync} from 'node:fs'
 import {delimiter, join} from 'node:path'
-import {afterEach, beforeEach, describe, expect, it} from 'vitest'
+import {beforeEach, describe, expect, it} from 'vitest'
 import {emptyEvidence} from '../../src/checks/evidence.ts'
 import {countsOfKinds, EvidenceWriter} from '../../src/lab/evidence/stored-evidence.ts'
 import {jsonScript, text} from '../../src/report/html/escape.ts'
@@ -10,6 +9,7 @@ import {htmlReport, htmlSummary} from '../../src/report/html/page.ts'
 import {writeReports} from '../../src/report/json.ts'
 import type {Report} from '../../src/report/report.ts'
 import {about, Book} from '../checks/evidence.ts'
+import {tempDir} from '../helpers/temp-dir.ts'
 import {sample} from './sample-report.ts'
 
 const HOSTILE = [
@@ -22,9 +22,8 @@ const HOSTILE = [
 
 let dir: string
 beforeEach(() => {
-  dir = mkdtempSync(join(tmpdir(), 'chronik-html-'))
+  dir = tempDir()
 })
-afterEach(() => rmSync(dir, {recursive: true, force: true}))
 
 /** A failed run whose every text is hostile, with evidence in its folder. */
 function hostileRun(): Report {

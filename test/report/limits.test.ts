@@ -6,7 +6,7 @@ import {junitReport} from '../../src/report/junit.ts'
 import {limitsOfRun} from '../../src/report/limits.ts'
 import {resultLine} from '../../src/report/text.ts'
 import {lastLine} from '../../src/report/tty.ts'
-import {temporaryFolder} from '../search/crash/subjects/programs/search.ts'
+import {tempDir} from '../helpers/temp-dir.ts'
 import {sample} from './sample-report.ts'
 import {RECOVERED, searchReport} from './sample-search.ts'
 
@@ -54,7 +54,7 @@ it('a limit is a skipped case in JUnit, and is in the last line of report check'
   const cluster = {scratch: true, name: 'command', nodes: 1, engine: 'command', command: {adapter: './store'}}
   const report = {...searchReport([RECOVERED]), cluster, limits}
   expect(junitReport(report)).toMatch(/^<testsuites [^>]*skipped="1".*name="io_uring &lt;all&gt;"><skipped/ms)
-  const judged = judgeAgain({id: 'run', dir: temporaryFolder(), report})
+  const judged = judgeAgain({id: 'run', dir: tempDir(), report})
   expect([judged.exitCode, judged.limits]).toEqual([0, limits])
   expect(recheckedLines(judged, false).at(-1)).toContain(limits[0].what)
 })

@@ -1,17 +1,17 @@
-import {mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync} from 'node:fs'
-import {tmpdir} from 'node:os'
+import {mkdirSync, readdirSync, readFileSync} from 'node:fs'
 import {join} from 'node:path'
-import {afterAll, beforeAll, describe, expect, it} from 'vitest'
+import {beforeAll, describe, expect, it} from 'vitest'
 import type {CrashCoverage, CrashFinding} from '../../src/base/contracts/crash-search.ts'
 import {rerunCommand} from '../../src/lab/request.ts'
 import {migrateReport} from '../../src/report/migration.ts'
 import {type Report, verdictsOf} from '../../src/report/report.ts'
 import {mergeShards} from '../../src/run/batch/merge.ts'
 import {released, unpack} from '../helpers/released.ts'
+import {tempDir} from '../helpers/temp-dir.ts'
 import {sample} from './sample-report.ts'
 import {coverageOf, FINDING, searchReport} from './sample-search.ts'
 
-const root = mkdtempSync(join(tmpdir(), 'chronik-migration-'))
+const root = tempDir()
 const RELEASES = readdirSync(released)
 const [V4, V6] = ['7c97355f', '2892b6ff']
 
@@ -29,7 +29,6 @@ beforeAll(async () => {
     await unpack(join(released, release, `${name}.tgz`), join(root, release, name))
   }
 })
-afterAll(() => rmSync(root, {recursive: true, force: true}))
 
 it.each(RELEASES)('the run of %s keeps all that it has, and gains its request and its work', release => {
   const old = stored(...onlyEntry(release, 'run-recovery'))

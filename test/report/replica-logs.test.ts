@@ -1,7 +1,6 @@
-import {appendFileSync, mkdtempSync, rmSync} from 'node:fs'
-import {tmpdir} from 'node:os'
+import {appendFileSync} from 'node:fs'
 import {join} from 'node:path'
-import {expect, it, onTestFinished} from 'vitest'
+import {expect, it} from 'vitest'
 import type {Verdict} from '../../src/checks/verdict.ts'
 import {appendCapture, LOG_CAPTURES_FILE, type LogCapture} from '../../src/lab/evidence/log-captures/file.ts'
 import {groupOf, withMarksOf} from '../../src/lab/evidence/log-captures/subject.ts'
@@ -10,14 +9,14 @@ import {htmlReport} from '../../src/report/html/page.ts'
 import {verdictsOf} from '../../src/report/report.ts'
 import {Book, disk} from '../checks/evidence.ts'
 import {logsOf} from '../cluster/replica-logs/sample.ts'
+import {tempDir} from '../helpers/temp-dir.ts'
 import {sample} from './sample-report.ts'
 
 const restart = (...logs: string[]): LogCapture => ({restarts: [1], groups: [logsOf(...logs)]})
 const FAILURE = verdictsOf(sample('fail')).find(({result}) => result === 'fail')!
 
 function pageWith(...captures: LogCapture[]): string {
-  const dir = mkdtempSync(join(tmpdir(), 'chronik-html-'))
-  onTestFinished(() => rmSync(dir, {recursive: true}))
+  const dir = tempDir()
   for (const capture of captures) appendCapture(dir, capture)
   appendFileSync(join(dir, LOG_CAPTURES_FILE), '{"groups":[{"gro')
   return htmlReport(sample('fail'), dir)

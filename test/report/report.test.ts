@@ -1,5 +1,4 @@
-import {mkdtempSync, readdirSync, readFileSync, rmSync} from 'node:fs'
-import {tmpdir} from 'node:os'
+import {readdirSync, readFileSync} from 'node:fs'
 import {join} from 'node:path'
 import {describe, expect, it} from 'vitest'
 import {writeReports} from '../../src/report/json.ts'
@@ -7,6 +6,7 @@ import {junitReport} from '../../src/report/junit.ts'
 import {markdownReport, markdownSummary} from '../../src/report/markdown.ts'
 import type {Report} from '../../src/report/report.ts'
 import {interruptedLine, type Look, reportLines} from '../../src/report/tty.ts'
+import {tempDir} from '../helpers/temp-dir.ts'
 import {sample} from './sample-report.ts'
 
 const look: Look = {paint: text => text, runPath: '~/.local/state/chronik/runs/latest'}
@@ -209,13 +209,9 @@ describe('JUnit', () => {
 
 describe('report folder', () => {
   it('holds one report in four forms, and no temporary file', () => {
-    const dir = mkdtempSync(join(tmpdir(), 'chronik-report-'))
-    try {
-      writeReports(dir, sample('pass'))
-      expect(readdirSync(dir).sort()).toEqual(['report.html', 'report.json', 'report.md', 'report.xml'])
-      expect(JSON.parse(readFileSync(join(dir, 'report.json'), 'utf8'))).toEqual(sample('pass'))
-    } finally {
-      rmSync(dir, {recursive: true, force: true})
-    }
+    const dir = tempDir()
+    writeReports(dir, sample('pass'))
+    expect(readdirSync(dir).sort()).toEqual(['report.html', 'report.json', 'report.md', 'report.xml'])
+    expect(JSON.parse(readFileSync(join(dir, 'report.json'), 'utf8'))).toEqual(sample('pass'))
   })
 })

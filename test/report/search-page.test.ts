@@ -1,13 +1,13 @@
-import {existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync, statSync, writeFileSync} from 'node:fs'
-import {tmpdir} from 'node:os'
+import {existsSync, mkdirSync, readFileSync, statSync, writeFileSync} from 'node:fs'
 import {dirname, join} from 'node:path'
-import {afterEach, beforeEach, describe, expect, it} from 'vitest'
+import {beforeEach, describe, expect, it} from 'vitest'
 import type {CrashFinding} from '../../src/base/contracts/crash-search.ts'
 import {htmlReport} from '../../src/report/html/page.ts'
 import {createBundle, extractBundle} from '../../src/run/bundle.ts'
 import {RunRedactor} from '../../src/run/redaction.ts'
 import type {ResolvedRun} from '../../src/run/resolved-run.ts'
 import {trim} from '../../src/run/runs.ts'
+import {tempDir} from '../helpers/temp-dir.ts'
 import {coverageOf, FINDING, RECOVERED, searchReport, WARNING} from './sample-search.ts'
 
 const FOLDER = 'crash-states/1'
@@ -17,12 +17,11 @@ const OUTPUT = '"panic <b> in /home/ada/db with hunter2-secret"\n'
 
 let dir: string
 beforeEach(() => {
-  dir = mkdtempSync(join(tmpdir(), 'chronik-search-'))
+  dir = tempDir()
   for (const name of [...TEXTS, ...DISK]) put(`${FOLDER}/${name}`, OUTPUT)
   mkdirSync(join(dir, FOLDER, 'n1/data/empty'))
   put('nodes/n1.log', '1970-01-01T00:00:00.001Z idle-cluster\n')
 })
-afterEach(() => rmSync(dir, {recursive: true}))
 
 function put(path: string, text: string): void {
   mkdirSync(dirname(join(dir, path)), {recursive: true})

@@ -8,14 +8,14 @@ import {idOfEntry} from '../../src/report/accepted-findings.ts'
 import type {Report} from '../../src/report/report.ts'
 import {acceptedList, acceptFinding, addAccepted, removeEntries} from '../../src/run/accepted-file.ts'
 import {listForProgram} from '../../src/run/accepted-program.ts'
-import {temporaryFolder} from '../search/crash/subjects/programs/search.ts'
+import {tempDir} from '../helpers/temp-dir.ts'
 
 const SIGNATURE = {cause: 'not-synced', call: 'write', file: '*.log', fault: 'power-loss', harm: 'loss'} as const
 const ENTRY = {reason: 'known', ...SIGNATURE}
 const textOf = (...findings: object[]) => JSON.stringify({schema: 1, findings}, null, 2)
 
 function fileWith(contents: string | Buffer) {
-  const file = join(temporaryFolder(), 'accepted.json')
+  const file = join(tempDir(), 'accepted.json')
   writeFileSync(file, contents)
   return file
 }

@@ -1,7 +1,6 @@
-import {existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync, symlinkSync, writeFileSync} from 'node:fs'
-import {tmpdir} from 'node:os'
+import {existsSync, mkdirSync, readFileSync, rmSync, symlinkSync, writeFileSync} from 'node:fs'
 import {join} from 'node:path'
-import {afterEach, beforeEach, describe, expect, it} from 'vitest'
+import {beforeEach, describe, expect, it} from 'vitest'
 import {PROGRESS_FILE} from '../../src/base/contracts/crash-search.ts'
 import type {WorkItem} from '../../src/base/contracts/work.ts'
 import {writeManifest} from '../../src/run/batch/manifest.ts'
@@ -11,6 +10,7 @@ import {totalsLine} from '../../src/run/batch/summary.ts'
 import {makeRunDir, readReport} from '../../src/run/runs.ts'
 import {SUITES} from '../../src/run/suites.ts'
 import {writeProgress} from '../../src/search/crash/continuation/progress-file.ts'
+import {tempDir} from '../helpers/temp-dir.ts'
 import {sample} from '../report/sample-report.ts'
 import {partialSearch, RECOVERED, searchReport} from '../report/sample-search.ts'
 
@@ -54,13 +54,12 @@ describe('merging shards', () => {
   let root: string
   let out: string
   beforeEach(() => {
-    root = mkdtempSync(join(tmpdir(), 'chronik-merge-'))
+    root = tempDir()
     out = join(root, 'merged')
   })
-  afterEach(() => rmSync(root, {recursive: true, force: true}))
 
   function shard(index: number, report: object = sample('pass'), flags: object = {}): string {
-    const dir = mkdtempSync(join(root, 'shard-'))
+    const dir = tempDir(root)
     writeManifest(dir, {index, count: 2}, PLAN, flags)
     for (const {id} of PLAN.filter(run => run.shard === index)) {
       mkdirSync(join(dir, 'runs', id), {recursive: true})
@@ -70,7 +69,7 @@ describe('merging shards', () => {
   }
 
   function searchShard(index: number, own: string[], others: string[], flags = {}): string {
-    const dir = mkdtempSync(join(root, 'shard-'))
+    const dir = tempDir(root)
     const shard = {index, count: 2}
     writeManifest(
       dir,

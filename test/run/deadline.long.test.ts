@@ -1,22 +1,23 @@
 // Suites on a correct broker, when the time of `verify all --for` ends early. Their evidence only grows, so the
 // earliest deadline is the hardest. The large size tries one before every step.
-import {mkdtempSync, writeFileSync} from 'node:fs'
+import {writeFileSync} from 'node:fs'
 import {join} from 'node:path'
-import {afterAll, beforeAll, expect, it, vi} from 'vitest'
+import {afterAll, beforeEach, expect, it, vi} from 'vitest'
 import {type Report, verdictsOf} from '../../src/report/report.ts'
 import {startSuite} from '../../src/run/run.ts'
 import {findLab, UPGRADE} from '../../src/run/suites.ts'
 import {Home} from '../helpers/chronik.ts'
 import {sized} from '../helpers/sized.ts'
+import {tempDir} from '../helpers/temp-dir.ts'
 import {STEPPED_SUITES} from '../helpers/timed-suites.ts'
 
 const home = new Home()
-beforeAll(() => void vi.stubEnv('XDG_STATE_HOME', join(home.dir, '.local/state')))
+beforeEach(() => void vi.stubEnv('XDG_STATE_HOME', join(home.dir, '.local/state')))
 afterAll(() => home.remove(), 60_000)
 
 /** The time is over from the start, but the first steps pass for final reads, which no deadline stops. */
 function runSteps(suite: string, steps: number): Promise<Report> {
-  const dir = mkdtempSync(join(home.dir, 'run-'))
+  const dir = tempDir(home.dir)
   const source = `import suite from ${JSON.stringify(findLab(suite).path)}
 let left = ${steps}
 const exempt = name => ({...(typeof name === 'string' ? {title: name} : name), isFinalRead: true})

@@ -1,10 +1,10 @@
-import {cpSync, mkdtempSync, readFileSync, rmSync, truncateSync, writeFileSync} from 'node:fs'
-import {tmpdir} from 'node:os'
+import {cpSync, readFileSync, truncateSync, writeFileSync} from 'node:fs'
 import {join} from 'node:path'
-import {afterEach, beforeEach, describe, expect, it} from 'vitest'
+import {beforeEach, describe, expect, it} from 'vitest'
 import type {Report} from '../../src/report/report.ts'
 import {verdictsOf} from '../../src/report/report.ts'
 import {projectRoot} from '../helpers/chronik.ts'
+import {tempDir} from '../helpers/temp-dir.ts'
 import {judged as judgedIn, verdict} from './judged.ts'
 
 // Three replicas of one metadata log, as Kafka 4.3.1 left them when all were killed: byte for byte the same, with their
@@ -16,7 +16,7 @@ const VOTES = [-1, 1, -1]
 let dir: string
 
 beforeEach(() => {
-  dir = mkdtempSync(join(tmpdir(), 'chronik-elsewhere-kafka-'))
+  dir = tempDir()
   for (const side of ['before', 'after'])
     for (const [i, votedId] of VOTES.entries()) {
       cpSync(fixture, join(dir, side, `node${i + 1}`), {recursive: true})
@@ -24,7 +24,6 @@ beforeEach(() => {
     }
   writeFileSync(join(dir, 'before', 'expected.jsonl'), 'somebody else\n')
 })
-afterEach(() => rmSync(dir, {recursive: true, force: true}))
 
 function state(side: string, node: number, change: {votedId?: number; leaderEpoch?: number; leaderId?: number}): void {
   const path = join(dir, side, `node${node}`, QUORUM_STATE)

@@ -1,7 +1,6 @@
-import {cpSync, existsSync, mkdtempSync, readFileSync, rmSync, truncateSync, writeFileSync} from 'node:fs'
-import {tmpdir} from 'node:os'
+import {cpSync, existsSync, readFileSync, truncateSync, writeFileSync} from 'node:fs'
 import {join} from 'node:path'
-import {afterEach, beforeEach, describe, expect, it} from 'vitest'
+import {beforeEach, describe, expect, it} from 'vitest'
 import {readEvidence} from '../../src/lab/evidence/stored-evidence.ts'
 import type {Report} from '../../src/report/report.ts'
 import {verdictsOf} from '../../src/report/report.ts'
@@ -10,6 +9,7 @@ import {checkImportedRun, parseLog} from '../../src/run/imported-run.ts'
 import {recheck} from '../../src/run/recheck.ts'
 import {SAVED_AS} from '../engines/saved-logs.ts'
 import {projectRoot} from '../helpers/chronik.ts'
+import {tempDir} from '../helpers/temp-dir.ts'
 import {reportSchema} from '../report/report-schema.ts'
 import {judged as judgedIn, verdict} from './judged.ts'
 
@@ -18,9 +18,8 @@ const META = 'wal/__meta/__raft_metadata/0/wal_0_0.log'
 let dir: string
 
 beforeEach(() => {
-  dir = mkdtempSync(join(tmpdir(), 'chronik-elsewhere-'))
+  dir = tempDir()
 })
-afterEach(() => rmSync(dir, {recursive: true, force: true}))
 
 function judged(o: {before?: string; after?: string; logs?: Array<[number, string]>} = {}): Report {
   const logs = o.logs ?? [1, 2, 3].map((n): [number, string] => [n, join(fixture, `after/node${n}/recovery.log`)])

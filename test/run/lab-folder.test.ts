@@ -2,10 +2,10 @@ import {mkdirSync, symlinkSync, writeFileSync} from 'node:fs'
 import {dirname, join, relative} from 'node:path'
 import {expect, it} from 'vitest'
 import {findRuns} from '../../src/run/suites.ts'
-import {temporaryFolder} from '../search/crash/subjects/programs/search.ts'
+import {tempDir} from '../helpers/temp-dir.ts'
 
 it('a folder of tests has those of its subfolders, but no helpers', () => {
-  const top = temporaryFolder()
+  const top = tempDir()
   const test = 'export default lab()'
   const files = {
     'a.ts': test,

@@ -1,16 +1,16 @@
-import {existsSync, mkdirSync, mkdtempSync, readlinkSync, rmSync, symlinkSync, writeFileSync} from 'node:fs'
+import {existsSync, mkdirSync, readlinkSync, symlinkSync, writeFileSync} from 'node:fs'
 import {tmpdir} from 'node:os'
 import {basename, join} from 'node:path'
-import {afterEach, beforeEach, describe, expect, it} from 'vitest'
+import {beforeEach, describe, expect, it} from 'vitest'
 import {writeReports, writeSummary} from '../../src/report/json.ts'
 import {findRun, listRuns, makeRunDir, pointLatest, prune, readReport, readSummary, trim} from '../../src/run/runs.ts'
+import {tempDir} from '../helpers/temp-dir.ts'
 import {sample} from '../report/sample-report.ts'
 
 let root: string
 beforeEach(() => {
-  root = mkdtempSync(join(tmpdir(), 'chronik-runs-'))
+  root = tempDir()
 })
-afterEach(() => rmSync(root, {recursive: true, force: true}))
 
 const AT = Date.UTC(2026, 0, 31, 12, 40, 58)
 

@@ -1,11 +1,11 @@
-import {existsSync, mkdtempSync, rmSync} from 'node:fs'
-import {tmpdir} from 'node:os'
-import {basename, join} from 'node:path'
+import {existsSync} from 'node:fs'
+import {basename} from 'node:path'
 import {setImmediate} from 'node:timers/promises'
-import {expect, it, onTestFinished, vi} from 'vitest'
+import {expect, it, vi} from 'vitest'
 import {startSuite} from '../../src/run/run.ts'
 import {type SelfTest, type SelfTestHalf, selfTest, selfTestFailed} from '../../src/run/self-test.ts'
 import {SELF_TEST_CASES} from '../../src/run/self-test-plan.ts'
+import {tempDir} from '../helpers/temp-dir.ts'
 
 vi.mock('../../src/run/run.ts', () => ({startSuite: vi.fn(), drawSeed: () => '1'}))
 vi.mock('../../src/run/suites.ts', () => ({findLab: () => ({})}))
@@ -14,11 +14,9 @@ vi.mock('../../src/run/plants.ts', () => ({
 }))
 
 it('verify self-test keeps the run of a false positive, and no other', async () => {
-  const root = mkdtempSync(join(tmpdir(), 'chronik-test-'))
-  onTestFinished(() => rmSync(root, {recursive: true, force: true}))
   const folders: string[] = []
   vi.mocked(startSuite).mockImplementation(({request: {plant}}) => {
-    const dir = mkdtempSync(join(root, `${plant}-`))
+    const dir = tempDir()
     folders.push(dir)
     const result = plant === undefined ? 'pass' : 'fail'
     return {
@@ -56,7 +54,7 @@ function selfTestWith(only: SelfTestHalf, failing: (named: readonly string[]) =>
     const interrupt = (): void => {
       isInterrupted = true
     }
-    return {dir: mkdtempSync(join(tmpdir(), 'chronik-test-')), done: run(), interrupt} as never
+    return {dir: tempDir(), done: run(), interrupt} as never
   })
   return selfTest({who: {} as never, only, onRun() {}, onEvent() {}, stopped: () => false}, () => {})
 }

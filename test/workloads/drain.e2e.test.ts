@@ -1,5 +1,3 @@
-import {mkdtempSync, rmSync} from 'node:fs'
-import {tmpdir} from 'node:os'
 import {join} from 'node:path'
 import {describe, expect, it} from 'vitest'
 import {recordCounts} from '../../src/checks/record-counts.ts'
@@ -7,13 +5,14 @@ import {readHistoryFile} from '../../src/lab/evidence/read-history.ts'
 import {drain} from '../../src/workloads/drain.ts'
 import {HistoryFile} from '../../src/workloads/history-file.ts'
 import {Recorder} from '../../src/workloads/recorder.ts'
+import {tempDir} from '../helpers/temp-dir.ts'
 
 const refuse = (type: string) => () => Promise.reject({type})
 const EMPTY = {records: [], highWatermark: 0, next: 0}
 
 /** What the stored history says of one acknowledged record, after a final read through this reader. */
 async function readBack(reader: object, isMissing = false, missingForMs?: number) {
-  const dir = mkdtempSync(join(tmpdir(), 'chronik-drain-'))
+  const dir = tempDir()
   let ms = 0
   const now = () => ++ms
   const history = new HistoryFile(join(dir, 'history.jsonl'), now)
@@ -26,7 +25,6 @@ async function readBack(reader: object, isMissing = false, missingForMs?: number
     return lost ? 'lost' : unread ? 'unread' : 'there'
   } finally {
     history.close()
-    rmSync(dir, {recursive: true})
   }
 }
 

@@ -1,15 +1,14 @@
-import {mkdtempSync, readFileSync, rmSync} from 'node:fs'
-import {tmpdir} from 'node:os'
+import {readFileSync} from 'node:fs'
 import {join} from 'node:path'
-import {afterEach, beforeEach, describe, expect, it} from 'vitest'
+import {beforeEach, describe, expect, it} from 'vitest'
 import {readHistoryFile} from '../../src/lab/evidence/read-history.ts'
 import {HistoryFile} from '../../src/workloads/history-file.ts'
+import {tempDir} from '../helpers/temp-dir.ts'
 
 let dir: string
 beforeEach(() => {
-  dir = mkdtempSync(join(tmpdir(), 'chronik-history-'))
+  dir = tempDir()
 })
-afterEach(() => rmSync(dir, {recursive: true, force: true}))
 
 describe('history.jsonl', () => {
   it('an operation is in the file before it is sent, and open until it ends', () => {

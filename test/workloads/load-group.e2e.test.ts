@@ -1,5 +1,3 @@
-import {mkdtempSync, rmSync} from 'node:fs'
-import {tmpdir} from 'node:os'
 import {join} from 'node:path'
 import {afterEach, beforeEach, describe, expect, it} from 'vitest'
 import {readHistory} from '../../src/checks/history.ts'
@@ -9,15 +7,15 @@ import {GroupWorkload} from '../../src/workloads/groups/group.ts'
 import {HistoryFile} from '../../src/workloads/history-file.ts'
 import {Workloads} from '../../src/workloads/workload.ts'
 import {Nodes, until} from '../helpers/nodes.ts'
+import {tempDir} from '../helpers/temp-dir.ts'
 
 let dir: string
 let nodes: Nodes | undefined
 beforeEach(() => {
-  dir = mkdtempSync(join(tmpdir(), 'chronik-group-'))
+  dir = tempDir()
 })
 afterEach(async () => {
   await nodes?.remove()
-  rmSync(dir, {recursive: true, force: true})
 })
 
 describe('a consumer group of the load', {timeout: 60_000}, () => {

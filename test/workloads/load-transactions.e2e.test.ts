@@ -1,14 +1,9 @@
 import {performance} from 'node:perf_hooks'
-import {afterEach, expect, it, vi} from 'vitest'
+import {expect, it, vi} from 'vitest'
 import {LEFT_OPEN_MS} from '../../src/checks/transactions.ts'
 import {WaitLimits} from '../../src/lab/wait-limits.ts'
 import {type TransactionsContext, TransactionWorkload} from '../../src/workloads/transactions/transactions.ts'
 import {useFakeTimers} from './fake-timers.ts'
-
-afterEach(() => {
-  vi.useRealTimers()
-  vi.restoreAllMocks()
-})
 
 it('the final reads wait for the timeout of a transaction that was left open while the machine was busy', async () => {
   useFakeTimers(40_000)

@@ -1,4 +1,4 @@
-import {afterEach, beforeEach, describe, expect, it, vi} from 'vitest'
+import {beforeEach, describe, expect, it, vi} from 'vitest'
 import {timeoutClock} from '../../src/base/io/node/timeout-clock.ts'
 import {rest} from '../../src/workloads/rest.ts'
 import {useFakeTimers} from './fake-timers.ts'
@@ -14,10 +14,6 @@ async function tookMs(share: number, signal?: AbortSignal): Promise<number> {
 describe('the rest of a client', () => {
   beforeEach(() => {
     useFakeTimers(0)
-  })
-  afterEach(() => {
-    vi.useRealTimers()
-    vi.restoreAllMocks()
   })
 
   it.each([

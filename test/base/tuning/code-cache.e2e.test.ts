@@ -1,15 +1,14 @@
-import {mkdtempSync, readdirSync, readFileSync, renameSync, rmSync, writeFileSync} from 'node:fs'
-import {tmpdir} from 'node:os'
+import {readdirSync, readFileSync, renameSync, writeFileSync} from 'node:fs'
 import {join} from 'node:path'
-import {afterEach, beforeEach, describe, expect, it} from 'vitest'
+import {beforeEach, describe, expect, it} from 'vitest'
 import {compileCached} from '../../../src/base/tuning/code-cache.ts'
+import {tempDir} from '../../helpers/temp-dir.ts'
 
 describe('the bytecode that a program keeps for its next start', () => {
   let dir: string
   beforeEach(() => {
-    dir = mkdtempSync(join(tmpdir(), 'chronik-code-cache-'))
+    dir = tempDir()
   })
-  afterEach(() => rmSync(dir, {recursive: true}))
 
   function start(source: string): {value: unknown; cached: boolean} {
     writeFileSync(join(dir, 'program.js'), source)

@@ -1,21 +1,17 @@
-import {mkdtempSync, readdirSync, rmSync, writeFileSync} from 'node:fs'
-import {tmpdir} from 'node:os'
+import {readdirSync, writeFileSync} from 'node:fs'
 import {join} from 'node:path'
 import {setFlagsFromString} from 'node:v8'
-import {expect, it, onTestFinished, vi} from 'vitest'
+import {expect, it, vi} from 'vitest'
 import {compileCached} from '../../../src/base/tuning/code-cache.ts'
 import {tuneNodeHeap} from '../../../src/base/tuning/node-heap.ts'
 import {optimiseLater} from '../../../src/base/tuning/optimise-later.ts'
 import {keepHeapSmall} from '../../../src/base/tuning/small-heap.ts'
+import {tempDir} from '../../helpers/temp-dir.ts'
 
 vi.mock('node:v8', async original => ({...(await original<object>()), setFlagsFromString: vi.fn()}))
 
 it('with CHRONIK_NO_TUNING, no V8 flag is changed and no bytecode is cached', async () => {
-  const dir = mkdtempSync(join(tmpdir(), 'chronik-tuning-'))
-  onTestFinished(() => {
-    vi.unstubAllEnvs()
-    rmSync(dir, {recursive: true})
-  })
+  const dir = tempDir()
   vi.stubEnv('CHRONIK_NO_TUNING', '1')
   writeFileSync(join(dir, 'program.js'), '1 + 1')
   expect(compileCached(join(dir, 'program.js')).runInThisContext()).toBe(2)

@@ -1,27 +1,17 @@
-import fs, {
-  mkdirSync,
-  mkdtempSync,
-  readdirSync,
-  readFileSync,
-  realpathSync,
-  rmSync,
-  symlinkSync,
-  writeFileSync,
-} from 'node:fs'
-import {tmpdir} from 'node:os'
+import fs, {mkdirSync, readdirSync, readFileSync, symlinkSync, writeFileSync} from 'node:fs'
 import {join} from 'node:path'
-import {afterEach, beforeEach, describe, expect, it, onTestFinished, vi} from 'vitest'
+import {beforeEach, describe, expect, it, onTestFinished, vi} from 'vitest'
 import {systemError} from '../../../src/base/errors.ts'
 import {NodeDisk} from '../../../src/broker/io/node/disk.ts'
+import {tempDir} from '../../helpers/temp-dir.ts'
 
 let root: string
 beforeEach(() => {
-  root = realpathSync(mkdtempSync(join(tmpdir(), 'chronik-disk-')))
+  root = tempDir()
   mkdirSync(join(root, 'data', 'wal'), {recursive: true})
   mkdirSync(join(root, 'outside'))
   writeFileSync(join(root, 'outside', 'file'), 'precious')
 })
-afterEach(() => rmSync(root, {recursive: true, force: true}))
 
 describe("a node's disk", () => {
   it('creates, appends and lists', async () => {

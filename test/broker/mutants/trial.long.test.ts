@@ -1,8 +1,8 @@
-import {mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync} from 'node:fs'
-import {tmpdir} from 'node:os'
+import {mkdirSync, readFileSync, rmSync, writeFileSync} from 'node:fs'
 import {join} from 'node:path'
 import {afterAll, describe, expect, it} from 'vitest'
 import {runTask} from '../../../src/broker/sim/task.ts'
+import {tempDir} from '../../helpers/temp-dir.ts'
 import {bundle} from './bundle.ts'
 import {type Judged, type Outcome, Results, summary} from './results.ts'
 import {SoundRuns} from './sound.ts'
@@ -14,8 +14,8 @@ const root = join(import.meta.dirname, '../../..')
 // Bundles look for packages from where they lie.
 const cache = join(root, 'node_modules/.cache')
 mkdirSync(cache, {recursive: true})
-const scratch = mkdtempSync(join(cache, 'mutants-test-'))
-const elsewhere = mkdtempSync(join(tmpdir(), 'chronik-mutants-'))
+const scratch = tempDir(cache)
+const elsewhere = tempDir()
 afterAll(() => {
   for (const dir of [scratch, elsewhere]) rmSync(dir, {recursive: true, force: true})
 })

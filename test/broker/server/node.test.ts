@@ -1,4 +1,4 @@
-import {afterEach, describe, expect, it, vi} from 'vitest'
+import {describe, expect, it, vi} from 'vitest'
 import {utf8} from '../../../src/base/bytes.ts'
 import {DEFAULT_SETTINGS, type NodeConfig} from '../../../src/base/contracts/node-config.ts'
 import type {Io} from '../../../src/base/io/ports.ts'
@@ -42,8 +42,6 @@ function run(disk: MemoryDisk, network = new FakeNetwork()): Promise<RunningNode
 }
 
 describe('the start of a node', () => {
-  afterEach(() => void vi.restoreAllMocks())
-
   it('it is not ready before its control socket listens, and fails when that cannot be opened', async () => {
     const network = new FakeNetwork()
     const listen = network.listen.bind(network)

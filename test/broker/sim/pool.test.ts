@@ -1,11 +1,10 @@
-import {mkdtempSync, rmSync, writeFileSync} from 'node:fs'
-import {tmpdir} from 'node:os'
+import {writeFileSync} from 'node:fs'
 import {join} from 'node:path'
-import {afterAll, expect, it} from 'vitest'
+import {expect, it} from 'vitest'
 import {Pool} from '../../../src/broker/sim/pool.ts'
+import {tempDir} from '../../helpers/temp-dir.ts'
 
-const dir = mkdtempSync(join(tmpdir(), 'chronik-pool-'))
-afterAll(() => rmSync(dir, {recursive: true, force: true}))
+const dir = tempDir()
 
 /** A worker that is over with seven events, and then does `what`; the second task it answers at once. */
 function worker(what: string): string {

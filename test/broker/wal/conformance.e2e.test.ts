@@ -1,15 +1,14 @@
 import {spawnSync} from 'node:child_process'
-import {cpSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync} from 'node:fs'
-import {tmpdir} from 'node:os'
+import {cpSync, mkdirSync, readFileSync, writeFileSync} from 'node:fs'
 import {join} from 'node:path'
-import {afterAll, describe, expect, it} from 'vitest'
+import {describe, expect, it} from 'vitest'
 import {projectRoot} from '../../helpers/chronik.ts'
+import {tempDir} from '../../helpers/temp-dir.ts'
 import {imagesBelow} from './conformance/image.ts'
 import {conform} from './conformance/run.ts'
 
 const folder = join(projectRoot, 'test/fixtures/wal-images')
-const scratch = mkdtempSync(join(tmpdir(), 'chronik-images-'))
-afterAll(() => rmSync(scratch, {recursive: true, force: true}))
+const scratch = tempDir()
 
 describe('images of a group', () => {
   const images = imagesBelow(folder)

@@ -1,9 +1,6 @@
 import {createHash} from 'node:crypto'
-import {mkdtempSync, rmSync} from 'node:fs'
-import {tmpdir} from 'node:os'
-import {join} from 'node:path'
 import {isDeepStrictEqual} from 'node:util'
-import {afterAll, describe, expect, it} from 'vitest'
+import {describe, expect, it} from 'vitest'
 import {utf8} from '../../../src/base/bytes.ts'
 import type {Disk} from '../../../src/base/io/ports.ts'
 import {SeededRandom} from '../../../src/base/random.ts'
@@ -34,6 +31,7 @@ import {
 } from '../../helpers/crash-disk.ts'
 import {ManualClock, type MemoryDisk} from '../../helpers/memory-disk.ts'
 import {sized} from '../../helpers/sized.ts'
+import {tempDir} from '../../helpers/temp-dir.ts'
 import {byInspect} from './conformance/by-inspect.ts'
 import {viewOf} from './group-images.ts'
 import {entries} from './log-lab.ts'
@@ -46,8 +44,6 @@ const GROUP = 'orders/0'
 const DIR = 'wal/orders/0'
 const VOTERS = {voters: [1, 2, 3], learners: [], votersOutgoing: [], learnersNext: [], autoLeave: false}
 const LOG_ID = Uint8Array.of(1, 2, 3, 4, 5, 6, 7, 8)
-const scratch = mkdtempSync(join(tmpdir(), 'chronik-crash-'))
-afterAll(() => rmSync(scratch, {recursive: true, force: true}))
 
 interface State {
   /** The log begins behind this index: a leader's snapshot. */
@@ -144,7 +140,7 @@ async function contents(log: GroupLog): Promise<Entry[]> {
 async function workload(seed: string, n: number): Promise<Recorded> {
   const random = new SeededRandom(seed)
   const clock = new ManualClock()
-  const disk = new RecordingDisk(new NodeDisk(mkdtempSync(join(scratch, 'w-'))))
+  const disk = new RecordingDisk(new NodeDisk(tempDir()))
   const small = new SmallDisk(disk, clock)
   const states: State[] = [{base: 0, entries: [], hardState: {term: 0, vote: 0, commit: 0}, commitSynced: 0}]
   const segmentBytesMax = 1024 + random.below(4096)

@@ -1,22 +1,21 @@
 import {spawnSync} from 'node:child_process'
-import {appendFileSync, mkdirSync, mkdtempSync, rmSync, statfsSync} from 'node:fs'
-import {tmpdir} from 'node:os'
+import {appendFileSync, mkdirSync, rmSync, statfsSync} from 'node:fs'
 import {join} from 'node:path'
 import {afterAll, describe, expect, it} from 'vitest'
 import {nodeClock} from '../../../src/base/io/node/clock.ts'
 import {NodeDisk} from '../../../src/broker/io/node/disk.ts'
 import {ReserveFile} from '../../../src/broker/wal/reserve.ts'
 import type {MemoryDisk} from '../../helpers/memory-disk.ts'
+import {tempDir} from '../../helpers/temp-dir.ts'
 import {entries, entry, LogLab, unit} from './log-lab.ts'
 
-const scratch = mkdtempSync(join(tmpdir(), 'chronik-small-'))
+const scratch = tempDir()
 const small = join(scratch, 'disk')
 mkdirSync(small)
 /** A file system of 4 MB of its own, where this machine lets us have one. */
 const mounted = spawnSync('mount', ['-t', 'tmpfs', '-o', 'size=4m', 'tmpfs', small], {stdio: 'ignore'}).status === 0
 afterAll(() => {
   if (mounted) spawnSync('umount', [small], {stdio: 'ignore'})
-  rmSync(scratch, {recursive: true, force: true})
 })
 
 describe('a real file system that is full', () => {

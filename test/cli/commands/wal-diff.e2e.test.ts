@@ -1,15 +1,16 @@
 // `wal diff` reports equality only for what it has compared.
-import {mkdirSync, mkdtempSync, writeFileSync} from 'node:fs'
+import {mkdirSync, writeFileSync} from 'node:fs'
 import {join} from 'node:path'
 import {afterAll, describe, expect, it} from 'vitest'
 import {SegmentBuilder} from '../../engines/wal/fixtures.ts'
 import {Home} from '../../helpers/chronik.ts'
+import {tempDir} from '../../helpers/temp-dir.ts'
 
 const home = new Home()
 afterAll(() => home.remove())
 
 function node(file: string, contents: string | Uint8Array): string {
-  const dir = mkdtempSync(join(home.dir, 'node-'))
+  const dir = tempDir(home.dir)
   mkdirSync(join(dir, file, '..'), {recursive: true})
   writeFileSync(join(dir, file), contents)
   return dir

@@ -1,18 +1,17 @@
-import {appendFileSync, mkdtempSync, rmSync} from 'node:fs'
-import {tmpdir} from 'node:os'
+import {appendFileSync} from 'node:fs'
 import {join} from 'node:path'
-import {describe, expect, it, onTestFinished, vi} from 'vitest'
+import {describe, expect, it, vi} from 'vitest'
 import {packageRoot} from '../../../src/base/package-root.ts'
 import {decodedItems, kafkaBatches} from '../../../src/cli/dashboard/log-items.ts'
 import {type LogItem, rereadFeed} from '../../../src/cli/dashboard/reread-feed.ts'
 import {ownDiskReader} from '../../../src/engines/index.ts'
+import {tempDir} from '../../helpers/temp-dir.ts'
 
 const FIXTURES = join(packageRoot(), 'test', 'fixtures')
 
 /** One node, whose reader takes `itemMs` of virtual time for each item. */
 function node(itemMs = 0) {
-  const dir = mkdtempSync(join(tmpdir(), 'chronik-feed-'))
-  onTestFinished(() => rmSync(dir, {recursive: true}))
+  const dir = tempDir()
   const clock = {ms: 0}
   let log: string[] = []
   const read = vi.fn(function* (): Generator<LogItem> {

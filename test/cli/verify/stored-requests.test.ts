@@ -1,18 +1,17 @@
-import {mkdirSync, mkdtempSync, rmSync, writeFileSync} from 'node:fs'
-import {tmpdir} from 'node:os'
+import {mkdirSync, writeFileSync} from 'node:fs'
 import {join} from 'node:path'
-import {afterEach, beforeEach, describe, expect, it} from 'vitest'
+import {beforeEach, describe, expect, it} from 'vitest'
 import {runOptionsOf} from '../../../src/cli/verify/flags.ts'
 import {failedCalls, mergeSettings} from '../../../src/cli/verify/stored-requests.ts'
 import {type RunOptions, redactRequest} from '../../../src/lab/request.ts'
 import type {Report} from '../../../src/report/report.ts'
+import {tempDir} from '../../helpers/temp-dir.ts'
 import {sample} from '../../report/sample-report.ts'
 
 let root: string
 beforeEach(() => {
-  root = mkdtempSync(join(tmpdir(), 'chronik-runs-'))
+  root = tempDir()
 })
-afterEach(() => rmSync(root, {recursive: true, force: true}))
 
 function stored(hour: number, report: Partial<Report>): void {
   const dir = join(root, `2026-01-31T${String(hour).padStart(2, '0')}-00-00Z-x`)

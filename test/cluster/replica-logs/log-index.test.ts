@@ -1,7 +1,6 @@
 import {
   appendFileSync,
   existsSync,
-  mkdtempSync,
   readFileSync,
   renameSync,
   rmSync,
@@ -9,11 +8,11 @@ import {
   utimesSync,
   writeFileSync,
 } from 'node:fs'
-import {tmpdir} from 'node:os'
 import {join} from 'node:path'
-import {afterEach, beforeEach, expect, it} from 'vitest'
+import {beforeEach, expect, it} from 'vitest'
 import {LogIndex} from '../../../src/cluster/replica-logs/read/log-index.ts'
 import {type LogSource, startsIn} from '../../../src/cluster/replica-logs/read/source.ts'
+import {tempDir} from '../../helpers/temp-dir.ts'
 import {replicaOf} from './sample.ts'
 
 const BYTES = 10
@@ -24,10 +23,9 @@ let index: LogIndex
 let reads: number
 
 beforeEach(() => {
-  dir = mkdtempSync(join(tmpdir(), 'chronik-test-'))
+  dir = tempDir()
   ;[a, b, index] = [join(dir, 'a'), join(dir, 'b'), new LogIndex()]
 })
-afterEach(() => rmSync(dir, {recursive: true}))
 
 function entries(from: number, to: number, term: number | string): string {
   return Array.from({length: to - from + 1}, (_, i) => `${from + i} ${term}`.padEnd(BYTES)).join('')

@@ -1,6 +1,3 @@
-import {mkdtempSync, realpathSync, rmSync} from 'node:fs'
-import {tmpdir} from 'node:os'
-import {join} from 'node:path'
 import {afterEach, beforeEach, describe, expect, it, vi} from 'vitest'
 import {DEFAULT_SETTINGS} from '../../../src/base/contracts/node-config.ts'
 import {SeededRandom} from '../../../src/base/random.ts'
@@ -12,6 +9,7 @@ import type {NodeHandle} from '../../../src/cluster/supervisor/processes/node-ha
 import {onEach} from '../../../src/cluster/supervisor/verbs/verb.ts'
 import {embedded} from '../../../src/engines/embedded.ts'
 import {until} from '../../helpers/nodes.ts'
+import {tempDir} from '../../helpers/temp-dir.ts'
 
 const me = {name: 'test', pid: 7}
 const spec: ClusterSpec = {
@@ -29,13 +27,12 @@ const spec: ClusterSpec = {
 let dir: string
 let controller: Controller
 beforeEach(() => {
-  dir = realpathSync(mkdtempSync(join(tmpdir(), 'chronik-controller-')))
+  dir = tempDir()
   const engine = {engine: embedded, cluster: {dir, options: {}}}
   controller = new Controller(spec, dir, [], engine, new Journal(dir), new SeededRandom(1))
 })
 afterEach(() => {
   controller.faults.end('the test is over')
-  rmSync(dir, {recursive: true, force: true})
 })
 
 /** An order that has its turn until it is let go. */

@@ -1,7 +1,4 @@
-import {mkdtempSync, rmSync} from 'node:fs'
-import {tmpdir} from 'node:os'
-import {join} from 'node:path'
-import {afterAll, describe, expect, it} from 'vitest'
+import {describe, expect, it} from 'vitest'
 import type {SelectorRole} from '../../../src/base/contracts/action.ts'
 import {lacksOfSize, unmetNeed} from '../../../src/base/contracts/capabilities.ts'
 import {SeededRandom} from '../../../src/base/random.ts'
@@ -13,9 +10,9 @@ import {select} from '../../../src/cluster/supervisor/select.ts'
 import {dryRun} from '../../../src/cluster/supervisor/up.ts'
 import {nodeOf} from '../../../src/engines/defined/node.ts'
 import {kafkaDefinition} from '../../../src/engines/kafka/index.ts'
+import {tempDir} from '../../helpers/temp-dir.ts'
 
-const dir = mkdtempSync(join(tmpdir(), 'chronik-layout-'))
-afterAll(() => rmSync(dir, {recursive: true}))
+const dir = tempDir()
 const {spec} = await newSpec({name: 'x', engine: 'kafka', nodes: 2, controllers: 3, newPorts: true})
 const configs = nodeConfigs(dir, spec, dir)
 

@@ -1,8 +1,6 @@
-import {afterEach, expect, it, vi} from 'vitest'
+import {expect, it, vi} from 'vitest'
 import type {ClusterSnapshot} from '../../../src/base/contracts/supervisor-protocol.ts'
 import {newestState} from '../../../src/cluster/supervisor/newest-state.ts'
-
-afterEach(() => vi.useRealTimers())
 
 it('a death is told within 20 ms, a log that grows ten times a second, and the last state always', () => {
   vi.useFakeTimers()

@@ -1,7 +1,6 @@
 import {spawnSync} from 'node:child_process'
-import {existsSync, mkdtempSync, realpathSync, rmSync, statSync} from 'node:fs'
+import {existsSync, rmSync, statSync} from 'node:fs'
 import net from 'node:net'
-import {tmpdir} from 'node:os'
 import {join} from 'node:path'
 import {afterEach, beforeEach, describe, expect, it, vi} from 'vitest'
 import {DEFAULT_SETTINGS} from '../../../src/base/contracts/node-config.ts'
@@ -14,6 +13,7 @@ import type {NodeHandle} from '../../../src/cluster/supervisor/processes/node-ha
 import {Server} from '../../../src/cluster/supervisor/server.ts'
 import {embedded} from '../../../src/engines/embedded.ts'
 import {until} from '../../helpers/nodes.ts'
+import {tempDir} from '../../helpers/temp-dir.ts'
 
 const spec: ClusterSpec = {
   formatVersion: 1,
@@ -34,13 +34,12 @@ let server: Server
 const clients: net.Socket[] = []
 
 beforeEach(() => {
-  dir = realpathSync(mkdtempSync(join(tmpdir(), 'chronik-server-')))
+  dir = tempDir()
   path = join(dir, 'supervisor.sock')
 })
 afterEach(() => {
   for (const client of clients.splice(0)) client.destroy()
   server.close()
-  rmSync(dir, {recursive: true, force: true})
 })
 
 async function listening(o: {requestMs?: number} = {}): Promise<Controller> {

@@ -1,8 +1,6 @@
-import {afterEach, expect, it, vi} from 'vitest'
+import {expect, it, vi} from 'vitest'
 import type {Fact} from '../../../src/base/contracts/fact.ts'
 import {Waits} from '../../../src/cluster/supervisor/waits.ts'
-
-afterEach(() => void vi.useRealTimers())
 
 it('a slow action reports its current wait every ten seconds, until it ends', async () => {
   vi.useFakeTimers()

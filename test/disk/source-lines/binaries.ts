@@ -1,11 +1,10 @@
-import {mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync} from 'node:fs'
-import {tmpdir} from 'node:os'
+import {mkdirSync, readFileSync, writeFileSync} from 'node:fs'
 import {dirname, join} from 'node:path'
 import {fileURLToPath} from 'node:url'
-import {onTestFinished} from 'vitest'
 import type {SourceLines} from '../../../src/base/contracts/source-lines.ts'
 import {Elf} from '../../../src/disk/source-lines/elf.ts'
 import {linesOf} from '../../../src/disk/source-lines/lookup.ts'
+import {tempDir} from '../../helpers/temp-dir.ts'
 
 export const fixture = (name: string): string =>
   fileURLToPath(new URL(`../../fixtures/source-lines/${name}`, import.meta.url))
@@ -14,8 +13,7 @@ export const bytesOf = (name: string): Buffer => readFileSync(fixture(name))
 
 /** A temporary directory with these files. */
 export function directoryWith(files: Record<string, string | Buffer>): string {
-  const dir = mkdtempSync(join(tmpdir(), 'chronik-lines-'))
-  onTestFinished(() => rmSync(dir, {recursive: true, force: true}))
+  const dir = tempDir()
   for (const [name, contents] of Object.entries(files)) {
     mkdirSync(dirname(join(dir, name)), {recursive: true})
     writeFileSync(join(dir, name), contents)

@@ -1,4 +1,5 @@
 // What is left when a traced process ends: the calls of its other threads, and its tracer.
+
 import {spawnSync} from 'node:child_process'
 import {writeFileSync} from 'node:fs'
 import {join} from 'node:path'
@@ -8,7 +9,8 @@ import {tracerPath, withReaper} from '../../../src/disk/tracer/tracer-path.ts'
 import {CommandTimeline, NODE} from '../../../src/search/crash/subjects/directory/command-timeline.ts'
 import {TracedDirectory} from '../../../src/search/crash/subjects/directory/traced-directory.ts'
 import {GeneratedNames} from '../../../src/search/crash/trace/generated-names.ts'
-import {canTrace, temporaryFolder} from '../../search/crash/subjects/programs/search.ts'
+import {tempDir} from '../../helpers/temp-dir.ts'
+import {canTrace} from '../../search/crash/subjects/programs/search.ts'
 
 const hasCompiler = spawnSync('cc', ['--version']).status === 0
 
@@ -35,7 +37,7 @@ int main(void) {
 }`
 
 it.runIf(canTrace && hasCompiler)('records the calls in which an exit has ended other threads', async () => {
-  const program = join(temporaryFolder(), 'program')
+  const program = join(tempDir(), 'program')
   writeFileSync(`${program}.c`, EXITS_AMONG_THREADS)
   await execa('cc', ['-pthread', `${program}.c`, '-o', program])
   const directory = new TracedDirectory(process.env, new GeneratedNames())

@@ -1,10 +1,9 @@
 import {execFileSync, spawnSync} from 'node:child_process'
 import {once} from 'node:events'
-import {copyFileSync, mkdtempSync, readFileSync, realpathSync, rmSync, statSync, writeFileSync} from 'node:fs'
-import {tmpdir} from 'node:os'
+import {copyFileSync, readFileSync, statSync, writeFileSync} from 'node:fs'
 import {basename, join} from 'node:path'
 import {fileURLToPath} from 'node:url'
-import {afterAll, describe, expect, it} from 'vitest'
+import {describe, expect, it} from 'vitest'
 import type {CallStack} from '../../../src/base/contracts/source-lines.ts'
 import {oneOf, SeededRandom} from '../../../src/base/random.ts'
 import type {Mechanism} from '../../../src/disk/power-loss/undo/mechanism.ts'
@@ -12,11 +11,11 @@ import {linesOf} from '../../../src/disk/source-lines/lookup.ts'
 import {TraceControl} from '../../../src/disk/tracer/control.ts'
 import {markerRecord} from '../../../src/disk/tracer/records.ts'
 import {sized} from '../../helpers/sized.ts'
+import {tempDir} from '../../helpers/temp-dir.ts'
 import {Machine, UNAVAILABLE} from '../power-loss/undo/machine.ts'
 
 const PROGRAMS = fileURLToPath(new URL('programs', import.meta.url))
-const built = realpathSync(mkdtempSync(join(tmpdir(), 'chronik-stacks-')))
-afterAll(() => rmSync(built, {recursive: true}))
+const built = tempDir()
 
 const lacks = (...tools: string[]) => tools.some(tool => spawnSync(tool, ['--version']).error)
 const compiled = new Set<string>()
@@ -90,7 +89,7 @@ describe.for(['preload', 'ptrace'] as const)('%s', mechanism => {
 
   test('gives the same ids in another run and another directory, and no stacks without data', async () => {
     const program = compile('calls', 'calls.c')
-    const copy = join(mkdtempSync(join(built, 'copy-')), basename(program))
+    const copy = join(tempDir(built), basename(program))
     copyFileSync(program, copy)
     const idsOf = async (path: string, recordsData = true) =>
       [...(await trace(mechanism, [path, path], recordsData)).values()].map(stack => stack?.id)

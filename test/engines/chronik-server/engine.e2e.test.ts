@@ -1,14 +1,4 @@
-import {
-  chmodSync,
-  copyFileSync,
-  mkdirSync,
-  mkdtempSync,
-  readFileSync,
-  realpathSync,
-  rmSync,
-  writeFileSync,
-} from 'node:fs'
-import {tmpdir} from 'node:os'
+import {chmodSync, copyFileSync, mkdirSync, readFileSync, writeFileSync} from 'node:fs'
 import {join} from 'node:path'
 import {Readable} from 'node:stream'
 import {afterEach, beforeEach, describe, expect, it, vi} from 'vitest'
@@ -24,6 +14,7 @@ import {readRecovery} from '../../../src/engines/recorded.ts'
 import {projectRoot} from '../../helpers/chronik.ts'
 import {fakeBroker} from '../../helpers/fake-broker.ts'
 import {until} from '../../helpers/nodes.ts'
+import {tempDir} from '../../helpers/temp-dir.ts'
 
 const fake = join(projectRoot, 'test/servers/fake-chronik-server.mjs')
 const recovered = join(projectRoot, 'test/fixtures/chronik-server/after/node2/recovery.log')
@@ -31,16 +22,14 @@ let dir: string
 let handle: ProcessHandle | undefined
 
 beforeEach(() => {
-  dir = realpathSync(mkdtempSync(join(tmpdir(), 'chronik-server-')))
+  dir = tempDir()
 })
 afterEach(async () => {
-  vi.unstubAllEnvs()
   if (handle?.running) {
     handle.signal('SIGKILL', 'killed', 'the test')
     await handle.exited
   }
   handle = undefined
-  rmSync(dir, {recursive: true, force: true})
 })
 
 const engineNode = (node: NodeConfig) => nodeOf(chronikServer.definition!, node, {dir, options: {}})

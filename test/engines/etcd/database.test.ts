@@ -1,5 +1,5 @@
 import {createHash} from 'node:crypto'
-import {cpSync, mkdtempSync, readFileSync, rmSync, writeFileSync} from 'node:fs'
+import {cpSync, readFileSync, rmSync, writeFileSync} from 'node:fs'
 import {join} from 'node:path'
 import {afterAll, describe, expect, it} from 'vitest'
 import {BoltWalk, metaPages} from '../../../src/engines/etcd/disk/bolt.ts'
@@ -8,6 +8,7 @@ import {readDataDirectory} from '../../../src/engines/etcd/disk/index.ts'
 import {Revisions} from '../../../src/engines/etcd/disk/revisions.ts'
 import {engineOfFiles} from '../../../src/engines/index.ts'
 import {Home, projectRoot} from '../../helpers/chronik.ts'
+import {tempDir} from '../../helpers/temp-dir.ts'
 import {MemberFiles} from './damage.ts'
 
 const FIXTURE = join(projectRoot, 'test/fixtures/etcd')
@@ -25,7 +26,7 @@ const childAt = (i: number) => branch * PAGE + 16 * (i + 1) + 8
 const leaf = DATABASE.readUInt32LE(childAt(0))
 
 function member(change: (database: Buffer) => unknown): string {
-  const dir = mkdtempSync(join(home.dir, 'etcd-'))
+  const dir = tempDir(home.dir)
   cpSync(FIXTURE, dir, {recursive: true})
   const database = Buffer.from(DATABASE)
   change(database)
@@ -134,7 +135,7 @@ describe('a single file', () => {
   const pages = DATABASE.subarray(0, meta.pages * PAGE)
   const backup = Buffer.concat([pages, createHash('sha256').update(pages).digest()])
   const saved = (bytes: Buffer, name = 'backup'): string => {
-    const path = join(mkdtempSync(join(home.dir, 'file-')), name)
+    const path = join(tempDir(home.dir), name)
     writeFileSync(path, bytes)
     return path
   }

@@ -1,4 +1,4 @@
-import {cpSync, mkdirSync, mkdtempSync, rmSync, truncateSync, writeFileSync} from 'node:fs'
+import {cpSync, mkdirSync, rmSync, truncateSync, writeFileSync} from 'node:fs'
 import {join} from 'node:path'
 import {afterAll, describe, expect, it} from 'vitest'
 import {crc32c} from '../../../src/base/crc32c.ts'
@@ -12,6 +12,7 @@ import {numberedName} from '../../../src/engines/etcd/disk/layout.ts'
 import {engineOfFiles} from '../../../src/engines/index.ts'
 import {ProtobufWriter} from '../../../src/protocol/protobuf.ts'
 import {Home, projectRoot} from '../../helpers/chronik.ts'
+import {tempDir} from '../../helpers/temp-dir.ts'
 import {DAMAGE, MemberFiles} from './damage.ts'
 
 const FIXTURE = join(projectRoot, 'test/fixtures/etcd')
@@ -24,7 +25,7 @@ const entriesOf = (path: string) => [...logOf(path).items].flatMap(item => (item
 const problemsOf = (path: string) => [...logOf(path).items].filter(item => item.kind === 'Problem')
 
 function damaged(damage: (files: MemberFiles) => void): string {
-  const dir = mkdtempSync(join(home.dir, 'etcd-'))
+  const dir = tempDir(home.dir)
   cpSync(FIXTURE, dir, {recursive: true})
   damage(new MemberFiles(dir))
   return dir
@@ -114,7 +115,7 @@ describe('the WAL of a follower', () => {
       const padding = -record.length & 7
       return [Buffer.of(record.length, 0, 0, 0, 0, 0, 0, 0x80 + padding), record.finish(), Buffer.alloc(padding)]
     })
-    const dir = join(mkdtempSync(join(home.dir, 'etcd-')), 'wal')
+    const dir = join(tempDir(home.dir), 'wal')
     mkdirSync(dir)
     writeFileSync(join(dir, numberedName([0, 0], 'wal')), Buffer.concat(frames))
     return dir

@@ -1,8 +1,7 @@
-import {existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync} from 'node:fs'
-import {tmpdir} from 'node:os'
+import {existsSync, mkdirSync, readFileSync, rmSync, writeFileSync} from 'node:fs'
 import {join} from 'node:path'
 import {Readable} from 'node:stream'
-import {afterEach, beforeEach, describe, expect, it, vi} from 'vitest'
+import {beforeEach, describe, expect, it, vi} from 'vitest'
 import type {EngineOptions} from '../../../src/base/contracts/engine.ts'
 import {DEFAULT_SETTINGS, type NodeConfig} from '../../../src/base/contracts/node-config.ts'
 import {chosenEngine} from '../../../src/cli/engine-choice.ts'
@@ -15,16 +14,13 @@ import {installKafka} from '../../../src/engines/kafka/install.ts'
 import {cutIn, loadedEnd, type Transition, transitionIn} from '../../../src/engines/kafka/log.ts'
 import {kafkaUuid, serverProperties} from '../../../src/engines/kafka/properties.ts'
 import {projectRoot} from '../../helpers/chronik.ts'
+import {tempDir} from '../../helpers/temp-dir.ts'
 
 const logs = join(projectRoot, 'test/fixtures/kafka/logs')
 let dir: string
 
 beforeEach(() => {
-  dir = mkdtempSync(join(tmpdir(), 'chronik-kafka-'))
-})
-afterEach(() => {
-  vi.unstubAllEnvs()
-  rmSync(dir, {recursive: true, force: true})
+  dir = tempDir()
 })
 
 function transitions(file: string): Transition[] {

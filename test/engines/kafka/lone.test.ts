@@ -1,11 +1,11 @@
-import {mkdtempSync, readFileSync, rmSync, writeFileSync} from 'node:fs'
-import {tmpdir} from 'node:os'
+import {readFileSync, rmSync, writeFileSync} from 'node:fs'
 import {join} from 'node:path'
-import {afterEach, beforeEach, describe, expect, it, onTestFinished} from 'vitest'
+import {beforeEach, describe, expect, it, onTestFinished} from 'vitest'
 import {raiseHighWatermarks, readBeforeStart, readLogs} from '../../../src/engines/kafka/lone/disk.ts'
 import {Progress} from '../../../src/engines/kafka/lone/progress.ts'
 import {loneProperties, removesRecords} from '../../../src/engines/kafka/lone/settings.ts'
 import {type NodeEvent, SharedJvm} from '../../../src/engines/kafka/lone/shared-jvm.ts'
+import {tempDir} from '../../helpers/temp-dir.ts'
 import {volumeNode} from '../../helpers/volume-node.ts'
 
 const STARTED = {event: 'started', text: ''} as const
@@ -39,9 +39,8 @@ describe("a lone Kafka node's start", () => {
 describe("a lone Kafka node's settings and disk", () => {
   let dir: string
   beforeEach(() => {
-    dir = mkdtempSync(join(tmpdir(), 'chronik-lone-'))
+    dir = tempDir()
   })
-  afterEach(() => rmSync(dir, {recursive: true}))
 
   it("keeps the user's settings, but has a listener on loopback that no peer has", async () => {
     const node = await volumeNode(dir, {'flush.messages': '1', listeners: 'SSL://:9092'})

@@ -1,10 +1,11 @@
-import {cpSync, mkdtempSync, readFileSync, writeFileSync} from 'node:fs'
+import {cpSync, readFileSync, writeFileSync} from 'node:fs'
 import {join} from 'node:path'
 import {afterAll, expect, it} from 'vitest'
 import {crc32c} from '../../../src/base/crc32c.ts'
 import {engineOfFiles} from '../../../src/engines/index.ts'
 import {readStore} from '../../../src/engines/nats/disk/index.ts'
 import {Home, projectRoot} from '../../helpers/chronik.ts'
+import {tempDir} from '../../helpers/temp-dir.ts'
 
 const FIXTURE = join(projectRoot, 'test/fixtures/nats/backup')
 const REAL = readFileSync(join(FIXTURE, 'stream.tar.s2'))
@@ -35,7 +36,7 @@ it.each<[string, Buffer, boolean]>([
     false,
   ],
 ])('%s', (_name, bytes, isIntact) => {
-  const dir = mkdtempSync(join(home.dir, 'backup-'))
+  const dir = tempDir(home.dir)
   cpSync(FIXTURE, dir, {recursive: true})
   writeFileSync(join(dir, 'stream.tar.s2'), bytes)
   for (const path of [dir, join(dir, 'stream.tar.s2')]) {

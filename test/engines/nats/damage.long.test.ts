@@ -1,5 +1,5 @@
 // Compares the predictions of `wal verify` with real starts of NATS. Installs it, which needs Go.
-import {cpSync, mkdtempSync, rmSync} from 'node:fs'
+import {cpSync, rmSync} from 'node:fs'
 import {join} from 'node:path'
 import type {JetStreamManager, StreamConfig} from '@nats-io/jetstream'
 import {afterAll, beforeAll, describe, expect, it} from 'vitest'
@@ -11,6 +11,7 @@ import {NATS_SERVER} from '../../../src/engines/nats/program.ts'
 import {Home} from '../../helpers/chronik.ts'
 import {expectAgreement, runTrials, tally, tallyText} from '../../helpers/damage-agreement.ts'
 import {sized} from '../../helpers/sized.ts'
+import {tempDir} from '../../helpers/temp-dir.ts'
 import {edit, empty, flipText, remove} from '../remedies/files.ts'
 import {verified} from '../remedies/printed.ts'
 import {RealNats} from './real-nats.ts'
@@ -33,7 +34,7 @@ it.each([
   ['clustered', 3, sized({long: 40, large: 200})],
   ['standalone', 1, sized({long: 30, large: 100})],
 ] as const)('wal verify agrees with a %s server on random damage', {timeout: 900_000}, async (mode, size, count) => {
-  const work = mkdtempSync(join(home.dir, mode))
+  const work = tempDir(home.dir)
   const nats = new RealNats(findProgram(NATS_SERVER, {}), work, size)
   const dirs = await nats.write()
   cpSync(dirs.intact, join(work, 'unchanged'), {recursive: true})
@@ -64,7 +65,7 @@ describe.each(['SIGTERM', 'SIGKILL'] as const)('gaps in a stream, after %s and a
 
   /** The limit makes blocks of about 30 messages. Sequences 20 to 70 have a subject of their own. */
   async function exitCodes(config: Partial<StreamConfig>, change: Change, damage?: (dir: string) => unknown) {
-    const work = mkdtempSync(join(home.dir, 'gaps-'))
+    const work = tempDir(home.dir)
     const [nats, dir] = [new RealNats(findProgram(NATS_SERVER, {}), work, 1), join(work, 'store')]
     const written = await nats.serve(dir, signal, async manager => {
       await manager.streams.add({name: 's', subjects: ['s.*'], max_bytes: 120_000, ...config})

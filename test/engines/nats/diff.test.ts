@@ -1,15 +1,12 @@
-import {mkdirSync, mkdtempSync, rmSync, writeFileSync} from 'node:fs'
-import {tmpdir} from 'node:os'
+import {mkdirSync, writeFileSync} from 'node:fs'
 import {basename, join} from 'node:path'
-import {afterAll, expect, it} from 'vitest'
+import {expect, it} from 'vitest'
 import {compareDecoded, DecodedReplica} from '../../../src/cli/wal/engine/compare.ts'
 import {nats} from '../../../src/engines/built-in.ts'
 import {diskReaderOf} from '../../../src/engines/disk-reader.ts'
 import {checksumKey} from '../../../src/engines/nats/disk/checksum.ts'
 import {highwayHash} from '../../../src/engines/nats/disk/highway-hash.ts'
-
-const root = mkdtempSync(join(tmpdir(), 'chronik-nats-diff-'))
-afterAll(() => rmSync(root, {recursive: true}))
+import {tempDir} from '../../helpers/temp-dir.ts'
 
 const SKIPPED = 1n << 63n
 const EMPTY: Buffer = Buffer.alloc(0)
@@ -27,7 +24,7 @@ interface Message {
 
 /** Writes a store with one block in `dir`, and reads its stream or group. */
 function replica(dir: string, messages: Message[], files: Record<string, string | Buffer>): DecodedReplica {
-  const store = mkdtempSync(join(root, 'store'))
+  const store = tempDir()
   const path = join(store, 'jetstream', dir)
   const records = messages.flatMap(({sequence, subject = '', headers = '', payload = EMPTY}) => {
     const [head, body] = [Buffer.concat([littleEndian(sequence), littleEndian(0)]), [Buffer.from(headers), payload]]

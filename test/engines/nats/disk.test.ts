@@ -1,9 +1,8 @@
 // test/fixtures/nats/README.md says what the store holds.
 
-import {appendFileSync, cpSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync} from 'node:fs'
-import {tmpdir} from 'node:os'
+import {appendFileSync, cpSync, readdirSync, readFileSync, rmSync, writeFileSync} from 'node:fs'
 import {join} from 'node:path'
-import {afterEach, beforeEach, describe, expect, it} from 'vitest'
+import {beforeEach, describe, expect, it} from 'vitest'
 import {diff} from '../../../src/cli/wal/diff.ts'
 import {engineInspector} from '../../../src/cli/wal/engine/index.ts'
 import {verify} from '../../../src/cli/wal/verify.ts'
@@ -15,6 +14,7 @@ import {CHECKSUM_BYTES, checksumKey} from '../../../src/engines/nats/disk/checks
 import {highwayHash} from '../../../src/engines/nats/disk/highway-hash.ts'
 import {decompressS2} from '../../../src/engines/nats/disk/s2.ts'
 import {Home, projectRoot} from '../../helpers/chronik.ts'
+import {tempDir} from '../../helpers/temp-dir.ts'
 
 const FIXTURES = join(projectRoot, 'test/fixtures/nats')
 const ORIGINAL = join(FIXTURES, 'store')
@@ -27,10 +27,9 @@ const reader = diskReaderOf(nats)!
 
 let copy: string
 beforeEach(() => {
-  copy = mkdtempSync(join(tmpdir(), 'chronik-nats-'))
+  copy = tempDir()
   cpSync(ORIGINAL, copy, {recursive: true})
 })
-afterEach(() => rmSync(copy, {recursive: true}))
 
 const logOf = (group: string) => reader(copy, '.').find(log => log.group === group)!
 const items = (kind: string, group = 'my.orders/0') => [...logOf(group).items].filter(item => item.kind === kind)
@@ -205,14 +204,12 @@ it('wal diff does not compare a stream with an earlier one of its name', async (
 
 it('wal dump takes a block without --engine', async ({onTestFinished}) => {
   const home = new Home()
-  onTestFinished(() => rmSync(home.dir, {recursive: true}))
   const {stdout} = await home.ok('wal', 'dump', join(copy, BLOCK), '--index', '3')
   expect(stdout).toMatch(/^\S+ {2}my.orders\/0 {2}1.blk\n {2}@79 {2}Record {2}seq 3 my~orders "xx"\n$/)
 })
 
 it('wal ls and wal dump number messages as NATS does', async ({onTestFinished}) => {
   const home = new Home()
-  onTestFinished(() => rmSync(home.dir, {recursive: true}))
   const wal = async (...args: string[]) => (await home.ok('wal', ...args, join(copy, BLOCK))).stdout
   expect(JSON.parse(await wal('ls', '--json'))).toMatchObject({first: 1, last: 38})
   expect(JSON.parse(await wal('dump', '--index', '38..', '--json'))).toMatchObject({offset: 37, sequence: 38})

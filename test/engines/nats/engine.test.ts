@@ -1,8 +1,7 @@
 import {once} from 'node:events'
-import {mkdirSync, mkdtempSync, readFileSync, rmSync, utimesSync, writeFileSync} from 'node:fs'
+import {mkdirSync, readFileSync, utimesSync, writeFileSync} from 'node:fs'
 import {createServer} from 'node:http'
 import type {AddressInfo} from 'node:net'
-import {tmpdir} from 'node:os'
 import {dirname, join} from 'node:path'
 import {describe, expect, it, onTestFinished, vi} from 'vitest'
 import {DEFAULT_SETTINGS} from '../../../src/base/contracts/node-config.ts'
@@ -16,6 +15,7 @@ import {readStream, type StreamReader} from '../../../src/engines/nats/read.ts'
 import {scanReplica} from '../../../src/engines/nats/removal-client.ts'
 import {CHANGE_KEY, streamReplicas} from '../../../src/engines/nats/state.ts'
 import {projectRoot} from '../../helpers/chronik.ts'
+import {tempDir} from '../../helpers/temp-dir.ts'
 
 it.each([
   ['a.b', 0],
@@ -92,11 +92,7 @@ cluster {
 })
 
 it('finds the newest installed release, and refuses one without Raft state', async () => {
-  const cache = mkdtempSync(join(tmpdir(), 'chronik-nats-'))
-  onTestFinished(() => {
-    vi.unstubAllEnvs()
-    rmSync(cache, {recursive: true})
-  })
+  const cache = tempDir()
   vi.stubEnv('XDG_CACHE_HOME', cache).stubEnv('PATH', cache)
   expect(await nats.availability({})).toMatchObject({available: false, next: 'chronik engine install nats'})
   for (const release of ['2.9.10', '2.10.22']) {
@@ -174,8 +170,7 @@ describe('in-sync replicas', () => {
     ['that a later request has created', 25, 30, true],
     ['whose stream no request has moved', undefined, 30, true],
   ])('Raft state of a replica %s', async ([, requested, created, hasState]) => {
-    const dir = mkdtempSync(join(tmpdir(), 'chronik-nats-'))
-    onTestFinished(() => rmSync(dir, {recursive: true}))
+    const dir = tempDir()
     const at = (second: number) => new Date(second * 1_000)
     const jsz = JSON.parse(recorded('jsz'))
     for (const {config, stream_raft_group: group} of jsz.account_details[0].stream_detail) {

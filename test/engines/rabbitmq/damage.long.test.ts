@@ -1,11 +1,11 @@
 // Compares what `wal verify` predicts for damaged directories with what RabbitMQ does.
-import {mkdtempSync, readFileSync, rmSync} from 'node:fs'
-import {tmpdir} from 'node:os'
+import {readFileSync} from 'node:fs'
 import {join} from 'node:path'
 import {afterAll, beforeAll, expect, it} from 'vitest'
 import {expectAgreement, runTrials, tally, tallyText} from '../../helpers/damage-agreement.ts'
 import {installRabbitMq, RABBITMQ_SERVER} from '../../helpers/installed-rabbitmq.ts'
 import {sized} from '../../helpers/sized.ts'
+import {tempDir} from '../../helpers/temp-dir.ts'
 import {RealRabbitMq} from './disk/broker.ts'
 import {kindOf, outcomeOf, STATES, UNSEEN_LOSSES, writeStates} from './disk/workload.ts'
 
@@ -18,13 +18,12 @@ let work: string
 let rabbitmq: RealRabbitMq
 beforeAll(async () => {
   await installRabbitMq()
-  work = mkdtempSync(join(tmpdir(), 'chronik-rabbitmq-'))
+  work = tempDir()
   rabbitmq = new RealRabbitMq(RABBITMQ_SERVER, work)
   await writeStates(rabbitmq, work)
 }, 15 * MINUTES)
 afterAll(async () => {
   await rabbitmq.close()
-  rmSync(work, {recursive: true, force: true})
 })
 
 it.each(STATES)('wal verify agrees with RabbitMQ on random damage: %s', {timeout: 20 * MINUTES}, async state => {

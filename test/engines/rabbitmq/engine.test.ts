@@ -1,5 +1,5 @@
 import {once} from 'node:events'
-import {cpSync, mkdirSync, mkdtempSync, readFileSync, realpathSync, writeFileSync} from 'node:fs'
+import {cpSync, mkdirSync, readFileSync, writeFileSync} from 'node:fs'
 import {type AddressInfo, createServer} from 'node:net'
 import {dirname, join} from 'node:path'
 import {afterAll, describe, expect, it, onTestFinished} from 'vitest'
@@ -9,10 +9,11 @@ import {readDataDirectory} from '../../../src/engines/rabbitmq/disk/index.ts'
 import {findServer} from '../../../src/engines/rabbitmq/program.ts'
 import {isReady, metadataState} from '../../../src/engines/rabbitmq/state.ts'
 import {Home, projectRoot} from '../../helpers/chronik.ts'
+import {tempDir} from '../../helpers/temp-dir.ts'
 
 const home = new Home()
 afterAll(() => home.remove())
-const newDir = () => realpathSync(mkdtempSync(join(home.dir, 'rabbitmq-')))
+const newDir = () => tempDir(home.dir)
 
 describe('the disk reader', () => {
   const FIXTURE = join(projectRoot, 'test/fixtures/rabbitmq')

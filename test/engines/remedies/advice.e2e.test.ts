@@ -1,10 +1,11 @@
 // What the steps for particular damage say and do, on recorded directories.
-import {cpSync, existsSync, mkdtempSync, readFileSync, truncateSync, writeFileSync} from 'node:fs'
+import {cpSync, existsSync, readFileSync, truncateSync, writeFileSync} from 'node:fs'
 import {basename, dirname, join} from 'node:path'
 import {afterAll, describe, expect, it} from 'vitest'
 import {checksumOf} from '../../../src/engines/nats/disk/side-files.ts'
 import {SECOND_FAILURE} from '../../../src/engines/remedies/loss.ts'
 import {Home} from '../../helpers/chronik.ts'
+import {tempDir} from '../../helpers/temp-dir.ts'
 import type {Size} from './carry-out.ts'
 import {edit, empty, find, flip, flipText, remove} from './files.ts'
 import {printedSteps, verified} from './printed.ts'
@@ -16,7 +17,7 @@ const home = new Home()
 afterAll(() => home.remove())
 
 function recorded(broker: string, size: Size): {dir: string; work: string; stubs: Stubs} {
-  const work = mkdtempSync(join(home.dir, 'node-'))
+  const work = tempDir(home.dir)
   unpack({broker, size}, work)
   return {dir: join(work, NODE), work, stubs: new Stubs(work)}
 }

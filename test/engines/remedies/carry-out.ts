@@ -1,12 +1,12 @@
 // Carries out the steps of `wal verify` on real brokers, and compares what survives with the stated loss.
-import {cpSync, existsSync, mkdtempSync, realpathSync, rmSync} from 'node:fs'
-import {tmpdir} from 'node:os'
+import {cpSync, existsSync, rmSync} from 'node:fs'
 import {basename, dirname, join} from 'node:path'
 import {afterAll, afterEach, beforeAll, describe, expect, it, vi} from 'vitest'
 import {ChronikError} from '../../../src/base/errors.ts'
 import {NOT_READ} from '../../../src/cli/wal/left-out.ts'
 import type {Loss} from '../../../src/engines/api.ts'
 import {applyDamage, damageCases, nameOf} from '../../helpers/damage-cases.ts'
+import {tempDir} from '../../helpers/temp-dir.ts'
 import {contentsOf} from './files.ts'
 import {type PrintedStep, printedSteps, runScript, verified} from './printed.ts'
 import {record} from './recorded.ts'
@@ -77,7 +77,7 @@ export function describeRemedies({broker, scenarios, deploy, cases}: Suite): voi
     const saved = (dir: string): string => join(work, 'saved', basename(dirname(dir)))
 
     beforeAll(async () => {
-      work = realpathSync(mkdtempSync(join(tmpdir(), 'chronik-remedies-')))
+      work = tempDir()
       // A shell needs quotes for these. RabbitMQ's start hangs on an apostrophe.
       const dirs = Array.from({length: size}, (_, i) => join(work, `n${i + 1}`, 'the data'))
       nodes = await deploy(dirs, work)
@@ -92,7 +92,6 @@ export function describeRemedies({broker, scenarios, deploy, cases}: Suite): voi
     afterEach(() => nodes.stop())
     afterAll(async () => {
       await nodes?.close?.()
-      rmSync(work, {recursive: true, force: true})
     })
 
     async function damaged(damage: Scenario['damage']): Promise<PrintedStep[]> {
@@ -110,7 +109,7 @@ export function describeRemedies({broker, scenarios, deploy, cases}: Suite): voi
      * A script also refuses until the other nodes are healthy.
      */
     async function pasteUntilDone(script: string): Promise<void> {
-      const failed = mkdtempSync(join(work, 'failed-'))
+      const failed = tempDir(work)
       const prelude = `sleep() { :; }
       flaky() {
         command "$@" || return

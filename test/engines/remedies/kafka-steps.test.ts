@@ -1,7 +1,6 @@
-import {mkdtempSync} from 'node:fs'
-import {join} from 'node:path'
 import {afterAll, expect, it} from 'vitest'
 import {Home} from '../../helpers/chronik.ts'
+import {tempDir} from '../../helpers/temp-dir.ts'
 import {DAMAGE} from '../kafka/disk/damage.ts'
 import {Volume} from '../kafka/disk/volume.ts'
 import {KAFKA_SCENARIOS, VOLUME} from './kafka.ts'
@@ -9,7 +8,7 @@ import {verified} from './printed.ts'
 
 const home = new Home()
 afterAll(() => home.remove())
-const copy = (): Volume => new Volume(VOLUME, mkdtempSync(join(home.dir, 'kafka-')))
+const copy = (): Volume => new Volume(VOLUME, tempDir(home.dir))
 
 /** The ids of the remedies of each step that `wal verify` suggests. */
 async function stepsFor(dir: string): Promise<string[][]> {

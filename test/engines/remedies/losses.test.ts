@@ -1,9 +1,10 @@
 // `wal verify` does not exit 0 where a torn write or a warning stands for acknowledged data.
-import {cpSync, mkdirSync, mkdtempSync, readFileSync, renameSync, truncateSync, writeFileSync} from 'node:fs'
+import {cpSync, mkdirSync, readFileSync, renameSync, truncateSync, writeFileSync} from 'node:fs'
 import {dirname, join} from 'node:path'
 import {afterAll, describe, expect, it} from 'vitest'
 import {checksumOf} from '../../../src/engines/nats/disk/side-files.ts'
 import {Home} from '../../helpers/chronik.ts'
+import {tempDir} from '../../helpers/temp-dir.ts'
 import {orders, Volume} from '../kafka/disk/volume.ts'
 import type {Size} from './carry-out.ts'
 import {edit, empty, find, remove} from './files.ts'
@@ -18,7 +19,7 @@ afterAll(() => home.remove())
 function describeExits(broker: string, size: Size, cases: readonly Case[]): void {
   describe(`${broker} with ${size} nodes`, () => {
     it.each(cases)('%s exits %i', async (_, code, change) => {
-      const work = mkdtempSync(join(home.dir, 'node-'))
+      const work = tempDir(home.dir)
       unpack({broker, size}, work)
       change(join(work, NODE))
       expect((await verified(join(work, NODE))).code).toBe(code)
@@ -139,7 +140,7 @@ describeExits('RabbitMQ', 1, [
 ])
 
 it('a node whose directory is empty exits 3', async () => {
-  const work = mkdtempSync(join(home.dir, 'nodes-'))
+  const work = tempDir(home.dir)
   unpack({broker: 'etcd', size: 3}, work)
   const folder = dirname(join(work, NODE))
   cpSync(join(work, NODE), join(folder, 'second'), {recursive: true})

@@ -1,5 +1,5 @@
 // The remedy for a consumer's lost state, with each retention and deliver policy, on a real NATS server.
-import {mkdtempSync, readFileSync, truncateSync} from 'node:fs'
+import {readFileSync, truncateSync} from 'node:fs'
 import {join} from 'node:path'
 import {type ConsumerConfig, type JetStreamManager, jetstreamManager, type RetentionPolicy} from '@nats-io/jetstream'
 import {connect} from '@nats-io/transport-node'
@@ -7,6 +7,7 @@ import {afterAll, beforeAll, describe, expect, it} from 'vitest'
 import {takeAny} from '../../../src/cluster/supervisor/files/ports.ts'
 import {NATS_SERVER} from '../../../src/engines/nats/program.ts'
 import {Home} from '../../helpers/chronik.ts'
+import {tempDir} from '../../helpers/temp-dir.ts'
 import {whileRunning} from './carry-out.ts'
 import {edit, empty, remove} from './files.ts'
 import {printedSteps, runScript, verified} from './printed.ts'
@@ -71,7 +72,7 @@ async function consume(manager: JetStreamManager, count: number): Promise<number
 }
 
 async function filledStore(retention: RetentionPolicy, policy: Partial<ConsumerConfig>, read: number): Promise<string> {
-  const store = join(mkdtempSync(join(home.dir, 'nats-')), 'store')
+  const store = join(tempDir(home.dir), 'store')
   await withServer(store, async manager => {
     await manager.streams.add({name: 'orders', subjects: ['orders'], retention})
     await manager.consumers.add('orders', {durable_name: 'worker', ack_policy: 'explicit', ...policy})

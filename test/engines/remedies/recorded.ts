@@ -1,8 +1,9 @@
 // The first node of each deployment, as the real brokers left it. The quick tests apply the same scenarios to these.
 import {execFileSync} from 'node:child_process'
-import {cpSync, existsSync, mkdtempSync, rmSync} from 'node:fs'
+import {cpSync, existsSync, rmSync} from 'node:fs'
 import {join} from 'node:path'
 import {packageRoot} from '../../../src/base/package-root.ts'
+import {tempDir} from '../../helpers/temp-dir.ts'
 import type {Size} from './carry-out.ts'
 
 /** The node's directory in an archive. */
@@ -22,7 +23,7 @@ function archiveOf({broker, size}: Recording): string {
 /** Writes the archive again if `CHRONIK_REWRITE` is set. */
 export function record(recording: Recording, dir: string, work: string): void {
   if (!process.env.CHRONIK_REWRITE) return
-  const staged = mkdtempSync(join(work, 'record-'))
+  const staged = tempDir(work)
   cpSync(dir, join(staged, NODE), {recursive: true})
   for (const name of OTHERS.filter(one => existsSync(join(work, one))))
     cpSync(join(work, name), join(staged, name), {recursive: true})

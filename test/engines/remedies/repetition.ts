@@ -1,9 +1,10 @@
 // Makes each command of a script fail in turn, pastes the script again, and compares with an undisturbed run.
 import {execFileSync} from 'node:child_process'
-import {mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync} from 'node:fs'
+import {readdirSync, readFileSync, rmSync, writeFileSync} from 'node:fs'
 import {dirname, join} from 'node:path'
 import {afterAll, describe, expect, it} from 'vitest'
 import {Home} from '../../helpers/chronik.ts'
+import {tempDir} from '../../helpers/temp-dir.ts'
 import type {Scenario} from './carry-out.ts'
 import {contentsOf} from './files.ts'
 import {printedSteps} from './printed.ts'
@@ -76,7 +77,7 @@ export function describeRepetition(broker: string, scenarios: readonly Scenario[
 
   describe(`${broker}, after a failure of any command`, {timeout: 600_000}, () => {
     it.each([...byStep])('%s ends like an undisturbed run', async (_, {size, steps, damage}) => {
-      const work = mkdtempSync(join(home.dir, 'case-'))
+      const work = tempDir(home.dir)
       const [dir, damaged] = [join(work, NODE), join(work, 'damaged')]
       unpack({broker, size}, work)
       damage(dir)

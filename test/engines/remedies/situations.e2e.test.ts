@@ -1,10 +1,11 @@
 // What an operator meets, for every remedy that has commands: real shells on recorded directories, with stubs for the
 // brokers' tools.
-import {chmodSync, chownSync, cpSync, existsSync, mkdirSync, mkdtempSync, readdirSync, rmSync, statSync} from 'node:fs'
+import {chmodSync, chownSync, cpSync, existsSync, mkdirSync, readdirSync, rmSync, statSync} from 'node:fs'
 import {dirname, join} from 'node:path'
 import {afterAll, beforeAll, beforeEach, describe, expect, it} from 'vitest'
 import {ChronikError} from '../../../src/base/errors.ts'
 import {Home} from '../../helpers/chronik.ts'
+import {tempDir} from '../../helpers/temp-dir.ts'
 import type {Scenario} from './carry-out.ts'
 import {ETCD_SCENARIOS, OLD_ETCD_SCENARIOS, YOUNG_ETCD_SCENARIOS} from './etcd.ts'
 import {contentsOf, moveBehindLink} from './files.ts'
@@ -62,7 +63,7 @@ describe.each(CASES)('$broker with $size nodes, $id', ({broker, size, steps, dam
   }
 
   beforeAll(async () => {
-    work = mkdtempSync(join(home.dir, 'case-'))
+    work = tempDir(home.dir)
     dir = join(work, NODE)
     unpack({broker, size}, work)
     chmodSync(work, 0o755)
@@ -80,7 +81,6 @@ describe.each(CASES)('$broker with $size nodes, $id', ({broker, size, steps, dam
     cpSync(join(work, 'damaged'), dir, {recursive: true})
     cluster.reset()
   })
-  afterAll(() => rmSync(work, {recursive: true}))
 
   it('does nothing with a mistyped variable, or a wrong place for the copy', () => {
     for (const name of Object.keys(env).filter(one => step.scripts[0].includes(`\${${one}-}`))) {

@@ -3,7 +3,6 @@ import {
   appendFileSync,
   existsSync,
   mkdirSync,
-  mkdtempSync,
   readdirSync,
   readFileSync,
   rmSync,
@@ -25,6 +24,7 @@ import {stated} from '../../../src/engines/remedies/loss.ts'
 import {START_LINE, unfinishedSteps} from '../../../src/engines/remedies/script.ts'
 import {type Remedy, stepsOf} from '../../../src/engines/remedies/steps.ts'
 import {Home} from '../../helpers/chronik.ts'
+import {tempDir} from '../../helpers/temp-dir.ts'
 import {contentsOf} from './files.ts'
 import {expectRepeatable} from './repetition.ts'
 import {Stubs} from './shell.ts'
@@ -43,7 +43,7 @@ let dir: string
 let file: string
 let stubs: Stubs
 beforeEach(() => {
-  work = mkdtempSync(join(home.dir, 'steps-'))
+  work = tempDir(home.dir)
   dir = join(work, `it's "the" $data! *`)
   file = join(dir, 'log')
   mkdirSync(dir)

@@ -1,11 +1,12 @@
 // A script refuses while a process uses the directory, and `wal verify` says so first.
 import {type ChildProcess, spawn, spawnSync} from 'node:child_process'
 import {once} from 'node:events'
-import {chmodSync, copyFileSync, existsSync, mkdirSync, mkdtempSync, writeFileSync} from 'node:fs'
+import {chmodSync, copyFileSync, existsSync, mkdirSync, writeFileSync} from 'node:fs'
 import {join} from 'node:path'
 import {afterAll, afterEach, beforeEach, describe, expect, it} from 'vitest'
 import {sh} from '../../../src/engines/remedies/commands.ts'
 import {Home} from '../../helpers/chronik.ts'
+import {tempDir} from '../../helpers/temp-dir.ts'
 import {find, flipText} from './files.ts'
 import {printedLines, printedSteps} from './printed.ts'
 import {NODE, unpack} from './recorded.ts'
@@ -23,7 +24,7 @@ let stubs: Stubs
 const children: ChildProcess[] = []
 
 beforeEach(async () => {
-  work = mkdtempSync(join(home.dir, 'users-'))
+  work = tempDir(home.dir)
   dir = join(work, NODE)
   unpack({broker: 'NATS', size: 1}, work)
   for (const one of [home.dir, work]) chmodSync(one, 0o755)

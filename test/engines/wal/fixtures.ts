@@ -1,5 +1,4 @@
-import {mkdirSync, mkdtempSync, rmSync, writeFileSync} from 'node:fs'
-import {tmpdir} from 'node:os'
+import {mkdirSync, writeFileSync} from 'node:fs'
 import {dirname, join} from 'node:path'
 import {hex32, toHex, utf8} from '../../../src/base/bytes.ts'
 import {crc32} from '../../../src/base/crc32.ts'
@@ -12,12 +11,13 @@ import {
   type HardState,
 } from '../../../src/protocol/wal/eraftpb.ts'
 import {type WalKind as Kind, WalKind, walRecordSize, writeWalRecord} from '../../../src/protocol/wal/wal-record.ts'
+import {tempDir} from '../../helpers/temp-dir.ts'
 
 const LOG_ID = Uint8Array.of(1, 2, 3, 4, 5, 6, 7, 8)
 
 /** A temporary folder with a way to fill it. */
 export class Folder {
-  readonly dir = mkdtempSync(join(tmpdir(), 'chronik-inspect-'))
+  readonly dir = tempDir()
 
   path(name: string): string {
     return join(this.dir, name)
@@ -28,10 +28,6 @@ export class Folder {
     mkdirSync(dirname(path), {recursive: true})
     writeFileSync(path, Buffer.concat(pieces))
     return path
-  }
-
-  remove(): void {
-    rmSync(this.dir, {recursive: true, force: true})
   }
 }
 

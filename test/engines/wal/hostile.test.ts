@@ -1,6 +1,6 @@
 import {execFileSync} from 'node:child_process'
 import {mkdirSync, readdirSync, readFileSync, statSync, symlinkSync, truncateSync, writeFileSync} from 'node:fs'
-import {afterEach, beforeEach, describe, expect, it} from 'vitest'
+import {beforeEach, describe, expect, it} from 'vitest'
 import {crc32} from '../../../src/base/crc32.ts'
 import {nodeFiles} from '../../../src/base/io/node/read-only-files.ts'
 import type {ReadOnlyFiles} from '../../../src/base/io/ports.ts'
@@ -15,7 +15,6 @@ let folder: Folder
 beforeEach(() => {
   folder = new Folder()
 })
-afterEach(() => folder.remove())
 
 const GROUP = 'wal/__meta/__raft_metadata/0'
 const FILE = `${GROUP}/wal_0_0.log`

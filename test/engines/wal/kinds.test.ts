@@ -1,4 +1,4 @@
-import {afterEach, beforeEach, describe, expect, it} from 'vitest'
+import {beforeEach, describe, expect, it} from 'vitest'
 import {nodeFiles} from '../../../src/base/io/node/read-only-files.ts'
 import {FileWindow} from '../../../src/engines/wal/file-window.ts'
 import {alsoReadsAs} from '../../../src/engines/wal/kinds.ts'
@@ -11,7 +11,6 @@ let folder: Folder
 beforeEach(() => {
   folder = new Folder()
 })
-afterEach(() => folder.remove())
 
 function contentsOf(...records: Uint8Array[]) {
   const path = folder.write('wal_0_0.log', ...records)

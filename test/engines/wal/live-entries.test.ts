@@ -1,4 +1,4 @@
-import {afterEach, beforeEach, describe, expect, it} from 'vitest'
+import {beforeEach, describe, expect, it} from 'vitest'
 import {utf8} from '../../../src/base/bytes.ts'
 import {nodeFiles} from '../../../src/base/io/node/read-only-files.ts'
 import {readWalNodeAndRecords, walRecordsByLog} from '../../../src/engines/wal/client-records.ts'
@@ -9,7 +9,6 @@ let folder: Folder
 beforeEach(() => {
   folder = new Folder()
 })
-afterEach(() => folder.remove())
 
 const topic = 'orders'
 

@@ -1,5 +1,5 @@
 import {mkdirSync} from 'node:fs'
-import {afterEach, beforeEach, describe, expect, it} from 'vitest'
+import {beforeEach, describe, expect, it} from 'vitest'
 import {utf8} from '../../../src/base/bytes.ts'
 import {nodeFiles} from '../../../src/base/io/node/read-only-files.ts'
 import {readWalNodeAndRecords} from '../../../src/engines/wal/client-records.ts'
@@ -11,7 +11,6 @@ let folder: Folder
 beforeEach(() => {
   folder = new Folder()
 })
-afterEach(() => folder.remove())
 
 const META = 'wal/__meta/__raft_metadata/0/wal_0_0.log'
 

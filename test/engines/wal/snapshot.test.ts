@@ -1,4 +1,4 @@
-import {afterEach, beforeEach, describe, expect, it} from 'vitest'
+import {beforeEach, describe, expect, it} from 'vitest'
 import {utf8} from '../../../src/base/bytes.ts'
 import {nodeFiles} from '../../../src/base/io/node/read-only-files.ts'
 import {groupPlaces} from '../../../src/engines/wal/node.ts'
@@ -27,7 +27,6 @@ let folder: Folder
 beforeEach(() => {
   folder = new Folder()
 })
-afterEach(() => folder.remove())
 
 const seen = (bytes: Uint8Array, name = 'snapshot_9_3.snap') => readSnapshot(nodeFiles, folder.write(name, bytes))
 

@@ -1,7 +1,6 @@
-import {mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, statSync, writeFileSync} from 'node:fs'
-import {tmpdir} from 'node:os'
+import {mkdirSync, readdirSync, readFileSync, statSync, writeFileSync} from 'node:fs'
 import {join} from 'node:path'
-import {afterEach, beforeEach, describe, expect, it} from 'vitest'
+import {beforeEach, describe, expect, it} from 'vitest'
 import {utf8} from '../../../src/base/bytes.ts'
 import {type DiskReading, emptyEvidence} from '../../../src/checks/evidence.ts'
 import {collectDisk} from '../../../src/lab/evidence/collect.ts'
@@ -10,15 +9,15 @@ import {decompressedMembers} from '../../../src/lab/evidence/gzip-members.ts'
 import {EVIDENCE_FILE, EvidenceWriter, readEvidence} from '../../../src/lab/evidence/stored-evidence.ts'
 import {encodeBatch} from '../../../src/protocol/kafka/record-batch.ts'
 import {entry, hardState, listing, SegmentBuilder} from '../../engines/wal/fixtures.ts'
+import {tempDir} from '../../helpers/temp-dir.ts'
 
 let dir: string
 let copies: Copies
 beforeEach(() => {
-  dir = mkdtempSync(join(tmpdir(), 'chronik-collect-'))
+  dir = tempDir()
   mkdirSync(join(dir, 'run'))
   copies = new Copies(join(dir, 'run'), {linksSealed: true})
 })
-afterEach(() => rmSync(dir, {recursive: true, force: true}))
 
 const topic = 'orders'
 const LOG = 'wal/orders/0/wal_0_0.log'

@@ -1,17 +1,16 @@
-import {appendFileSync, mkdtempSync, readFileSync, rmSync, writeFileSync} from 'node:fs'
-import {tmpdir} from 'node:os'
+import {appendFileSync, readFileSync, writeFileSync} from 'node:fs'
 import {join} from 'node:path'
-import {afterEach, beforeEach, describe, expect, it} from 'vitest'
+import {beforeEach, describe, expect, it} from 'vitest'
 import {HistoryDamaged, readHistoryFile} from '../../../src/lab/evidence/read-history.ts'
 import {HistoryFile} from '../../../src/workloads/history-file.ts'
+import {tempDir} from '../../helpers/temp-dir.ts'
 
 let dir: string
 let file: string
 beforeEach(() => {
-  dir = mkdtempSync(join(tmpdir(), 'chronik-history-'))
+  dir = tempDir()
   file = join(dir, 'history.jsonl')
 })
-afterEach(() => rmSync(dir, {recursive: true, force: true}))
 
 function write(): HistoryFile {
   let ms = 0

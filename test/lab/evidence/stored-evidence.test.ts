@@ -1,8 +1,7 @@
-import {mkdtempSync, rmSync, statSync, truncateSync, writeFileSync} from 'node:fs'
-import {tmpdir} from 'node:os'
+import {statSync, truncateSync, writeFileSync} from 'node:fs'
 import {join} from 'node:path'
 import {gzipSync} from 'node:zlib'
-import {afterEach, beforeEach, describe, expect, it} from 'vitest'
+import {beforeEach, describe, expect, it} from 'vitest'
 import type {JournalEvent} from '../../../src/base/contracts/journal.ts'
 import {runCheck} from '../../../src/checks/check.ts'
 import {CHECKS} from '../../../src/checks/definitions/index.ts'
@@ -19,13 +18,13 @@ import type {NumberedVerdict} from '../../../src/lab/results.ts'
 import type {Report} from '../../../src/report/report.ts'
 import {recheck} from '../../../src/run/recheck.ts'
 import {about, Book, disk, evidence, reading, start} from '../../checks/evidence.ts'
+import {tempDir} from '../../helpers/temp-dir.ts'
 import {sample} from '../../report/sample-report.ts'
 
 let dir: string
 beforeEach(() => {
-  dir = mkdtempSync(join(tmpdir(), 'chronik-evidence-'))
+  dir = tempDir()
 })
-afterEach(() => rmSync(dir, {recursive: true, force: true}))
 
 const book = new Book().sent('a', 0).sent('b', 1).drained({0: 'a', 1: 'b'}, 2)
 const all = evidence({

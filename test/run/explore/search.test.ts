@@ -1,8 +1,7 @@
 import {once} from 'node:events'
-import {mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync} from 'node:fs'
-import {tmpdir} from 'node:os'
+import {readdirSync, readFileSync, writeFileSync} from 'node:fs'
 import {join} from 'node:path'
-import {afterEach, beforeEach, describe, expect, it} from 'vitest'
+import {beforeEach, describe, expect, it} from 'vitest'
 import type {NumberedVerdict} from '../../../src/lab/results.ts'
 import type {Runner} from '../../../src/run/explore/runner.ts'
 import {Search, type SearchOptions} from '../../../src/run/explore/search.ts'
@@ -10,13 +9,13 @@ import {searchSpace} from '../../../src/run/explore/space.ts'
 import {symptomsOf} from '../../../src/run/explore/symptoms.ts'
 import {losesPower, type TestCase} from '../../../src/run/explore/test-case.ts'
 import {parseWorkloads} from '../../../src/run/explore/workload-choice.ts'
+import {tempDir} from '../../helpers/temp-dir.ts'
 import {FakeRunner, LOST, reportWith, WHO} from './fakes.ts'
 
 let outDir: string
 beforeEach(() => {
-  outDir = mkdtempSync(join(tmpdir(), 'chronik-explore-'))
+  outDir = tempDir()
 })
-afterEach(() => rmSync(outDir, {recursive: true}))
 
 async function searched(runner: Runner, options: Partial<SearchOptions> = {}): Promise<Search> {
   const search = new Search(runner, {

@@ -1,7 +1,6 @@
-import {mkdirSync, mkdtempSync, rmSync, writeFileSync} from 'node:fs'
-import {tmpdir} from 'node:os'
+import {mkdirSync, writeFileSync} from 'node:fs'
 import {dirname, join} from 'node:path'
-import {afterEach, beforeEach, expect, it} from 'vitest'
+import {beforeEach, expect, it} from 'vitest'
 import {PROGRESS_FILE} from '../../../src/base/contracts/crash-search.ts'
 import {conclude} from '../../../src/checks/conclusion.ts'
 import {continuationOf} from '../../../src/run/continuation.ts'
@@ -12,14 +11,14 @@ import {verdictOf} from '../../../src/search/crash/finding/verdict.ts'
 import {digestsOf, filesOfCommand, withDependencies} from '../../../src/search/crash/subjects/program-files.ts'
 import {addShards} from '../../../src/search/crash/summary/site-results.ts'
 import {coverageOf} from '../../../src/search/crash/summary/summary.ts'
+import {tempDir} from '../../helpers/temp-dir.ts'
 import {resultOf, searched, store, type TestOptions} from './fake-program.ts'
 
 const IDENTITY = {'the release': '1'}
 let root: string
 beforeEach(() => {
-  root = mkdtempSync(join(tmpdir(), 'chronik-continue-'))
+  root = tempDir()
 })
-afterEach(() => rmSync(root, {recursive: true, force: true}))
 
 function recordOf(name: string, after?: string, identity = IDENTITY) {
   const wanted = after === undefined ? undefined : continuationOf(join(root, after), {root})

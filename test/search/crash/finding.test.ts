@@ -1,18 +1,17 @@
-import {mkdtempSync, readdirSync, readFileSync, rmSync} from 'node:fs'
-import {tmpdir} from 'node:os'
+import {readdirSync, readFileSync} from 'node:fs'
 import {join} from 'node:path'
-import {afterEach, beforeEach, expect, it, onTestFinished, vi} from 'vitest'
+import {beforeEach, expect, it, vi} from 'vitest'
 import type {CrashSelector} from '../../../src/base/contracts/crash-search.ts'
 import type {Judgement} from '../../../src/checks/verdict.ts'
 import {KNOWN_FINDINGS} from '../../../src/engines/known-findings.ts'
 import {CrashSearch, type SearchHost} from '../../../src/search/crash/search.ts'
+import {tempDir} from '../../helpers/temp-dir.ts'
 import {type FakeProgram, FakeSubject, store} from './fake-program.ts'
 
 let runDir = ''
 beforeEach(() => {
-  runDir = mkdtempSync(join(tmpdir(), 'chronik-finding-'))
+  runDir = tempDir()
 })
-afterEach(() => rmSync(runDir, {recursive: true}))
 
 /** The verdicts after that on the trace. */
 async function verdictsOf(program: FakeProgram, host: Partial<SearchHost> = {}, only?: CrashSelector) {
@@ -44,7 +43,6 @@ it('writes the disk, the output, a report, a script and a lab', async () => {
 
 it('shows a finding while the search goes on, and reports it under the same number', async () => {
   vi.useFakeTimers({toFake: ['setInterval', 'clearInterval']})
-  onTestFinished(() => void vi.useRealTimers())
   const events: string[] = []
   const outcome = () => {
     events.push('check')

@@ -1,9 +1,7 @@
-import {afterEach, expect, it, vi} from 'vitest'
+import {expect, it, vi} from 'vitest'
 import {selectorOf} from '../../../src/search/crash/finding/selector.ts'
 import {firstCrashOf} from '../../../src/search/crash/trace/timeline.ts'
 import {type FakeProgram, type FakeRun, FakeSubject, openOf, searched, store} from './fake-program.ts'
-
-afterEach(() => vi.restoreAllMocks())
 
 const FILES: Record<number, string> = {4: 'x', 6: 'y', 7: 'z'}
 const ALL_PASSED = {x: 'passed', y: 'passed', z: 'passed'}

@@ -1,8 +1,8 @@
-import {mkdirSync, mkdtempSync, rmSync, writeFileSync} from 'node:fs'
-import {tmpdir} from 'node:os'
+import {mkdirSync, writeFileSync} from 'node:fs'
 import {join} from 'node:path'
-import {expect, it, onTestFinished} from 'vitest'
+import {expect, it} from 'vitest'
 import {hasRebuiltStream} from '../../../src/engines/nats/calls/replay.ts'
+import {tempDir} from '../../helpers/temp-dir.ts'
 
 const RESTORED = "[INF]   Restored 1,200 messages for stream '$G > q1zA' in 1ms"
 const OUTDATED = '[WRN] Filestore [q1zA] Stream state outdated, last block has additional entries, will rebuild'
@@ -13,8 +13,7 @@ it.each([
   {files: ['1.blk'], output: RESTORED, isReplay: true},
   {files: ['1.blk'], output: RESTORED.replace('1,200', '0'), isReplay: false},
 ])('tells whether a start has rebuilt a stream: %o', async ({files, output, isReplay}) => {
-  const dir = mkdtempSync(join(tmpdir(), 'chronik-test-'))
-  onTestFinished(() => rmSync(dir, {recursive: true}))
+  const dir = tempDir()
   const blocks = join(dir, 'jetstream/$G/streams/q1zA/msgs')
   mkdirSync(blocks, {recursive: true})
   for (const file of files) writeFileSync(join(blocks, file), '')

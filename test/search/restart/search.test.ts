@@ -1,6 +1,3 @@
-import {mkdtempSync, rmSync} from 'node:fs'
-import {tmpdir} from 'node:os'
-import {join} from 'node:path'
 import {describe, expect, it, onTestFinished, vi} from 'vitest'
 import type {GeneratedCalls} from '../../../src/base/contracts/generated-calls.ts'
 import type {RestartCase} from '../../../src/base/contracts/restart-case.ts'
@@ -11,6 +8,7 @@ import {acceptedReport} from '../../../src/report/accepted-findings.ts'
 import {Batches} from '../../../src/search/restart/batch.ts'
 import {RestartSearch, type SearchHost} from '../../../src/search/restart/search.ts'
 import type {EngineCalls, Exit, Servers} from '../../../src/search/restart/server.ts'
+import {tempDir} from '../../helpers/temp-dir.ts'
 
 type Item = {value: number; sealed?: boolean; pinned?: boolean}
 type Store = Map<string, Record<string, Item>>
@@ -92,7 +90,7 @@ function serversOf(
 }
 
 async function searched(program: Program, given: Partial<SearchHost> = {}, only?: RestartCase) {
-  const runDir = mkdtempSync(join(tmpdir(), 'chronik-test-'))
+  const runDir = tempDir()
   const verdicts: Judgement[] = []
   const timers = vi.spyOn(globalThis, 'setTimeout')
   const endTime = (): void => timers.mock.calls.find(([, ms = 0]) => ms > FOR_MS / 2)?.[0]()
@@ -112,7 +110,6 @@ async function searched(program: Program, given: Partial<SearchHost> = {}, only?
     await (only ? search.check(only) : search.search())
   } finally {
     timers.mockRestore()
-    rmSync(runDir, {recursive: true})
   }
   const {exitCode, open} = conclude(workOf(verdicts), {hasTimeLimit: true})
   return {

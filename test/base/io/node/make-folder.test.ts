@@ -1,14 +1,13 @@
-import {existsSync, mkdtempSync, realpathSync, rmSync, statSync, symlinkSync, writeFileSync} from 'node:fs'
-import {tmpdir} from 'node:os'
+import {existsSync, statSync, symlinkSync, writeFileSync} from 'node:fs'
 import {join} from 'node:path'
-import {afterEach, beforeEach, describe, expect, it} from 'vitest'
+import {beforeEach, describe, expect, it} from 'vitest'
 import {makeFolder, makeTemporaryFolder} from '../../../../src/base/io/node/make-folder.ts'
+import {tempDir} from '../../../helpers/temp-dir.ts'
 
 let root: string
 beforeEach(() => {
-  root = realpathSync(mkdtempSync(join(tmpdir(), 'chronik-make-')))
+  root = tempDir()
 })
-afterEach(() => rmSync(root, {recursive: true, force: true}))
 
 const environment = (message: string) =>
   expect.objectContaining({code: 'CHRONIK_ENVIRONMENT', exitCode: 4, message: expect.stringContaining(message)})

@@ -12,7 +12,6 @@ describe('TCP', () => {
 
   afterEach(() => {
     listener?.close()
-    vi.restoreAllMocks()
   })
 
   /** True once somebody accepts on this port and says so. */

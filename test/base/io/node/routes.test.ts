@@ -1,9 +1,7 @@
 // native/routes.h: small Python programs connect, and report where they have arrived.
 import {execFile, spawnSync} from 'node:child_process'
 import {once} from 'node:events'
-import {mkdtempSync, rmSync} from 'node:fs'
 import net from 'node:net'
-import {tmpdir} from 'node:os'
 import {join} from 'node:path'
 import {promisify} from 'node:util'
 import {afterEach, beforeEach, describe, expect, it, vi} from 'vitest'
@@ -13,6 +11,7 @@ import {WRITE_TRACKING} from '../../../../src/disk/power-loss/undo/mechanism.ts'
 import {TraceControl} from '../../../../src/disk/tracer/control.ts'
 import {trackingPrefix} from '../../../../src/engines/write-tracking.ts'
 import {PYTHON, UNAVAILABLE} from '../../../disk/power-loss/undo/machine.ts'
+import {tempDir} from '../../../helpers/temp-dir.ts'
 
 const HAS_IPV6 =
   !!PYTHON && spawnSync(PYTHON, ['-c', "from socket import *; socket(AF_INET6).bind(('::1', 0))"]).status === 0
@@ -44,7 +43,7 @@ async function listen(name: string, host = '127.0.0.1', port = 0): Promise<numbe
 describe.for(['ptrace', 'preload'] as const)('with %s', mechanism => {
   beforeEach(async ({skip}) => {
     servers = []
-    dir = mkdtempSync(join(tmpdir(), 'chronik-routes-'))
+    dir = tempDir()
     skip(UNAVAILABLE[mechanism] !== undefined, UNAVAILABLE[mechanism])
     vi.stubEnv(WRITE_TRACKING, mechanism)
     ports = {OWN: await listen('own'), PEER: await listen('peer'), FOREIGN: await listen('foreign')}
@@ -56,9 +55,7 @@ describe.for(['ptrace', 'preload'] as const)('with %s', mechanism => {
     ])
   })
   afterEach(() => {
-    vi.unstubAllEnvs()
     for (const server of servers) server.close()
-    rmSync(dir, {recursive: true})
   })
 
   /** Runs as node 12, and returns the value of `result`. */

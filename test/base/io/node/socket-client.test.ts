@@ -1,9 +1,8 @@
-import {mkdtempSync, realpathSync, rmSync} from 'node:fs'
 import net from 'node:net'
-import {tmpdir} from 'node:os'
 import {join} from 'node:path'
 import {afterEach, beforeEach, describe, expect, it} from 'vitest'
 import {SocketClient} from '../../../../src/base/io/node/socket-client.ts'
+import {tempDir} from '../../../helpers/temp-dir.ts'
 
 let dir: string
 let server: net.Server
@@ -12,7 +11,7 @@ let far: net.Socket
 const told: unknown[] = []
 
 beforeEach(async () => {
-  dir = realpathSync(mkdtempSync(join(tmpdir(), 'chronik-client-')))
+  dir = tempDir()
   told.length = 0
   const path = join(dir, 's.sock')
   const dialled = new Promise<net.Socket>(done => {
@@ -26,7 +25,6 @@ afterEach(() => {
   client.close()
   far.destroy()
   server.close()
-  rmSync(dir, {recursive: true, force: true})
 })
 
 const say = (...lines: object[]): void => void far.write(lines.map(line => `${JSON.stringify(line)}\n`).join(''))

@@ -1,7 +1,4 @@
-import {mkdtempSync, rmSync} from 'node:fs'
-import {tmpdir} from 'node:os'
-import {join} from 'node:path'
-import {afterEach, beforeEach, describe, expect, it} from 'vitest'
+import {beforeEach, describe, expect, it} from 'vitest'
 import type {AttachedOptions} from '../../../../src/base/contracts/attached.ts'
 import type {NodeConfig} from '../../../../src/base/contracts/node-config.ts'
 import type {GroupChange, NodeLive} from '../../../../src/base/contracts/node-state.ts'
@@ -12,6 +9,7 @@ import {Controller} from '../../../../src/cluster/supervisor/controller.ts'
 import {Journal} from '../../../../src/cluster/supervisor/journal.ts'
 import type {AttachedEngine} from '../../../../src/engines/engine.ts'
 import {IncarnationReporter} from '../../../../src/engines/incarnation-reporter.ts'
+import {tempDir} from '../../../helpers/temp-dir.ts'
 
 const BY = {name: 'test', pid: 1}
 const OPTIONS: AttachedOptions = {
@@ -72,9 +70,8 @@ const READY = {ready: {pid: 0, incarnation: 'a', kafkaPort: 1, raftPort: 0, cont
 describe('a node that the lab did not start', () => {
   let dir: string
   beforeEach(() => {
-    dir = mkdtempSync(join(tmpdir(), 'chronik-attached-handle-'))
+    dir = tempDir()
   })
-  afterEach(() => rmSync(dir, {recursive: true, force: true}))
 
   it('a pause ends with the node: nothing is in force on one that answers no more', async () => {
     const {engine: attached, vanish} = engine()

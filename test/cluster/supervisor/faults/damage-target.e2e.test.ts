@@ -1,4 +1,4 @@
-import {cpSync, mkdirSync, mkdtempSync, symlinkSync, writeFileSync} from 'node:fs'
+import {cpSync, mkdirSync, symlinkSync, writeFileSync} from 'node:fs'
 import {join, relative} from 'node:path'
 import {afterAll, expect, it} from 'vitest'
 import type {DamageTarget} from '../../../../src/base/contracts/damage.ts'
@@ -6,6 +6,7 @@ import {damageFile} from '../../../../src/cluster/supervisor/faults/damage-file.
 import {chooseFile} from '../../../../src/cluster/supervisor/faults/damage-target.ts'
 import {ownDiskReader} from '../../../../src/engines/index.ts'
 import {Home, projectRoot} from '../../../helpers/chronik.ts'
+import {tempDir} from '../../../helpers/temp-dir.ts'
 
 const FIXTURES = {etcd: 'etcd', nats: 'nats/store', kafka: 'kafka/static/n1'}
 const ZERO = `${'0'.repeat(20)}.log`
@@ -13,7 +14,7 @@ const home = new Home()
 afterAll(() => home.remove())
 
 async function node(engine: keyof typeof FIXTURES) {
-  const dir = join(mkdtempSync(join(home.dir, 'cluster-')), 'node1')
+  const dir = join(tempDir(home.dir), 'node1')
   cpSync(join(projectRoot, 'test/fixtures', FIXTURES[engine]), join(dir, 'data'), {recursive: true})
   const reader = await ownDiskReader({engine})
   return {dir, choose: (target: DamageTarget) => chooseFile(dir, target, reader)}

@@ -1,6 +1,6 @@
 import {mkdirSync, readdirSync, readFileSync, symlinkSync, writeFileSync} from 'node:fs'
 import {join} from 'node:path'
-import {afterEach, beforeEach, describe, expect, it} from 'vitest'
+import {beforeEach, describe, expect, it} from 'vitest'
 import type {DamageKind, DamageTarget} from '../../../../src/base/contracts/damage.ts'
 import {describeFact} from '../../../../src/base/contracts/describe-facts.ts'
 import {nodeFiles} from '../../../../src/base/io/node/read-only-files.ts'
@@ -23,7 +23,6 @@ beforeEach(() => {
   folder.write(LOG, segment.bytes())
   folder.write('node2/groups.log', listing('__raft_metadata/0'))
 })
-afterEach(() => folder.remove())
 
 const node = (running = false): NodeHandle =>
   ({config: {node: 2, dataDir: folder.path('node2')}, running, state: running ? 'up' : 'killed'}) as NodeHandle

@@ -1,5 +1,4 @@
-import {mkdirSync, mkdtempSync, readFileSync, realpathSync, rmSync, writeFileSync} from 'node:fs'
-import {tmpdir} from 'node:os'
+import {mkdirSync, readFileSync, writeFileSync} from 'node:fs'
 import {join} from 'node:path'
 import {describe, expect, it, onTestFinished, vi} from 'vitest'
 import type {Fact} from '../../../../src/base/contracts/fact.ts'
@@ -13,6 +12,7 @@ import {RULES_MAX, TraceControl} from '../../../../src/disk/tracer/control.ts'
 import {withWriteTracking} from '../../../../src/engines/write-tracking.ts'
 import {UNAVAILABLE} from '../../../disk/power-loss/undo/machine.ts'
 import {READY, scripted} from '../../../helpers/scripted-node.ts'
+import {tempDir} from '../../../helpers/temp-dir.ts'
 
 const PROGRAM = `
 fs.writeFileSync('node1/manifest', 'new')
@@ -26,7 +26,7 @@ describe.for(['preload', 'ptrace'] as const)('an external broker under %s', mech
 
   /** `script` runs the program as "$@". */
   function broker(script = 'exec "$@"', isTraced = false) {
-    const dir = realpathSync(mkdtempSync(join(tmpdir(), 'chronik-file-rules-')))
+    const dir = tempDir()
     mkdirSync(join(dir, 'node1'))
     writeFileSync(join(dir, 'node1/manifest'), 'old')
     vi.stubEnv(WRITE_TRACKING, mechanism)
@@ -42,8 +42,6 @@ describe.for(['preload', 'ptrace'] as const)('an external broker under %s', mech
     onTestFinished(async () => {
       await node.end('kill', 'the test')
       list.end('the test is over')
-      vi.unstubAllEnvs()
-      rmSync(dir, {recursive: true, force: true})
     })
     const kill = async (point: string, waitMs = 20_000): Promise<Fact[]> => {
       const facts: Fact[] = []

@@ -1,23 +1,20 @@
-import {mkdtempSync, realpathSync, rmSync} from 'node:fs'
-import {tmpdir} from 'node:os'
-import {join} from 'node:path'
 import {afterEach, beforeEach, expect, it} from 'vitest'
 import type {NodeId} from '../../../../src/base/ids.ts'
 import {InsideFaults} from '../../../../src/cluster/supervisor/faults/inside.ts'
 import {FaultList} from '../../../../src/cluster/supervisor/faults/list.ts'
 import {Journal} from '../../../../src/cluster/supervisor/journal.ts'
 import type {NodeHandle} from '../../../../src/cluster/supervisor/processes/node-handle.ts'
+import {tempDir} from '../../../helpers/temp-dir.ts'
 
 let dir: string
 let list: FaultList
 
 beforeEach(() => {
-  dir = realpathSync(mkdtempSync(join(tmpdir(), 'chronik-inside-')))
+  dir = tempDir()
   list = new FaultList(dir, new Journal(dir), {expired: () => undefined, changed: () => undefined})
 })
 afterEach(() => {
   list.end('the test is over')
-  rmSync(dir, {recursive: true, force: true})
 })
 
 /** n1 takes no order; the disk of every other node is as it is told. */

@@ -1,11 +1,11 @@
-import {existsSync, mkdtempSync, readFileSync, realpathSync, rmSync, writeFileSync} from 'node:fs'
-import {tmpdir} from 'node:os'
+import {existsSync, readFileSync, writeFileSync} from 'node:fs'
 import {join} from 'node:path'
 import {afterEach, beforeEach, describe, expect, it} from 'vitest'
 import type {Action} from '../../../../src/cluster/faults/catalogue.ts'
 import {FaultList, forgetLeftFaults, leftFaults} from '../../../../src/cluster/supervisor/faults/list.ts'
 import {Journal} from '../../../../src/cluster/supervisor/journal.ts'
 import {until} from '../../../helpers/nodes.ts'
+import {tempDir} from '../../../helpers/temp-dir.ts'
 
 const me = {name: 'test', pid: 7}
 const resume: Action = {do: 'resume', who: {nodes: [1]}}
@@ -16,14 +16,13 @@ let expired: string[]
 let list: FaultList
 
 beforeEach(() => {
-  dir = realpathSync(mkdtempSync(join(tmpdir(), 'chronik-faults-')))
+  dir = tempDir()
   journal = new Journal(dir)
   expired = []
   list = new FaultList(dir, journal, {expired: f => expired.push(f.name), changed: () => undefined})
 })
 afterEach(() => {
   list.end('the test is over')
-  rmSync(dir, {recursive: true, force: true})
 })
 
 const pause = (forMs?: number) =>

@@ -1,8 +1,5 @@
 import {once} from 'node:events'
-import {mkdtempSync, realpathSync, rmSync} from 'node:fs'
 import net from 'node:net'
-import {tmpdir} from 'node:os'
-import {join} from 'node:path'
 import {afterEach, beforeEach, describe, expect, it} from 'vitest'
 import {describeFact} from '../../../../src/base/contracts/describe-facts.ts'
 import type {LinkView} from '../../../../src/base/contracts/faults.ts'
@@ -19,6 +16,7 @@ import {freePorts} from '../../../../src/cluster/supervisor/files/ports.ts'
 import type {ClusterSpec} from '../../../../src/cluster/supervisor/files/spec.ts'
 import {Journal} from '../../../../src/cluster/supervisor/journal.ts'
 import {Links} from '../../../../src/cluster/supervisor/links/links.ts'
+import {tempDir} from '../../../helpers/temp-dir.ts'
 
 const me = {name: 'test', pid: 1}
 
@@ -34,7 +32,7 @@ let heard: (node: number) => Record<number, number>
 const servers: net.Server[] = []
 
 beforeEach(async () => {
-  dir = realpathSync(mkdtempSync(join(tmpdir(), 'chronik-links-')))
+  dir = tempDir()
   down = new Set()
   heard = () => ({})
   const ports = await freePorts(6)
@@ -72,7 +70,6 @@ afterEach(() => {
   links.close()
   faults.end('the test is over')
   for (const server of servers.splice(0)) server.close()
-  rmSync(dir, {recursive: true, force: true})
 })
 
 /** As much of a node as answers probes. */

@@ -1,7 +1,6 @@
-import {existsSync, mkdirSync, mkdtempSync, readFileSync, realpathSync, rmSync} from 'node:fs'
-import {tmpdir} from 'node:os'
+import {existsSync, mkdirSync, readFileSync} from 'node:fs'
 import {join} from 'node:path'
-import {afterEach, beforeEach, describe, expect, it} from 'vitest'
+import {beforeEach, describe, expect, it} from 'vitest'
 import {describeFact} from '../../../../src/base/contracts/describe-facts.ts'
 import {describeRemoved, removedBy} from '../../../../src/base/contracts/power-loss.ts'
 import {NodeDisk} from '../../../../src/broker/io/node/disk.ts'
@@ -10,13 +9,13 @@ import {losePower, mustBeLossy, requireModel} from '../../../../src/cluster/supe
 import type {ClusterSpec} from '../../../../src/cluster/supervisor/files/spec.ts'
 import {Journal} from '../../../../src/cluster/supervisor/journal.ts'
 import type {NodeHandle} from '../../../../src/cluster/supervisor/processes/node-handle.ts'
+import {tempDir} from '../../../helpers/temp-dir.ts'
 
 const BY = {name: 'chronik kill', pid: 7}
 let dir: string
 beforeEach(() => {
-  dir = realpathSync(mkdtempSync(join(tmpdir(), 'chronik-power-')))
+  dir = tempDir()
 })
-afterEach(() => rmSync(dir, {recursive: true, force: true}))
 
 function handle(node: number, running = false): NodeHandle {
   const dataDir = join(dir, `node${node}`)

@@ -1,7 +1,5 @@
 import {once} from 'node:events'
-import {mkdtempSync, realpathSync, rmSync} from 'node:fs'
 import net from 'node:net'
-import {tmpdir} from 'node:os'
 import {join} from 'node:path'
 import {afterEach, beforeEach, expect, it} from 'vitest'
 import {FrameSplitter} from '../../../../src/base/frame-splitter.ts'
@@ -15,6 +13,7 @@ import {OwnAddress} from '../../../../src/cluster/supervisor/links/listener.ts'
 import {probeKafka} from '../../../../src/cluster/supervisor/links/probe.ts'
 import {Relay} from '../../../../src/cluster/supervisor/links/relay.ts'
 import {until} from '../../../helpers/nodes.ts'
+import {tempDir} from '../../../helpers/temp-dir.ts'
 
 const [PRODUCE, METADATA] = [0, 3]
 
@@ -32,7 +31,7 @@ function onFrames(socket: net.Socket, frame: (frame: Buffer) => void): void {
 }
 
 beforeEach(async () => {
-  dir = realpathSync(mkdtempSync(join(tmpdir(), 'chronik-requests-')))
+  dir = tempDir()
   received = []
   node = net.createServer(socket =>
     onFrames(socket, frame => {
@@ -53,7 +52,6 @@ afterEach(() => {
   faults.end('the test has ended')
   relay.close()
   node.close()
-  rmSync(dir, {recursive: true, force: true})
 })
 
 const soon = (holds: () => boolean) =>

@@ -1,16 +1,5 @@
 import {type ChildProcess, spawn} from 'node:child_process'
-import {
-  cpSync,
-  existsSync,
-  mkdirSync,
-  mkdtempSync,
-  readFileSync,
-  realpathSync,
-  renameSync,
-  rmSync,
-  writeFileSync,
-} from 'node:fs'
-import {tmpdir} from 'node:os'
+import {cpSync, existsSync, mkdirSync, readFileSync, renameSync, writeFileSync} from 'node:fs'
 import {join} from 'node:path'
 import {afterEach, beforeEach, describe, expect, it} from 'vitest'
 import {folderId} from '../../../../src/cluster/supervisor/files/folder-id.ts'
@@ -20,6 +9,7 @@ import {takeOver} from '../../../../src/cluster/supervisor/files/take-over.ts'
 import {isAlive, type ProcessId, startTimeOf} from '../../../../src/cluster/supervisor/processes/process-id.ts'
 import {endLeftOvers, listedProcesses, ProcessList} from '../../../../src/cluster/supervisor/processes/process-list.ts'
 import {readCluster} from '../../../../src/cluster/supervisor/registry.ts'
+import {tempDir} from '../../../helpers/temp-dir.ts'
 
 let root: string
 let a: string
@@ -29,7 +19,7 @@ let child: ChildProcess
 let id: ProcessId
 
 beforeEach(async () => {
-  root = realpathSync(mkdtempSync(join(tmpdir(), 'chronik-copied-')))
+  root = tempDir()
   a = join(root, 'a')
   b = join(root, 'b')
   mkdirSync(a, {mode: 0o700})
@@ -42,7 +32,6 @@ beforeEach(async () => {
 })
 afterEach(() => {
   child.kill('SIGKILL')
-  rmSync(root, {recursive: true, force: true})
 })
 
 /** As a supervisor writes it; earlier versions did not name the folder. */

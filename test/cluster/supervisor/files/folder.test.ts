@@ -2,32 +2,25 @@ import {
   existsSync,
   lstatSync,
   mkdirSync,
-  mkdtempSync,
   readdirSync,
   readFileSync,
-  realpathSync,
   rmSync,
   statSync,
   symlinkSync,
   writeFileSync,
 } from 'node:fs'
 import net from 'node:net'
-import {tmpdir} from 'node:os'
 import {dirname, join} from 'node:path'
-import {afterEach, beforeEach, describe, expect, it, vi} from 'vitest'
+import {beforeEach, describe, expect, it, vi} from 'vitest'
 import {ownFolder, removeSockets, socketFolder, whyNotDeleted} from '../../../../src/cluster/supervisor/files/folder.ts'
 import {checkFolders, create, newSpec} from '../../../../src/cluster/supervisor/files/plan.ts'
 import {removeCluster} from '../../../../src/cluster/supervisor/files/remove.ts'
 import {type ClusterSpec, readSpec} from '../../../../src/cluster/supervisor/files/spec.ts'
+import {tempDir} from '../../../helpers/temp-dir.ts'
 
 let root: string
 beforeEach(() => {
-  root = realpathSync(mkdtempSync(join(tmpdir(), 'chronik-folder-')))
-})
-afterEach(() => {
-  vi.unstubAllEnvs()
-  vi.restoreAllMocks()
-  rmSync(root, {recursive: true, force: true})
+  root = tempDir()
 })
 
 const made = async (dir: string): Promise<ClusterSpec> => {

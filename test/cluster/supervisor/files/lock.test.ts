@@ -1,13 +1,13 @@
 import {spawn} from 'node:child_process'
-import {mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync} from 'node:fs'
-import {tmpdir} from 'node:os'
+import {readdirSync, readFileSync, writeFileSync} from 'node:fs'
 import {dirname, join} from 'node:path'
 import {fileURLToPath} from 'node:url'
 import {build} from 'esbuild'
-import {afterAll, beforeAll, describe, expect, it} from 'vitest'
+import {beforeAll, describe, expect, it} from 'vitest'
 import {turnAfter} from '../../../../src/cluster/supervisor/files/lock.ts'
 import {outcome} from '../../../helpers/chronik.ts'
 import {sized} from '../../../helpers/sized.ts'
+import {tempDir} from '../../../helpers/temp-dir.ts'
 
 const root = dirname(dirname(dirname(dirname(dirname(fileURLToPath(import.meta.url))))))
 const RACERS = 8
@@ -25,7 +25,7 @@ process.stdin.resume()
 `
 
 describe('lock', {timeout: 120_000}, () => {
-  const dir = mkdtempSync(join(tmpdir(), 'chronik-lock-'))
+  const dir = tempDir()
 
   beforeAll(async () => {
     await build({
@@ -38,8 +38,6 @@ describe('lock', {timeout: 120_000}, () => {
     })
     writeFileSync(join(dir, 'racer.mjs'), RACER)
   })
-
-  afterAll(() => rmSync(dir, {recursive: true, force: true}))
 
   /** How many of the racers say that the lock is theirs. */
   async function race(place: string): Promise<number> {
@@ -57,14 +55,14 @@ describe('lock', {timeout: 120_000}, () => {
   for (let round = 1; round <= ROUNDS; round++) {
     const tags = round <= QUICK_ROUNDS ? [] : ['long']
     it(`of processes that take it at the same moment one has it, round ${round}`, {tags}, async () => {
-      const place = mkdtempSync(join(dir, 'fresh-'))
+      const place = tempDir(dir)
       expect(await race(place)).toBe(1)
       expect(readdirSync(place)).toEqual(['lock'])
     })
   }
 
   it('a lock whose owner is gone, or whose number is another process now, is taken over, once', async () => {
-    const place = mkdtempSync(join(dir, 'stale-'))
+    const place = tempDir(dir)
     writeFileSync(join(place, 'lock'), JSON.stringify({pid: process.pid, startTime: 'another life'}))
     expect(await race(place)).toBe(1)
     expect(JSON.parse(readFileSync(join(place, 'lock'), 'utf8')).startTime).not.toBe('another life')
@@ -73,7 +71,7 @@ describe('lock', {timeout: 120_000}, () => {
   it('also where one died while it took it over', async () => {
     const [dead, next] = ['one life', 'another'].map(startTime => JSON.stringify({pid: process.pid, startTime}))
     for (let round = 0; round < sized({ci: 1, long: 3}); round++) {
-      const place = mkdtempSync(join(dir, 'half-'))
+      const place = tempDir(dir)
       const lock = join(place, 'lock')
       writeFileSync(lock, dead)
       writeFileSync(turnAfter(lock, dead), next)

@@ -1,17 +1,16 @@
-import {mkdirSync, mkdtempSync, realpathSync, rmSync, writeFileSync} from 'node:fs'
-import {tmpdir} from 'node:os'
+import {mkdirSync, writeFileSync} from 'node:fs'
 import {join} from 'node:path'
-import {afterEach, beforeEach, expect, it} from 'vitest'
+import {beforeEach, expect, it} from 'vitest'
 import {nameEmptyDisk} from '../../../../src/cluster/supervisor/files/node-folder.ts'
 import {clusterOf} from '../../../../src/cluster/supervisor/files/remove.ts'
 import type {ClusterSpec} from '../../../../src/cluster/supervisor/files/spec.ts'
 import {Journal} from '../../../../src/cluster/supervisor/journal.ts'
+import {tempDir} from '../../../helpers/temp-dir.ts'
 
 let dir: string
 beforeEach(() => {
-  dir = realpathSync(mkdtempSync(join(tmpdir(), 'chronik-node-folder-')))
+  dir = tempDir()
 })
-afterEach(() => rmSync(dir, {recursive: true, force: true}))
 
 const name = (): void => {
   const spec = {clusterId: 'c'.repeat(32)} as ClusterSpec

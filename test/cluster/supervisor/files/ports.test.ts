@@ -1,6 +1,5 @@
-import {mkdtempSync, realpathSync, rmSync, writeFileSync} from 'node:fs'
+import {writeFileSync} from 'node:fs'
 import net from 'node:net'
-import {tmpdir} from 'node:os'
 import {join} from 'node:path'
 import {afterEach, describe, expect, it, vi} from 'vitest'
 import {newSpec} from '../../../../src/cluster/supervisor/files/plan.ts'
@@ -13,10 +12,10 @@ import {
 } from '../../../../src/cluster/supervisor/files/ports.ts'
 import {type ClusterSpec, readSpec} from '../../../../src/cluster/supervisor/files/spec.ts'
 import {portOwner} from '../../../../src/cluster/supervisor/processes/port-owner.ts'
+import {tempDir} from '../../../helpers/temp-dir.ts'
 
 const servers: net.Server[] = []
 afterEach(async () => {
-  vi.restoreAllMocks()
   await Promise.all(servers.splice(0).map(s => new Promise(done => s.close(done))))
 })
 
@@ -93,20 +92,16 @@ describe('ports', () => {
       exitCode: 2,
       message: 'The port range starting at 65500 exceeds 65535.',
     })
-    const dir = realpathSync(mkdtempSync(join(tmpdir(), 'chronik-ports-')))
-    try {
-      const {spec} = await newSpec({name: 'x', newPorts: true})
-      const [first] = spec.nodes
-      writeFileSync(
-        join(dir, 'cluster.json'),
-        JSON.stringify({...spec, nodes: [first, {...spec.nodes[1], raftPort: first.kafkaPort}]}),
-      )
-      expect(() => readSpec(dir)).toThrow(`gives port ${first.kafkaPort} twice`)
-      writeFileSync(join(dir, 'cluster.json'), JSON.stringify({...spec, nodes: [{...first, raftPort: 0}]}))
-      expect(() => readSpec(dir)).toThrow('does not describe a cluster')
-    } finally {
-      rmSync(dir, {recursive: true, force: true})
-    }
+    const dir = tempDir()
+    const {spec} = await newSpec({name: 'x', newPorts: true})
+    const [first] = spec.nodes
+    writeFileSync(
+      join(dir, 'cluster.json'),
+      JSON.stringify({...spec, nodes: [first, {...spec.nodes[1], raftPort: first.kafkaPort}]}),
+    )
+    expect(() => readSpec(dir)).toThrow(`gives port ${first.kafkaPort} twice`)
+    writeFileSync(join(dir, 'cluster.json'), JSON.stringify({...spec, nodes: [{...first, raftPort: 0}]}))
+    expect(() => readSpec(dir)).toThrow('does not describe a cluster')
   })
 
   it('a port that cannot be listened on for another reason is told with that reason', async () => {

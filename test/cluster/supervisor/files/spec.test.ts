@@ -1,11 +1,9 @@
-import {mkdtempSync, rmSync, writeFileSync} from 'node:fs'
-import {tmpdir} from 'node:os'
-import {join} from 'node:path'
-import {afterAll, expect, it} from 'vitest'
+import {writeFileSync} from 'node:fs'
+import {expect, it} from 'vitest'
 import {type ClusterSpec, readSpec, specPath} from '../../../../src/cluster/supervisor/files/spec.ts'
+import {tempDir} from '../../../helpers/temp-dir.ts'
 
-const dir = mkdtempSync(join(tmpdir(), 'chronik-spec-'))
-afterAll(() => rmSync(dir, {recursive: true}))
+const dir = tempDir()
 
 const node = {id: 1, directoryId: 'b'.repeat(32), kafkaPort: 9092, raftPort: 9192}
 const keys = {ca: '', certificate: '', key: ''}

@@ -1,8 +1,7 @@
 import {spawn} from 'node:child_process'
 import {once} from 'node:events'
-import {mkdtempSync, readFileSync, rmSync} from 'node:fs'
+import {readFileSync} from 'node:fs'
 import net from 'node:net'
-import {tmpdir} from 'node:os'
 import {join} from 'node:path'
 import {text} from 'node:stream/consumers'
 import {expect, it, onTestFinished} from 'vitest'
@@ -10,6 +9,7 @@ import type {NodeConfig} from '../../../../src/base/contracts/node-config.ts'
 import {SeededRandom} from '../../../../src/base/random.ts'
 import {freePorts} from '../../../../src/cluster/supervisor/files/ports.ts'
 import {Links} from '../../../../src/cluster/supervisor/links/links.ts'
+import {tempDir} from '../../../helpers/temp-dir.ts'
 
 it('a link whose responses are blocked names that fault, so healing another does not wait for it', async () => {
   const [a, b, c, d] = (await freePorts(4)).map(port => ({host: '127.0.0.1', port}))
@@ -31,7 +31,7 @@ it('a link whose responses are blocked names that fault, so healing another does
 
 it('an intercepted connection takes the link of its origin, whichever process owns it', async ({skip}) => {
   skip(process.platform !== 'linux', 'Linux only')
-  const dir = mkdtempSync(join(tmpdir(), 'chronik-links-'))
+  const dir = tempDir()
   const sources: unknown[] = []
   const target = net
     .createServer(socket => {
@@ -52,7 +52,6 @@ it('an intercepted connection takes the link of its origin, whichever process ow
   onTestFinished(() => {
     links.close()
     target.close()
-    rmSync(dir, {recursive: true})
   })
   const routes = readFileSync(routesFile)
   expect([18, 20, 22].map(at => routes.readUInt16BE(at))).toEqual([2, bound, d.port])
@@ -71,7 +70,7 @@ it('an intercepted connection takes the link of its origin, whichever process ow
 
 it('a partition cuts short connections to a port without a proxy, and is confirmed by one', async ({skip}) => {
   skip(process.platform !== 'linux', 'Linux only')
-  const dir = mkdtempSync(join(tmpdir(), 'chronik-links-'))
+  const dir = tempDir()
   const program = `const server = net.createServer(socket => socket.end('n2'))
     server.listen(0, '127.0.0.1', () => console.log(String(server.address().port)))`
   const node = spawn(process.execPath, ['-e', program], {stdio: ['ignore', 'pipe', 'inherit']})
@@ -86,7 +85,6 @@ it('a partition cuts short connections to a port without a proxy, and is confirm
   onTestFinished(() => {
     links.close()
     node.kill()
-    rmSync(dir, {recursive: true})
   })
   const unnamed = Number((await once(node.stdout, 'data'))[0])
   links.setProcesses(() => [{node: 2, pid: node.pid as number}])

@@ -1,13 +1,12 @@
 import {randomBytes} from 'node:crypto'
-import {mkdtempSync, realpathSync, rmSync} from 'node:fs'
 import net from 'node:net'
-import {tmpdir} from 'node:os'
 import {join} from 'node:path'
 import {afterEach, beforeEach, describe, expect, it} from 'vitest'
 import {SeededRandom} from '../../../../src/base/random.ts'
 import {type Entrance, OwnAddress, type Place} from '../../../../src/cluster/supervisor/links/listener.ts'
 import {Relay} from '../../../../src/cluster/supervisor/links/relay.ts'
 import {until} from '../../../helpers/nodes.ts'
+import {tempDir} from '../../../helpers/temp-dir.ts'
 
 /** One end of a connection, and what it has heard. */
 interface End {
@@ -28,7 +27,7 @@ let accepted: End[]
 const sockets: net.Socket[] = []
 
 beforeEach(async () => {
-  dir = realpathSync(mkdtempSync(join(tmpdir(), 'chronik-relay-')))
+  dir = tempDir()
   accepted = []
   relay = new Relay(new OwnAddress({path: join(dir, 'r.sock')}), {path: join(dir, 't.sock')}, new SeededRandom(1))
 })
@@ -37,7 +36,6 @@ afterEach(() => {
   for (const socket of sockets.splice(0)) socket.destroy()
   target?.close()
   target = undefined
-  rmSync(dir, {recursive: true, force: true})
 })
 
 function endOf(socket: net.Socket): End {

@@ -1,16 +1,14 @@
-import {mkdtempSync} from 'node:fs'
-import {tmpdir} from 'node:os'
-import {join} from 'node:path'
 import {create, newSpec, nodeConfigs} from '../../../../src/cluster/supervisor/files/plan.ts'
 import type {ClusterSpec} from '../../../../src/cluster/supervisor/files/spec.ts'
 import {Journal} from '../../../../src/cluster/supervisor/journal.ts'
 import {EngineMembers} from '../../../../src/cluster/supervisor/members/engine-members.ts'
 import type {NodeHandle} from '../../../../src/cluster/supervisor/processes/node-handle.ts'
 import type {EngineMembership, ReplicaMove} from '../../../../src/engines/engine.ts'
+import {tempDir} from '../../../helpers/temp-dir.ts'
 
 /** Brokers without processes, under the contract of a built-in engine. A move takes two polls. */
 export class FakeCluster {
-  readonly dir = mkdtempSync(join(tmpdir(), 'chronik-members-'))
+  readonly dir = tempDir()
   readonly nodes: NodeHandle[] = []
   /** The replicas of each topic's only partition. */
   readonly topics: Record<string, number[]>

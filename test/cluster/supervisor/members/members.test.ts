@@ -1,5 +1,4 @@
-import {mkdirSync, mkdtempSync, realpathSync, rmdirSync, rmSync} from 'node:fs'
-import {tmpdir} from 'node:os'
+import {mkdirSync, rmdirSync} from 'node:fs'
 import {join} from 'node:path'
 import {describe, expect, it} from 'vitest'
 import type {GroupState} from '../../../../src/base/contracts/node-state.ts'
@@ -9,6 +8,7 @@ import type {ClusterSpec} from '../../../../src/cluster/supervisor/files/spec.ts
 import {Journal} from '../../../../src/cluster/supervisor/journal.ts'
 import {EmbeddedMembers, stillIn} from '../../../../src/cluster/supervisor/members/embedded-members.ts'
 import type {NodeHandle} from '../../../../src/cluster/supervisor/processes/node-handle.ts'
+import {tempDir} from '../../../helpers/temp-dir.ts'
 
 /** What a node answers that knows the topic `t` of one partition and has these groups open. */
 function reading(node: number, groups: Array<Partial<GroupState>>): NodeReading {
@@ -44,7 +44,7 @@ describe('a node that is taken out', () => {
 
 describe('a disk without room for the specification', () => {
   it('members: nothing has changed then, and the same order is carried out when there is room', async () => {
-    const dir = realpathSync(mkdtempSync(join(tmpdir(), 'chronik-members-')))
+    const dir = tempDir()
     const group = served([1], {group: METADATA_GROUP})
     const handle = (node: number): NodeHandle =>
       ({
@@ -83,23 +83,19 @@ describe('a disk without room for the specification', () => {
         {name: 'the test', pid: 7},
       )
     const full = join(dir, 'cluster.json.new')
-    try {
-      mkdirSync(full)
-      await expect(order().add()).rejects.toThrow()
-      rmdirSync(full)
-      expect((await order().add()).did).toMatchObject([{node: 2, effect: 'added'}])
-      mkdirSync(full)
-      await expect(order().remove(2)).rejects.toThrow()
-      rmdirSync(full)
-      expect((await order().remove(2)).did).toMatchObject([{node: 2, effect: 'removed'}])
-    } finally {
-      rmSync(dir, {recursive: true, force: true})
-    }
+    mkdirSync(full)
+    await expect(order().add()).rejects.toThrow()
+    rmdirSync(full)
+    expect((await order().add()).did).toMatchObject([{node: 2, effect: 'added'}])
+    mkdirSync(full)
+    await expect(order().remove(2)).rejects.toThrow()
+    rmdirSync(full)
+    expect((await order().remove(2)).did).toMatchObject([{node: 2, effect: 'removed'}])
   })
 })
 
 it('a membership change ends as soon as the quorum is lost', async () => {
-  const dir = realpathSync(mkdtempSync(join(tmpdir(), 'chronik-members-')))
+  const dir = tempDir()
   const group = served([1, 2, 3], {group: METADATA_GROUP})
   let hasLostQuorum = false
   const nodes = [1, 2, 3].map(node => ({
@@ -122,7 +118,7 @@ it('a membership change ends as soon as the quorum is lost', async () => {
     report: () => undefined,
   }
   const members = new EmbeddedMembers(context as never, {name: 'the test', pid: 7})
-  await expect(members.remove(3).finally(() => rmSync(dir, {recursive: true}))).rejects.toMatchObject({
+  await expect(members.remove(3)).rejects.toMatchObject({
     code: 'CHRONIK_NO_LEADER',
   })
 })

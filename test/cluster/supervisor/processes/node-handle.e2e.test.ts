@@ -1,4 +1,4 @@
-import {afterEach, beforeEach, expect, it, vi} from 'vitest'
+import {beforeEach, expect, it, vi} from 'vitest'
 import type {NodeConfig} from '../../../../src/base/contracts/node-config.ts'
 import type {GroupChange, NodeLive} from '../../../../src/base/contracts/node-state.ts'
 import type {NodeReading} from '../../../../src/base/contracts/supervisor-protocol.ts'
@@ -36,9 +36,6 @@ function asked(): Told {
 
 beforeEach(() => {
   vi.useFakeTimers()
-})
-afterEach(() => {
-  vi.useRealTimers()
 })
 
 it('a node is not asked again for a new group that its answer has brought', () => {

@@ -1,12 +1,11 @@
-import {mkdtempSync, rmSync, writeFileSync} from 'node:fs'
-import {tmpdir} from 'node:os'
+import {writeFileSync} from 'node:fs'
 import {join} from 'node:path'
-import {afterAll, expect, it} from 'vitest'
+import {expect, it} from 'vitest'
 import {errorExcerpt} from '../../../../src/cluster/supervisor/processes/node-output.ts'
+import {tempDir} from '../../../helpers/temp-dir.ts'
 
-const dir = mkdtempSync(join(tmpdir(), 'chronik-output-'))
+const dir = tempDir()
 const log = join(dir, 'node1.log')
-afterAll(() => rmSync(dir, {recursive: true, force: true}))
 
 const BEFORE = 'INFO stärting\nERROR peer is unreachable\njava.io.IOException: reset\n'
 const GOROUTINES = 'goroutine 7 [select]:\nmain.run()\n\t/src/main.go:9 +0x1d\n\n'.repeat(2_000)

@@ -1,11 +1,10 @@
-import {mkdtempSync, rmSync, writeFileSync} from 'node:fs'
-import {tmpdir} from 'node:os'
+import {writeFileSync} from 'node:fs'
 import {join} from 'node:path'
-import {afterAll, expect, it} from 'vitest'
+import {expect, it} from 'vitest'
 import {describePanic, panicIn} from '../../../../src/cluster/supervisor/processes/node-panics.ts'
+import {tempDir} from '../../../helpers/temp-dir.ts'
 
-const dir = mkdtempSync(join(tmpdir(), 'chronik-panics-'))
-afterAll(() => rmSync(dir, {recursive: true, force: true}))
+const dir = tempDir()
 
 const HARMLESS = `ERROR peer is unreachable
 java.net.ConnectException: Connection refused

@@ -1,6 +1,5 @@
 import {execFileSync} from 'node:child_process'
-import {existsSync, mkdtempSync, readFileSync, rmSync} from 'node:fs'
-import {tmpdir} from 'node:os'
+import {existsSync, readFileSync} from 'node:fs'
 import {basename, join} from 'node:path'
 import {afterEach, beforeEach, expect, it} from 'vitest'
 import {onPath} from '../../../../src/base/io/node/on-path.ts'
@@ -14,6 +13,7 @@ import {
 } from '../../../../src/cluster/supervisor/processes/process-id.ts'
 import {processTable} from '../../../../src/cluster/supervisor/processes/process-table.ts'
 import {scripted} from '../../../helpers/scripted-node.ts'
+import {tempDir} from '../../../helpers/temp-dir.ts'
 
 const SOON = {timeout: 20_000}
 /** In its own session, without a parent and without an environment. */
@@ -25,12 +25,11 @@ let worker: ProcessId
 
 beforeEach(({skip}) => {
   skip(process.platform !== 'linux', 'needs /proc')
-  dir = mkdtempSync(join(tmpdir(), 'chronik-tree-'))
+  dir = tempDir()
 })
 afterEach(async () => {
   await node?.end('kill', 'the test')
   if (worker) signalProcess(worker, 'SIGKILL')
-  if (dir) rmSync(dir, {recursive: true, force: true})
 })
 
 /** The script's worker writes the file `pid`. */

@@ -1,11 +1,10 @@
 import {execFileSync, spawn, spawnSync} from 'node:child_process'
 import {createSocket} from 'node:dgram'
 import {once} from 'node:events'
-import {mkdtempSync, rmSync, writeFileSync} from 'node:fs'
+import {writeFileSync} from 'node:fs'
 import net from 'node:net'
-import {tmpdir} from 'node:os'
 import {join} from 'node:path'
-import {afterEach, describe, expect, it, onTestFinished, vi} from 'vitest'
+import {describe, expect, it, onTestFinished, vi} from 'vitest'
 import {onPath} from '../../../../src/base/io/node/on-path.ts'
 import {childrenByPs, processTree} from '../../../../src/base/io/node/process-tree.ts'
 import {signalTree} from '../../../../src/base/io/node/signal-tree.ts'
@@ -18,19 +17,14 @@ import {
   startTimeOf,
 } from '../../../../src/cluster/supervisor/processes/process-id.ts'
 import {projectRoot} from '../../../helpers/chronik.ts'
-
-afterEach(() => {
-  vi.restoreAllMocks()
-  vi.unstubAllEnvs()
-})
+import {tempDir} from '../../../helpers/temp-dir.ts'
 
 const asMacOs = (): unknown => vi.spyOn(process, 'platform', 'get').mockReturnValue('darwin')
 const idOf = (pid: number): ProcessId => ({pid, startTime: startTimeOf(pid) ?? ''})
 
 /** Replaces a program by one that rejects its options, as BusyBox does. */
 function breakProgram(name: string): void {
-  const dir = mkdtempSync(join(tmpdir(), 'chronik-path-'))
-  onTestFinished(() => rmSync(dir, {recursive: true}))
+  const dir = tempDir()
   writeFileSync(join(dir, name), '#!/bin/sh\necho unrecognized option >&2\nexit 1\n', {mode: 0o755})
   vi.stubEnv('PATH', `${dir}:${process.env.PATH}`)
 }

@@ -1,20 +1,20 @@
-import {existsSync, mkdirSync, mkdtempSync, readFileSync, realpathSync, rmSync, statSync, writeFileSync} from 'node:fs'
-import {tmpdir} from 'node:os'
+import {existsSync, mkdirSync, readFileSync, statSync, writeFileSync} from 'node:fs'
 import {join} from 'node:path'
-import {afterEach, beforeEach, describe, expect, it} from 'vitest'
+import {afterEach, beforeEach, describe, expect, it, vi} from 'vitest'
 import type {NodeHandle} from '../../../../src/cluster/supervisor/processes/node-handle.ts'
 import {isAlive, type ProcessId, startTimeOf} from '../../../../src/cluster/supervisor/processes/process-id.ts'
 import {endLeftOvers, listedProcesses, ProcessList} from '../../../../src/cluster/supervisor/processes/process-list.ts'
 import {diedStarting} from '../../../../src/cluster/supervisor/processes/started.ts'
 import {until} from '../../../helpers/nodes.ts'
 import {READY, scripted, scriptedConfig} from '../../../helpers/scripted-node.ts'
+import {tempDir} from '../../../helpers/temp-dir.ts'
 
 let dir: string
 let handle: NodeHandle | undefined
 const flooded: number[] = []
 
 beforeEach(() => {
-  dir = realpathSync(mkdtempSync(join(tmpdir(), 'chronik-handle-')))
+  dir = tempDir()
   flooded.length = 0
 })
 afterEach(async () => {
@@ -24,7 +24,6 @@ afterEach(async () => {
     await handle.exited
   }
   handle = undefined
-  rmSync(dir, {recursive: true, force: true})
 })
 
 function running(program: string, o: Parameters<typeof scripted>[2] = {}): NodeHandle {
@@ -36,16 +35,12 @@ describe("a node's process", () => {
   it('gets a list of words and no shell, no secret in them, and of the environment only what is listed', async () => {
     const odd = join(dir, 'a b;$(touch x)')
     mkdirSync(odd)
-    process.env.CHRONIK_TEST_TOKEN = 'secret'
-    try {
-      const node = running(
-        `fs.writeFileSync(process.cwd() + '/told.json', JSON.stringify({argv: process.argv, exec: process.execArgv, env: process.env}))\n${READY}`,
-        {dir: odd},
-      )
-      expect('ready' in (await node.start())).toBe(true)
-    } finally {
-      delete process.env.CHRONIK_TEST_TOKEN
-    }
+    vi.stubEnv('CHRONIK_TEST_TOKEN', 'secret')
+    const node = running(
+      `fs.writeFileSync(process.cwd() + '/told.json', JSON.stringify({argv: process.argv, exec: process.execArgv, env: process.env}))\n${READY}`,
+      {dir: odd},
+    )
+    expect('ready' in (await node.start())).toBe(true)
     const told = JSON.parse(readFileSync(join(odd, 'told.json'), 'utf8'))
     expect(told.argv).toEqual([process.execPath, join(dir, 'program.mjs'), join(odd, 'node1.conf')])
     expect(JSON.stringify(told)).not.toContain('secret of the peers')

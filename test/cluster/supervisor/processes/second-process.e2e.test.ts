@@ -1,8 +1,5 @@
 import {once} from 'node:events'
-import {mkdtempSync, rmSync} from 'node:fs'
 import net from 'node:net'
-import {tmpdir} from 'node:os'
-import {join} from 'node:path'
 import {afterEach, beforeEach, describe, expect, it, vi} from 'vitest'
 import type {AttachedOptions} from '../../../../src/base/contracts/attached.ts'
 import type {ActionOutcome} from '../../../../src/base/contracts/fact.ts'
@@ -14,6 +11,7 @@ import {attachedConfigs, attachedSpec} from '../../../../src/cluster/supervisor/
 import {Controller} from '../../../../src/cluster/supervisor/controller.ts'
 import {Journal} from '../../../../src/cluster/supervisor/journal.ts'
 import type {AttachedEngine} from '../../../../src/engines/engine.ts'
+import {tempDir} from '../../../helpers/temp-dir.ts'
 
 const READY: ReadyLine = {ready: {pid: 0, incarnation: 'a', kafkaPort: 1, raftPort: 0, controlPath: ''}}
 const NODE = {nodes: [1]}
@@ -61,7 +59,7 @@ describe('the start command of an attached node', () => {
   beforeEach(async () => {
     const until = timeoutClock.until.bind(timeoutClock)
     vi.spyOn(timeoutClock, 'until').mockImplementation((fact, wait) => until(fact, {...wait, withinMs: WAIT_MS}))
-    dir = mkdtempSync(join(tmpdir(), 'chronik-second-process-'))
+    dir = tempDir()
     broker = new Broker()
     await once(broker.server.listen(0, '127.0.0.1'), 'listening')
     const {port} = broker.server.address() as net.AddressInfo
@@ -85,7 +83,6 @@ describe('the start command of an attached node', () => {
   afterEach(async () => {
     await controller.end('stop', 'the test is over')
     broker.server.close()
-    rmSync(dir, {recursive: true, force: true})
   })
 
   function act(action: Action): Promise<ActionOutcome> {

@@ -1,16 +1,15 @@
 import {spawn} from 'node:child_process'
 import {randomUUID} from 'node:crypto'
 import {once} from 'node:events'
-import {mkdtempSync, rmSync} from 'node:fs'
 import net from 'node:net'
-import {tmpdir} from 'node:os'
 import {join} from 'node:path'
 import {expect, it, onTestFinished} from 'vitest'
 import {unixSockets} from '../../../../src/cluster/supervisor/processes/unix-sockets.ts'
+import {tempDir} from '../../../helpers/temp-dir.ts'
 
 it.for(['named', 'abstract'])('finds who is connected to a socket that is %s', async (kind, {skip}) => {
   skip(process.platform !== 'linux', 'Linux only')
-  const dir = mkdtempSync(join(tmpdir(), 'chronik-unix-'))
+  const dir = tempDir()
   const path = kind === 'named' ? join(dir, 'a peer') : `\0${randomUUID()}`
   const server = net.createServer(socket => socket.on('error', () => undefined).resume()).listen(path)
   await once(server, 'listening')
@@ -18,7 +17,6 @@ it.for(['named', 'abstract'])('finds who is connected to a socket that is %s', a
   onTestFinished(() => {
     peer.kill()
     server.close()
-    rmSync(dir, {recursive: true})
   })
   await once(server, 'connection')
   const owners = new Map([process.pid, peer.pid as number].map((pid, at) => [pid, at + 1]))

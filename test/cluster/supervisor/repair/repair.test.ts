@@ -44,7 +44,6 @@ beforeEach(() => {
 })
 afterEach(() => {
   Object.assign(disk, {callsLeft: 0, isFull: false})
-  folder.remove()
 })
 
 type Said = Partial<GroupState> | undefined

@@ -1,12 +1,10 @@
-import {mkdtempSync, realpathSync, rmSync} from 'node:fs'
-import {tmpdir} from 'node:os'
-import {join} from 'node:path'
 import {afterEach, beforeEach, describe, expect, it} from 'vitest'
 import type {Fact} from '../../../../src/base/contracts/fact.ts'
 import type {Journal} from '../../../../src/cluster/supervisor/journal.ts'
 import type {NodeHandle} from '../../../../src/cluster/supervisor/processes/node-handle.ts'
 import {killAt, waitWhen} from '../../../../src/cluster/supervisor/verbs/kill-at.ts'
 import {READY, scripted} from '../../../helpers/scripted-node.ts'
+import {tempDir} from '../../../helpers/temp-dir.ts'
 
 let dir: string
 let handle: NodeHandle | undefined
@@ -14,7 +12,7 @@ let journal: string[]
 let facts: Fact[]
 
 beforeEach(() => {
-  dir = realpathSync(mkdtempSync(join(tmpdir(), 'chronik-kill-at-')))
+  dir = tempDir()
   journal = []
   facts = []
 })
@@ -24,7 +22,6 @@ afterEach(async () => {
     await handle.exited
   }
   handle = undefined
-  rmSync(dir, {recursive: true, force: true})
 })
 
 const by = {name: 'the test', pid: process.pid}

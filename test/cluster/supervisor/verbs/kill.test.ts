@@ -1,38 +1,32 @@
-import {mkdtempSync, realpathSync, rmSync} from 'node:fs'
-import {tmpdir} from 'node:os'
-import {join} from 'node:path'
 import {expect, it} from 'vitest'
 import {Journal} from '../../../../src/cluster/supervisor/journal.ts'
 import {kill} from '../../../../src/cluster/supervisor/verbs/kill.ts'
 import type {Cluster} from '../../../../src/cluster/supervisor/verbs/verb.ts'
 import {READY, scripted} from '../../../helpers/scripted-node.ts'
+import {tempDir} from '../../../helpers/temp-dir.ts'
 
 it('a signal that does not end a node keeps no other order waiting, and is no end that was asked for', async () => {
-  const dir = realpathSync(mkdtempSync(join(tmpdir(), 'chronik-kill-')))
+  const dir = tempDir()
   const node = scripted(dir, `process.on('SIGHUP', () => undefined)\n${READY}`)
-  try {
-    await node.start()
-    const cluster = {
-      metadataGroup: '__raft_metadata/0',
-      journal: new Journal(dir),
-      chosen: async () => [node],
-      leader: () => undefined,
-      waitingFor: (_what: string, work: Promise<unknown>) => work,
-    } as unknown as Cluster
-    const order = {
-      by: {name: 'the test', pid: process.pid},
-      report: () => undefined,
-      signal: new AbortController().signal,
-    }
-    const hangUp = kill.run({do: 'kill', who: {nodes: [1]}, signal: 'SIGHUP', waitMs: 100}, cluster, order)
-    await expect(hangUp).rejects.toMatchObject({
-      code: 'CHRONIK_LIVES_ON',
-      message: 'n1 received SIGHUP but is still running after 100 ms.',
-    })
-    if (node.id) process.kill(node.id.pid, 'SIGKILL')
-    await node.exited
-    expect(node.state).toBe('CRASHED')
-  } finally {
-    rmSync(dir, {recursive: true, force: true})
+  await node.start()
+  const cluster = {
+    metadataGroup: '__raft_metadata/0',
+    journal: new Journal(dir),
+    chosen: async () => [node],
+    leader: () => undefined,
+    waitingFor: (_what: string, work: Promise<unknown>) => work,
+  } as unknown as Cluster
+  const order = {
+    by: {name: 'the test', pid: process.pid},
+    report: () => undefined,
+    signal: new AbortController().signal,
   }
+  const hangUp = kill.run({do: 'kill', who: {nodes: [1]}, signal: 'SIGHUP', waitMs: 100}, cluster, order)
+  await expect(hangUp).rejects.toMatchObject({
+    code: 'CHRONIK_LIVES_ON',
+    message: 'n1 received SIGHUP but is still running after 100 ms.',
+  })
+  if (node.id) process.kill(node.id.pid, 'SIGKILL')
+  await node.exited
+  expect(node.state).toBe('CRASHED')
 })

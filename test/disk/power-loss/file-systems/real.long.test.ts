@@ -1,13 +1,13 @@
 // Compares the model with what real ext4 and XFS leave.
-import {existsSync, mkdtempSync, rmSync} from 'node:fs'
-import {tmpdir} from 'node:os'
+import {existsSync} from 'node:fs'
 import {join} from 'node:path'
 import {isDeepStrictEqual} from 'node:util'
 import {execa} from 'execa'
-import {beforeEach, describe, expect, it, onTestFinished} from 'vitest'
+import {beforeEach, describe, expect, it} from 'vitest'
 import {onPath} from '../../../../src/base/io/node/on-path.ts'
 import {losableSteps} from '../../../../src/disk/power-loss/states/loss.ts'
 import {sized} from '../../../helpers/sized.ts'
+import {tempDir} from '../../../helpers/temp-dir.ts'
 import {type Tree, UNAVAILABLE} from '../undo/machine.ts'
 import {allows, summary, traced, treeOf} from './model.ts'
 import {INITIAL, programOf} from './programs.ts'
@@ -18,8 +18,7 @@ const BOTH = ['ext4', 'xfs'] as const
 type FileSystem = (typeof BOTH)[number]
 
 async function observe(fileSystem: FileSystem, programs: string[]): Promise<Tree[]> {
-  const work = mkdtempSync(join(tmpdir(), 'chronik-loop-'))
-  onTestFinished(() => rmSync(work, {recursive: true, force: true}))
+  const work = tempDir()
   const words = ['--mount', 'python3', join(import.meta.dirname, 'loop-device.py'), fileSystem, work]
   const input = JSON.stringify({initial: INITIAL, programs})
   return JSON.parse((await execa('unshare', words, {input, timeout: 170_000})).stdout)

@@ -1,7 +1,6 @@
-import {cpSync, existsSync, mkdtempSync, readdirSync, readFileSync, realpathSync, rmSync, statSync} from 'node:fs'
-import {tmpdir} from 'node:os'
+import {cpSync, existsSync, readdirSync, readFileSync, statSync} from 'node:fs'
 import {join} from 'node:path'
-import {afterEach, beforeEach, describe, expect, it} from 'vitest'
+import {beforeEach, describe, expect, it} from 'vitest'
 import {nodeClock} from '../../../../src/base/io/node/clock.ts'
 import type {DiskFile} from '../../../../src/base/io/ports.ts'
 import {SeededRandom} from '../../../../src/base/random.ts'
@@ -10,12 +9,12 @@ import {NodeDisk} from '../../../../src/broker/io/node/disk.ts'
 import {LossyDisk} from '../../../../src/broker/io/node/lossy-disk.ts'
 import {SECTOR} from '../../../../src/disk/power-loss/lossy/durable-image.ts'
 import {cutPower, type PowerLoss} from '../../../../src/disk/power-loss/lossy/power-loss.ts'
+import {tempDir} from '../../../helpers/temp-dir.ts'
 
 let base: string
 beforeEach(() => {
-  base = realpathSync(mkdtempSync(join(tmpdir(), 'chronik-lossy-')))
+  base = tempDir()
 })
-afterEach(() => rmSync(base, {recursive: true, force: true}))
 
 const filled = (bytes: number, value: number): Uint8Array => new Uint8Array(bytes).fill(value)
 
@@ -25,7 +24,7 @@ class Machine {
   readonly side: string
 
   constructor() {
-    this.root = mkdtempSync(join(base, 'node'))
+    this.root = tempDir(base)
     this.side = `${this.root}.unsynced`
   }
 

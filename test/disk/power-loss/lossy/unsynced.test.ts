@@ -1,18 +1,16 @@
 import fs from 'node:fs'
 import {syncBuiltinESMExports} from 'node:module'
-import {tmpdir} from 'node:os'
-import {join} from 'node:path'
 import {afterEach, beforeEach, expect, it, vi} from 'vitest'
 import {readSideLog, SideLog} from '../../../../src/disk/power-loss/lossy/unsynced.ts'
+import {tempDir} from '../../../helpers/temp-dir.ts'
 
 let dir: string
 beforeEach(() => {
-  dir = fs.mkdtempSync(join(tmpdir(), 'chronik-side-'))
+  dir = tempDir()
 })
 afterEach(() => {
   vi.restoreAllMocks()
   syncBuiltinESMExports()
-  fs.rmSync(dir, {recursive: true, force: true})
 })
 
 /** The next write to a file takes no more than half of the bytes; and the one after that finds no room at all. */

@@ -1,10 +1,10 @@
 import * as fs from 'node:fs'
-import {tmpdir} from 'node:os'
 import {join} from 'node:path'
 import {describe, expect, it, onTestFinished} from 'vitest'
 import {ROOT} from '../../../../src/disk/power-loss/states/image.ts'
 import {differenceOnDisk, readImage, writeImage} from '../../../../src/disk/power-loss/states/image-files.ts'
 import {RestoredFiles} from '../../../../src/disk/power-loss/states/restored-files.ts'
+import {tempDir} from '../../../helpers/temp-dir.ts'
 
 const SPARSE_BYTES = 1 << 20
 
@@ -17,8 +17,7 @@ function writeAt(path: string, at: number, text: string): void {
 }
 
 function newDirectory(): string {
-  const root = fs.mkdtempSync(join(tmpdir(), 'chronik-image-'))
-  onTestFinished(() => fs.rmSync(root, {recursive: true}))
+  const root = tempDir()
   fs.mkdirSync(`${root}/dir`)
   for (const name of ['a', 'b', 'dir/c', 'linked', 'sparse']) fs.writeFileSync(`${root}/${name}`, 'data')
   fs.truncateSync(`${root}/sparse`, SPARSE_BYTES)

@@ -2,17 +2,7 @@
 
 import {type ChildProcess, execFileSync, spawn, spawnSync} from 'node:child_process'
 import {once} from 'node:events'
-import {
-  lstatSync,
-  mkdirSync,
-  mkdtempSync,
-  readdirSync,
-  readFileSync,
-  realpathSync,
-  rmSync,
-  writeFileSync,
-} from 'node:fs'
-import {tmpdir} from 'node:os'
+import {lstatSync, mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync} from 'node:fs'
 import {dirname, join} from 'node:path'
 import {expect, onTestFinished, vi} from 'vitest'
 import type {NodeConfig} from '../../../../src/base/contracts/node-config.ts'
@@ -25,6 +15,7 @@ import {type Mechanism, WRITE_TRACKING} from '../../../../src/disk/power-loss/un
 import {cutPowerOfProgram, type PowerLossOptions} from '../../../../src/disk/power-loss/undo/undo.ts'
 import {whyNoTracing} from '../../../../src/disk/tracer/tracer.ts'
 import {trackingPrefix} from '../../../../src/engines/write-tracking.ts'
+import {tempDir} from '../../../helpers/temp-dir.ts'
 
 const FIND_PYTHON = 'import os, mmap, ctypes, sys; os.copy_file_range; print(sys.executable)'
 export const PYTHON = spawnSync('python3', ['-c', FIND_PYTHON], {encoding: 'utf8'}).stdout?.trim()
@@ -78,14 +69,8 @@ export function runs(text: string): string {
     .trim()
 }
 
-function temporary(parent: string): string {
-  const dir = realpathSync(mkdtempSync(join(parent, 'chronik-journal-')))
-  onTestFinished(() => rmSync(dir, {recursive: true, force: true}))
-  return dir
-}
-
 export class Machine {
-  readonly root = join(temporary(tmpdir()), 'data')
+  readonly root = join(tempDir(), 'data')
   readonly side: string
   /** Undefined: chosen automatically. */
   mechanism: Mechanism | undefined
@@ -94,7 +79,7 @@ export class Machine {
 
   constructor(mechanism: Mechanism | undefined, files: Tree = {}, journalIn?: string) {
     this.mechanism = mechanism
-    this.side = journalIn ? temporary(journalIn) : `${this.root}.unsynced`
+    this.side = journalIn ? tempDir(journalIn) : `${this.root}.unsynced`
     mkdirSync(this.root)
     for (const [name, text] of Object.entries(files))
       if (text === 'folder') mkdirSync(join(this.root, name))
@@ -134,7 +119,7 @@ export class Machine {
   /** A `cut` that returns its result, and then restores the directory and the journal. */
   repeatableCut(): (o: PowerLossOptions & {seed?: number}) => PowerLoss & {tree: Tree} {
     // Hard links keep the inodes, by which the journal knows the files.
-    const [parent, backup] = [dirname(this.root), temporary(tmpdir())]
+    const [parent, backup] = [dirname(this.root), tempDir()]
     execFileSync('cp', ['-al', this.root, this.side, backup])
     const files = filesBelow(backup).filter(({path}) => /^data\/|\/kept\//.test(path))
     const contents = files.map(({path}) => readFileSync(join(backup, path)))

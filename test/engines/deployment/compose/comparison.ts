@@ -1,6 +1,6 @@
 // Reduces a Compose project to what can change a broker, once by chronik's reader and once by Compose itself.
-import {mkdirSync, mkdtempSync, readFileSync, realpathSync, rmSync, writeFileSync} from 'node:fs'
-import {homedir, tmpdir} from 'node:os'
+import {mkdirSync, readFileSync, rmSync, writeFileSync} from 'node:fs'
+import {homedir} from 'node:os'
 import {dirname, join, resolve} from 'node:path'
 import {execa} from 'execa'
 import type {Repeats} from '../../../../src/engines/deployment/compose/merge.ts'
@@ -9,6 +9,7 @@ import {textAt} from '../../../../src/engines/deployment/compose/tree.ts'
 import {FileProblem} from '../../../../src/engines/deployment/problem.ts'
 import {Source} from '../../../../src/engines/deployment/source.ts'
 import {withBlanks} from '../../../../src/engines/deployment/variables.ts'
+import {tempDir} from '../../../helpers/temp-dir.ts'
 
 export interface Example {
   /** The first is passed to chronik. Compose is run in its directory, and finds it by itself. */
@@ -31,7 +32,7 @@ export type Answer = 'refused' | Record<string, Partial<ServiceFacts>>
 
 /** Writes the example's files, and removes them afterwards. */
 export async function withFiles<T>({files}: Example, use: (path: string) => T | Promise<T>): Promise<T> {
-  const parent = realpathSync(mkdtempSync(join(tmpdir(), 'chronik-compose-')))
+  const parent = tempDir()
   const dir = join(parent, 'shop')
   try {
     for (const [name, text] of Object.entries(files)) {

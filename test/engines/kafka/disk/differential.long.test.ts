@@ -1,11 +1,11 @@
-import {existsSync, mkdtempSync, readdirSync, readFileSync, rmSync} from 'node:fs'
-import {tmpdir} from 'node:os'
+import {existsSync, readdirSync, readFileSync} from 'node:fs'
 import {join} from 'node:path'
 import {afterAll, beforeAll, describe, expect, it, onTestFinished, vi} from 'vitest'
 import {METADATA_LOG} from '../../../../src/engines/kafka/disk/names.ts'
 import {expectAgreement, runTrials, tally, tallyText} from '../../../helpers/damage-agreement.ts'
 import {installedKafka} from '../../../helpers/installed-kafka.ts'
 import {sized} from '../../../helpers/sized.ts'
+import {tempDir} from '../../../helpers/temp-dir.ts'
 import {verified} from '../../remedies/printed.ts'
 import {type Broker, RealKafka} from './broker.ts'
 import {DAMAGE, HARMLESS} from './damage.ts'
@@ -37,17 +37,16 @@ describe.skipIf(!install)(`wal verify agrees with Apache Kafka${skipped}`, OPTIO
   let work: string
   let kafka: RealKafka
   beforeAll(async () => {
-    work = mkdtempSync(join(tmpdir(), 'chronik-volume-'))
+    work = tempDir()
     kafka = new RealKafka(install!, work)
     await kafka.fetchTools()
     await writeVolume(kafka, join(work, 'clean'), join(work, 'crashed'))
   }, 600_000)
   afterAll(async () => {
     await kafka.close()
-    rmSync(work, {recursive: true, force: true})
   })
 
-  const copy = (name = 'clean') => new Volume(join(work, name), mkdtempSync(join(work, 'copy-')))
+  const copy = (name = 'clean') => new Volume(join(work, name), tempDir(work))
 
   async function start(volume: Volume): Promise<Broker> {
     const broker = await kafka.start(volume.dir)

@@ -1,7 +1,6 @@
-import {cpSync, mkdirSync, mkdtempSync, readFileSync, rmSync, truncateSync, writeFileSync} from 'node:fs'
-import {tmpdir} from 'node:os'
+import {cpSync, mkdirSync, readFileSync, rmSync, truncateSync, writeFileSync} from 'node:fs'
 import {join, resolve} from 'node:path'
-import {afterEach, beforeEach, describe, expect, it} from 'vitest'
+import {beforeEach, describe, expect, it} from 'vitest'
 import {utf8} from '../../../../src/base/bytes.ts'
 import {nodeFiles} from '../../../../src/base/io/node/read-only-files.ts'
 import {recordsValid} from '../../../../src/checks/definitions/disk.ts'
@@ -11,15 +10,15 @@ import {readNode, readNodeAndRecords} from '../../../../src/engines/node-logs.ts
 import {encodeBatch, readBatchHeader, stampAppendTime} from '../../../../src/protocol/kafka/record-batch.ts'
 import {about, disk, evidence} from '../../../checks/evidence.ts'
 import {projectRoot} from '../../../helpers/chronik.ts'
+import {tempDir} from '../../../helpers/temp-dir.ts'
 
 const LOG = '__cluster_metadata-0/00000000000000000000.log'
 let dir: string
 
 beforeEach(() => {
-  dir = mkdtempSync(join(tmpdir(), 'chronik-kafka-node-'))
+  dir = tempDir()
   cpSync(join(projectRoot, 'test/fixtures/kafka/static/n1'), join(dir, 'data'), {recursive: true})
 })
-afterEach(() => rmSync(dir, {recursive: true, force: true}))
 
 const metadata = () => readNode(nodeFiles, dir)[0]
 

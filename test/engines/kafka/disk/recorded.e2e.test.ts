@@ -1,20 +1,19 @@
 // `wal verify` on a real log directory. test/fixtures/damage/README.md says how it was recorded.
-import {mkdirSync, mkdtempSync, readdirSync, rmSync} from 'node:fs'
-import {tmpdir} from 'node:os'
+import {mkdirSync, readdirSync} from 'node:fs'
 import {join} from 'node:path'
-import {afterAll, beforeAll, expect, it} from 'vitest'
+import {beforeAll, expect, it} from 'vitest'
 import {diagnose} from '../../../../src/cli/wal/diagnosis.ts'
 import {checkFiles} from '../../../../src/cli/wal/kafka/verify.ts'
 import {METADATA_LOG} from '../../../../src/engines/kafka/disk/names.ts'
 import {expectAgreement, recordedTrials, tally} from '../../../helpers/damage-agreement.ts'
 import {unpackRecord} from '../../../helpers/damage-record.ts'
+import {tempDir} from '../../../helpers/temp-dir.ts'
 import {orders, Volume} from './volume.ts'
 
-const root = mkdtempSync(join(tmpdir(), 'chronik-volume-'))
+const root = tempDir()
 beforeAll(() => unpackRecord('kafka', root))
-afterAll(() => rmSync(root, {recursive: true, force: true}))
 
-const copy = () => new Volume(join(root, 'intact'), mkdtempSync(join(root, 'copy-')))
+const copy = () => new Volume(join(root, 'intact'), tempDir(root))
 
 async function diagnosed(path: string) {
   const screen = {asJson: false, out() {}, json() {}}

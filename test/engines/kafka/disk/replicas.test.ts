@@ -1,7 +1,6 @@
-import {cpSync, mkdirSync, mkdtempSync, rmSync, writeFileSync} from 'node:fs'
-import {tmpdir} from 'node:os'
+import {cpSync, mkdirSync, writeFileSync} from 'node:fs'
 import {join} from 'node:path'
-import {afterAll, describe, expect, it} from 'vitest'
+import {describe, expect, it} from 'vitest'
 import {utf8} from '../../../../src/base/bytes.ts'
 import {nodeFiles} from '../../../../src/base/io/node/read-only-files.ts'
 import {runCheck} from '../../../../src/checks/check.ts'
@@ -13,13 +12,11 @@ import {disk, evidence} from '../../../checks/evidence.ts'
 import {KAFKA} from '../../../checks/incident.ts'
 import {projectRoot} from '../../../helpers/chronik.ts'
 import {PACK, type Packer, packedBatch} from '../../../helpers/compressed-batch.ts'
-
-const root = mkdtempSync(join(tmpdir(), 'chronik-replicas-'))
-afterAll(() => rmSync(root, {recursive: true, force: true}))
+import {tempDir} from '../../../helpers/temp-dir.ts'
 
 /** A real data directory with one more partition, t/0. */
 function directory(batches: Uint8Array[], {highWatermark = 0, logStart = 0, id = 'A'.repeat(22)} = {}) {
-  const dir = mkdtempSync(join(root, 'n'))
+  const dir = tempDir()
   cpSync(join(projectRoot, 'test/fixtures/kafka/static/n1'), dir, {recursive: true})
   mkdirSync(join(dir, 't-0'))
   writeFileSync(join(dir, 't-0/00000000000000000000.log'), Buffer.concat(batches))

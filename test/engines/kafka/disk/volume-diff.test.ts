@@ -1,21 +1,18 @@
-import {mkdirSync, mkdtempSync, rmSync, writeFileSync} from 'node:fs'
-import {tmpdir} from 'node:os'
+import {mkdirSync, writeFileSync} from 'node:fs'
 import {join} from 'node:path'
-import {afterAll, describe, expect, it} from 'vitest'
+import {describe, expect, it} from 'vitest'
 import {utf8} from '../../../../src/base/bytes.ts'
 import {nodeFiles} from '../../../../src/base/io/node/read-only-files.ts'
 import {diffReplicas} from '../../../../src/engines/kafka/disk/diff.ts'
 import {readLogDir} from '../../../../src/engines/kafka/disk/log-dir.ts'
 import {listFolder} from '../../../../src/engines/kafka/disk/volume.ts'
 import {encodeBatch, stampBatch} from '../../../../src/protocol/kafka/record-batch.ts'
+import {tempDir} from '../../../helpers/temp-dir.ts'
 import {fileName} from './volume.ts'
-
-const root = mkdtempSync(join(tmpdir(), 'chronik-diff-'))
-afterAll(() => rmSync(root, {recursive: true, force: true}))
 
 /** `ab1 - | c2`: a batch with two records in epoch 1, a skipped offset, a new segment, and a batch in epoch 2. */
 async function replica(log: string, files: Record<string, string> = {}) {
-  const dir = mkdtempSync(join(root, 'broker-'))
+  const dir = tempDir()
   mkdirSync(join(dir, 't-0'))
   let [offset, base] = [0, 0]
   for (const word of log.split(' '))

@@ -1,7 +1,6 @@
-import {appendFileSync, mkdtempSync, rmSync, symlinkSync} from 'node:fs'
-import {tmpdir} from 'node:os'
+import {appendFileSync, symlinkSync} from 'node:fs'
 import {dirname, join} from 'node:path'
-import {afterAll, describe, expect, it} from 'vitest'
+import {describe, expect, it} from 'vitest'
 import {nodeFiles} from '../../../../src/base/io/node/read-only-files.ts'
 import type {ReadOnlyFiles} from '../../../../src/base/io/ports.ts'
 import {formatOf} from '../../../../src/engines/disk-format.ts'
@@ -11,14 +10,13 @@ import {listFolder} from '../../../../src/engines/kafka/disk/volume.ts'
 import {groupPlaces} from '../../../../src/engines/wal/node.ts'
 import {verifyGroup} from '../../../../src/engines/wal/verify.ts'
 import {projectRoot} from '../../../helpers/chronik.ts'
+import {tempDir} from '../../../helpers/temp-dir.ts'
 import {DAMAGE, HARMLESS} from './damage.ts'
 import {fileName, findingsIn, orders, Volume} from './volume.ts'
 
 const fixture = join(projectRoot, 'test/fixtures/kafka-volume')
-const root = mkdtempSync(join(tmpdir(), 'chronik-volume-'))
-afterAll(() => rmSync(root, {recursive: true, force: true}))
 
-const copy = () => new Volume(fixture, join(mkdtempSync(join(root, 'brokers-')), 'a'))
+const copy = () => new Volume(fixture, join(tempDir(), 'a'))
 const beside = (volume: Volume, name: string) => new Volume(fixture, volume.path(`../${name}`))
 const verdicts = async (dir: string, files?: ReadOnlyFiles) =>
   (await findingsIn(dir, files)).map(f => `${f.verdict} ${f.file}`)

@@ -1,15 +1,12 @@
-import {mkdtempSync, rmSync} from 'node:fs'
-import {tmpdir} from 'node:os'
-import {join} from 'node:path'
-import {afterAll, describe, expect, it} from 'vitest'
+import {describe, expect, it} from 'vitest'
 import {detect} from '../../../../src/cli/wal/inspect-command.ts'
 import {exitOfComparisons} from '../../../../src/cli/wal/verdicts.ts'
 import {readDataDirectory} from '../../../../src/engines/rabbitmq/disk/index.ts'
+import {tempDir} from '../../../helpers/temp-dir.ts'
 import {type Replica, writeReplica} from './replica.ts'
 
-const root = mkdtempSync(join(tmpdir(), 'chronik-rabbitmq-'))
-afterAll(() => rmSync(root, {recursive: true, force: true}))
-const written = (replica: Replica): string => writeReplica(mkdtempSync(join(root, 'node-')), replica)
+const root = tempDir()
+const written = (replica: Replica): string => writeReplica(tempDir(root), replica)
 
 async function compared(...replicas: Replica[]): Promise<[verdict: string, at: number | undefined, exit: number]> {
   const targets = replicas.map(written)

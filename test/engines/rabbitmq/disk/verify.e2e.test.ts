@@ -1,8 +1,7 @@
 // `wal verify` on the directory of a real node. test/fixtures/damage/README.md says how it was recorded.
-import {cpSync, mkdtempSync, readdirSync, readFileSync, renameSync, rmSync, truncateSync, writeFileSync} from 'node:fs'
-import {tmpdir} from 'node:os'
+import {cpSync, readdirSync, readFileSync, renameSync, rmSync, truncateSync, writeFileSync} from 'node:fs'
 import {basename, join, relative} from 'node:path'
-import {afterAll, beforeAll, describe, expect, it} from 'vitest'
+import {beforeAll, describe, expect, it} from 'vitest'
 import {diagnose} from '../../../../src/cli/wal/diagnosis.ts'
 import {detect, nodesOf} from '../../../../src/cli/wal/inspect-command.ts'
 import {exitOfDiagnoses} from '../../../../src/cli/wal/verdicts.ts'
@@ -11,6 +10,7 @@ import {readTable} from '../../../../src/engines/rabbitmq/disk/dets.ts'
 import {parseTerms} from '../../../../src/engines/rabbitmq/disk/term-text.ts'
 import {expectAgreement, recordedTrials, tally} from '../../../helpers/damage-agreement.ts'
 import {unpackRecord} from '../../../helpers/damage-record.ts'
+import {tempDir} from '../../../helpers/temp-dir.ts'
 
 const NODE = 'n1@localhost'
 const QUORUM = `${NODE}/quorum/${NODE}`
@@ -20,12 +20,11 @@ const SEGMENT = `${JOBS}/0000000000000004.segment`
 const SNAPSHOT = `${JOBS}/snapshots/0000000000000002_0000000000000097/snapshot.dat`
 const FLAGS = `${NODE}-feature_flags`
 
-const root = mkdtempSync(join(tmpdir(), 'chronik-rabbitmq-'))
+const root = tempDir()
 const intact = join(root, 'intact')
 beforeAll(() => unpackRecord('rabbitmq', root))
-afterAll(() => rmSync(root, {recursive: true, force: true}))
 
-function copy(to = mkdtempSync(join(root, 'copy-'))): string {
+function copy(to = tempDir(root)): string {
   cpSync(intact, to, {recursive: true})
   return to
 }
@@ -151,20 +150,20 @@ describe('the path', () => {
   })
 
   it('may be a file under another name', async () => {
-    const path = join(mkdtempSync(join(root, 'report-')), 'attachment')
+    const path = join(tempDir(root), 'attachment')
     cpSync(join(intact, WAL), path)
     expect((await verified(path)).files.map(file => file.verdict)).toEqual(['OK', 'OK', 'OK'])
   })
 
   it("may be a renamed copy of a node's directory, without its feature flags", async () => {
-    const path = join(mkdtempSync(join(root, 'backup-')), 'node1')
+    const path = join(tempDir(root), 'node1')
     renameSync(join(copy(), NODE), path)
     const found = await verified(path)
     expect([found.usualExit, found.named('NOT CHECKED')]).toEqual([0, expect.arrayContaining([`../${FLAGS}`])])
   })
 
   it('may hold several nodes', async () => {
-    const parent = mkdtempSync(join(root, 'cluster-'))
+    const parent = tempDir(root)
     copy(join(parent, 'a/mnesia'))
     truncateSync(join(copy(join(parent, 'b/mnesia')), WAL))
     expect(await verified(parent)).toMatchObject({exit: 1, willStart: [true, false]})

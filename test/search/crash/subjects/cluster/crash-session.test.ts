@@ -1,6 +1,6 @@
 import {spawn} from 'node:child_process'
 import {once} from 'node:events'
-import {afterEach, expect, it, onTestFinished, vi} from 'vitest'
+import {expect, it, onTestFinished, vi} from 'vitest'
 import {ChronikError, EXIT} from '../../../../../src/base/errors.ts'
 import {timeoutClock} from '../../../../../src/base/io/node/timeout-clock.ts'
 import {startTimeOf} from '../../../../../src/cluster/supervisor/processes/process-id.ts'
@@ -11,8 +11,6 @@ import {Session} from '../../../../../src/search/crash/subjects/cluster/session.
 import {TOPIC_MISSING} from '../../../../../src/workloads/clients/checked-client.ts'
 
 const ATTEMPT_MS = 3_000
-
-afterEach(() => void vi.restoreAllMocks())
 
 /** A cluster that has always been quick, and now fails each request with this error. Its whole limit is 12 s. */
 function failingWith(error: string, node: object = {state: 'up'}) {

@@ -1,9 +1,7 @@
-import {afterEach, expect, it, vi} from 'vitest'
+import {expect, it, vi} from 'vitest'
 import {timeoutClock} from '../../../../../src/base/io/node/timeout-clock.ts'
 import {whileRunning} from '../../../../../src/search/crash/subjects/cluster/workloads.ts'
 import {untilAborted} from '../../../../../src/workloads/workload.ts'
-
-afterEach(() => void vi.restoreAllMocks())
 
 /** Waits for 5 successful calls of a workload whose calls have these results, and take `eachMs` on a simulated clock. */
 async function trace(results: string[], eachMs: number) {

@@ -5,7 +5,8 @@ import type {AcceptedList} from '../../../../../src/base/contracts/accepted-find
 import type {CrashCommand} from '../../../../../src/base/contracts/crash-search.ts'
 import {shellWord} from '../../../../../src/base/shell-word.ts'
 import {acceptedReport} from '../../../../../src/report/accepted-findings.ts'
-import {canTrace, searched, temporaryFolder} from './search.ts'
+import {tempDir} from '../../../../helpers/temp-dir.ts'
+import {canTrace, searched} from './search.ts'
 
 const SAVE = {
   setup: 'echo old > f',
@@ -78,7 +79,7 @@ describe.runIf(canTrace)('a search with accepted findings', () => {
   })
 
   it('fails once it is made through another function of Node.js, in the same request', {tags: 'long'}, async () => {
-    const file = join(temporaryFolder(), 'store.cjs')
+    const file = join(tempDir(), 'store.cjs')
     const command = {setup: 'echo a > db', run: `${shellWord(process.execPath)} ${file}`, check: 'grep -q a db'}
     const use = (calls: string): void =>
       writeFileSync(

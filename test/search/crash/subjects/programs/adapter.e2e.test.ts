@@ -4,7 +4,8 @@ import {join} from 'node:path'
 import {fileURLToPath} from 'node:url'
 import {describe, expect, it} from 'vitest'
 import {shellWord} from '../../../../../src/base/shell-word.ts'
-import {canTrace, searched, temporaryFolder} from './search.ts'
+import {tempDir} from '../../../../helpers/temp-dir.ts'
+import {canTrace, searched} from './search.ts'
 
 const STORE = `sh ${shellWord(fileURLToPath(new URL('../../../../fixtures/adapters/store.sh', import.meta.url)))}`
 
@@ -19,7 +20,7 @@ describe.runIf(canTrace)('an adapter', {timeout: 120_000}, () => {
     ['cannot-reopen-large', ['"open DIR"', '"error too large"']],
     ['other-directory', ['nothing in its directory']],
   ])('with the mistake %s is unknown, and quotes the exchange', async (flaw, quoted) => {
-    const env = {...process.env, OTHER: temporaryFolder()}
+    const env = {...process.env, OTHER: tempDir()}
     const timeoutMs = flaw === 'silent' ? 500 : undefined
     const {result, verdicts} = await searched({adapter: `${STORE} ${flaw}`, timeoutMs}, {env})
     expect(result).toBe('unknown')

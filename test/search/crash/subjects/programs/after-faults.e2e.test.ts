@@ -1,12 +1,11 @@
 // What a store does after an injected error, and after a recovery from a torn write.
 import {spawnSync} from 'node:child_process'
-import {mkdtempSync, rmSync} from 'node:fs'
-import {tmpdir} from 'node:os'
 import {join} from 'node:path'
 import {fileURLToPath} from 'node:url'
-import {afterAll, beforeAll, describe, expect, it} from 'vitest'
+import {beforeAll, describe, expect, it} from 'vitest'
 import type {CrashSelector} from '../../../../../src/base/contracts/crash-search.ts'
 import {shellWord} from '../../../../../src/base/shell-word.ts'
+import {tempDir} from '../../../../helpers/temp-dir.ts'
 import {canTrace, searched} from './search.ts'
 
 const hasCompiler = spawnSync('cc', ['--version']).status === 0
@@ -14,12 +13,11 @@ const hasCompiler = spawnSync('cc', ['--version']).status === 0
 describe.runIf(canTrace && hasCompiler)('a store', {timeout: 180_000}, () => {
   let dir: string
   beforeAll(() => {
-    dir = mkdtempSync(join(tmpdir(), 'chronik-test-'))
+    dir = tempDir()
     const source = fileURLToPath(new URL('../../../../fixtures/adapters/log-store.c', import.meta.url))
     const built = spawnSync('cc', ['-g', '-O1', source, '-o', join(dir, 'store')], {encoding: 'utf8'})
     expect(built.status, built.stderr).toBe(0)
   })
-  afterAll(() => rmSync(dir, {recursive: true, force: true}))
 
   const adapterWith = (bug: string) => `${shellWord(join(dir, 'store'))} ${bug}`
   const errorsAt = (call: string): CrashSelector => ({script: 'main', call, file: 'log', fault: 'error'})

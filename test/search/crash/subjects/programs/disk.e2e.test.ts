@@ -1,24 +1,14 @@
 // Where the simulated disk is, and what its removal leaves alone.
-import {
-  chmodSync,
-  existsSync,
-  linkSync,
-  mkdirSync,
-  mkdtempSync,
-  opendirSync,
-  readFileSync,
-  rmSync,
-  statSync,
-  writeFileSync,
-} from 'node:fs'
+import {chmodSync, existsSync, linkSync, mkdirSync, opendirSync, readFileSync, statSync, writeFileSync} from 'node:fs'
 import {join} from 'node:path'
-import {describe, expect, it, onTestFinished, vi} from 'vitest'
+import {describe, expect, it, vi} from 'vitest'
 import {isInMemory} from '../../../../../src/base/io/node/disk-folder.ts'
 import {shellWord} from '../../../../../src/base/shell-word.ts'
 import {readImage, writeImage} from '../../../../../src/disk/power-loss/states/image-files.ts'
 import {RestoredFiles} from '../../../../../src/disk/power-loss/states/restored-files.ts'
 import {restoreAccess} from '../../../../../src/search/crash/subjects/directory/access.ts'
-import {canTrace, searched, temporaryFolder} from './search.ts'
+import {tempDir} from '../../../../helpers/temp-dir.ts'
+import {canTrace, searched} from './search.ts'
 
 const MEMORY = '/dev/shm'
 const hasMemory = existsSync(MEMORY) && isInMemory(MEMORY)
@@ -35,23 +25,21 @@ function listingOf(dir: string): string[] {
 describe.runIf(canTrace && hasMemory)('the simulated disk', () => {
   it.for([undefined, MEMORY])('is not in memory with TMPDIR=%s', async (folder, {skip}) => {
     skip(isInMemory('/var/tmp'), 'needs /var/tmp on a disk')
-    const types = join(temporaryFolder(), 'types')
+    const types = join(tempDir(), 'types')
     const run = 'echo new >tmp && sync tmp && mv tmp file && sync .'
     const check = `stat -f -c %T . >>${shellWord(types)}; test -s file`
     vi.stubEnv('TMPDIR', folder)
-    onTestFinished(() => void vi.unstubAllEnvs())
     const {result, coverage} = await searched({setup: 'echo old >file', run, check}, {only: {fault: 'kill'}})
     expect([result, coverage?.limits]).toEqual(['pass', undefined])
     expect(readFileSync(types, 'utf8')).not.toContain('tmpfs')
   })
 
   it('does not list a restored directory in the order of its names, if it has to be in memory', () => {
-    const source = temporaryFolder()
+    const source = tempDir()
     const names = Array.from({length: 10}, (_, n) => `${n}.log`)
     mkdirSync(join(source, 'data'))
     for (const name of names) writeFileSync(join(source, 'data', name), name)
-    const target = mkdtempSync(join(MEMORY, 'chronik-test-'))
-    onTestFinished(() => rmSync(target, {recursive: true}))
+    const target = tempDir(MEMORY)
     writeImage(readImage(source), target, new RestoredFiles())
     const listed = listingOf(join(target, 'data'))
     expect([...listed].sort()).toEqual(names)
@@ -61,7 +49,7 @@ describe.runIf(canTrace && hasMemory)('the simulated disk', () => {
 
 describe('a file of the user that is linked into the simulated disk', () => {
   it.runIf(canTrace)('keeps its mode if the search ends early, and the disk is removed', async () => {
-    const dir = temporaryFolder()
+    const dir = tempDir()
     writeFileSync(join(dir, 'fixture'), 'old', {mode: 0o444})
     const setup = `pwd >${dir}/disk; mkdir locked; ln ${dir}/fixture locked; chmod 500 locked`
     const {result} = await searched({setup, run: 'echo new >other', check: 'false'})
@@ -70,7 +58,7 @@ describe('a file of the user that is linked into the simulated disk', () => {
   })
 
   it('keeps its mode when the others are made readable', () => {
-    const [root, outside] = [temporaryFolder(), temporaryFolder()]
+    const [root, outside] = [tempDir(), tempDir()]
     const [dir, own, linked] = ['dir', 'dir/own', 'dir/linked'].map(name => join(root, name))
     mkdirSync(dir)
     for (const path of [own, linked]) writeFileSync(path, '', {mode: 0o200})

@@ -4,13 +4,14 @@ import {describe, expect, it} from 'vitest'
 import type {Judgement} from '../../../../../src/checks/verdict.ts'
 import {CAUSES} from '../../../../../src/search/crash/diagnosis/causes.ts'
 import {summaryOf} from '../../../../../src/search/crash/subjects/directory/program.ts'
-import {canTrace, searched, temporaryFolder} from './search.ts'
+import {tempDir} from '../../../../helpers/temp-dir.ts'
+import {canTrace, searched} from './search.ts'
 
 const failuresIn = (verdicts: Judgement[]) => verdicts.filter(one => one.result === 'fail')
 const lineOf = ({lines}: Judgement, label: string) => lines.find(line => line.label === label)?.text
 
 it('names the jars of a class path, for their versions', () => {
-  const dir = temporaryFolder()
+  const dir = tempDir()
   writeFileSync(join(dir, 'store-1.2.jar'), '')
   expect(summaryOf({adapter: `java -cp '${dir}:${dir}/*' Adapter`})[0]).toBe('jars: store-1.2.jar')
 })
@@ -47,7 +48,7 @@ describe.runIf(canTrace)('a finding in a command', () => {
   })
 
   it('names the line, is one for all files of that line, and has a report without local paths', async () => {
-    const dir = temporaryFolder()
+    const dir = tempDir()
     const source = [
       "import {readFileSync, writeFileSync} from 'node:fs'",
       "const save = name => writeFileSync(name, '{}')",

@@ -13,7 +13,8 @@ import {type CommandState, NODE} from '../../../../../src/search/crash/subjects/
 import {TracedDirectory} from '../../../../../src/search/crash/subjects/directory/traced-directory.ts'
 import {GeneratedNames} from '../../../../../src/search/crash/trace/generated-names.ts'
 import {endOf, type Timeline} from '../../../../../src/search/crash/trace/timeline.ts'
-import {canTrace, temporaryFolder} from './search.ts'
+import {tempDir} from '../../../../helpers/temp-dir.ts'
+import {canTrace} from './search.ts'
 
 const hasPython = spawnSync('python3', ['-c', 'import sqlite3']).status === 0
 const AMPLE = {msForStacks: Infinity}
@@ -27,7 +28,7 @@ interface Program {
 }
 
 async function traced({files, run, check = 'true', env}: Program) {
-  const source = join(temporaryFolder(), 'the söurce')
+  const source = join(tempDir(), 'the söurce')
   for (const [name, text] of Object.entries(files)) {
     mkdirSync(dirname(join(source, name)), {recursive: true})
     writeFileSync(join(source, name), text)

@@ -2,7 +2,8 @@ import {execFileSync, spawnSync} from 'node:child_process'
 import {writeFileSync} from 'node:fs'
 import {join} from 'node:path'
 import {expect, it} from 'vitest'
-import {canTrace, searched, temporaryFolder} from './search.ts'
+import {tempDir} from '../../../../helpers/temp-dir.ts'
+import {canTrace, searched} from './search.ts'
 
 const SOURCE = `import java.nio.file.*;
 class Store {
@@ -12,7 +13,7 @@ class Store {
 }`
 
 it.runIf(canTrace && spawnSync('javac', ['-version']).status === 0)('names the line of a command in Java', async () => {
-  const dir = temporaryFolder()
+  const dir = tempDir()
   writeFileSync(join(dir, 'Store.java'), SOURCE)
   execFileSync('javac', ['Store.java'], {cwd: dir})
   const run = `java -XX:-UsePerfData -XX:TieredStopAtLevel=1 -cp ${dir} Store`

@@ -1,9 +1,11 @@
 // Commands that cannot be crashed, and what a search must leave alone.
+
 import {existsSync, readFileSync, writeFileSync} from 'node:fs'
 import {join} from 'node:path'
 import {describe, expect, it, vi} from 'vitest'
 import {kernelText} from '../../../../../src/base/io/node/kernel-text.ts'
-import {canTrace, searched, temporaryFolder} from './search.ts'
+import {tempDir} from '../../../../helpers/temp-dir.ts'
+import {canTrace, searched} from './search.ts'
 
 const WRITES = {run: 'echo a > f', check: 'true'}
 const isRunning = (pid: string) => kernelText(`/proc/${pid}/cmdline`) !== ''
@@ -34,13 +36,13 @@ describe.runIf(canTrace)('a command', () => {
     'echo a > OUT; mv OUT f',
     'ln -s OUT link; echo a > link',
   ])('is unknown if its data is elsewhere, and says where: %s', async run => {
-    const out = join(temporaryFolder(), 'data')
+    const out = join(tempDir(), 'data')
     const {result, verdicts} = await searched({...WRITES, run: run.replaceAll('OUT', out)})
     expect([result, verdicts[0].seen]).toEqual(['unknown', expect.stringContaining(out)])
   })
 
   it('leaves the files of the user as they are, and lists those that it has written', async () => {
-    const dir = temporaryFolder()
+    const dir = tempDir()
     for (const name of ['linked', 'kept']) writeFileSync(join(dir, name), name)
     const setup = `ln ${dir}/linked hard; ln -s ${dir}/kept soft; mkdir sub; echo a > sub/kept`
     const run = `echo b > hard && rm -r soft sub && echo b > soft && ln -s ${dir}/none sub && echo ran >> ${dir}/run.log`
@@ -56,7 +58,7 @@ describe.runIf(canTrace)('a command', () => {
   })
 
   it('leaves no process or directory, also of a daemon', async () => {
-    const log = join(temporaryFolder(), 'check.log')
+    const log = join(tempDir(), 'check.log')
     const check = `setsid sleep 600 >/dev/null 2>&1 & echo "$! $PWD" >> ${log}`
     expect((await searched({...WRITES, check}, {only: {fault: 'kill'}})).result).toBe('pass')
     const lines = readFileSync(log, 'utf8')

@@ -1,11 +1,9 @@
-import {afterEach, expect, it, vi} from 'vitest'
+import {expect, it, vi} from 'vitest'
 import {timeoutClock} from '../../../../../src/base/io/node/timeout-clock.ts'
 import {Image} from '../../../../../src/disk/power-loss/states/image.ts'
 import {AdapterTimeline} from '../../../../../src/search/crash/subjects/adapter/adapter-timeline.ts'
 import {Repeats} from '../../../../../src/search/crash/subjects/adapter/repeats.ts'
 import type {TracedDirectory} from '../../../../../src/search/crash/subjects/directory/traced-directory.ts'
-
-afterEach(() => vi.restoreAllMocks())
 
 function newRun(source?: AdapterTimeline) {
   const timeline = new AdapterTimeline(new Image())

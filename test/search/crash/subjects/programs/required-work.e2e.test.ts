@@ -1,9 +1,11 @@
 // Bugs that show only if every required state and error is really checked.
+
 import {readFileSync, symlinkSync} from 'node:fs'
 import {join} from 'node:path'
-import {describe, expect, it, onTestFinished, vi} from 'vitest'
+import {describe, expect, it, vi} from 'vitest'
 import type {CrashCommand} from '../../../../../src/base/contracts/crash-search.ts'
-import {canTrace, searched, temporaryFolder} from './search.ts'
+import {tempDir} from '../../../../helpers/temp-dir.ts'
+import {canTrace, searched} from './search.ts'
 
 const FILE = {setup: 'echo old > f', check: 'v=$(cat f); [ "$v" = new ] || { [ "$v" = old ] && ! grep -q saved; }'}
 const COMMIT = 'sync t && mv t f && sync . && echo saved'
@@ -61,7 +63,7 @@ describe.runIf(canTrace)('a command', () => {
 
     it('is unknown if further such calls take the error in a new run', async () => {
       // Each run makes one more of them.
-      const log = join(temporaryFolder(), 'runs')
+      const log = join(tempDir(), 'runs')
       const attempts = `echo 1 >> ${log}; for n in $(cat ${log}); do rmdir d; done`
       const run = `${attempts}; rm d/x || exit 1; rmdir d; sync . && echo removed`
       expect(openOf(await withErrorIn('rmdir', {...REMOVAL, run}))).toContain('error not reached')
@@ -79,7 +81,7 @@ describe.runIf(canTrace)('a command', () => {
     ['echo old > $t && sync $t && printf new | dd of=$t conv=notrunc status=none', 'unknown'],
     ['echo newer > $t && sync $t && truncate -s 3 $t', 'unknown'],
   ])('that moves a file in from elsewhere on its file system after `%s` is %s', async (prepare, result) => {
-    const run = `t=${temporaryFolder()}/t; ${prepare} && mv $t f && sync . && echo saved`
+    const run = `t=${tempDir()}/t; ${prepare} && mv $t f && sync . && echo saved`
     expect((await searched({...FILE, run}, {sameFileSystem: true})).result).toBe(result)
   })
 
@@ -101,15 +103,14 @@ describe.runIf(canTrace)('a command', () => {
   })
 
   it('is not hindered by a directory on PATH that cannot be searched', async () => {
-    const loop = join(temporaryFolder(), 'loop')
+    const loop = join(tempDir(), 'loop')
     symlinkSync(loop, loop)
     vi.stubEnv('PATH', `${loop}:${process.env.PATH}`)
-    onTestFinished(() => void vi.unstubAllEnvs())
     expect((await searched({...FILE, run: `echo new > t && ${COMMIT}`})).result).toBe('pass')
   })
 
   it('checks equal disks with equal output once, also with several workers', async () => {
-    const log = join(temporaryFolder(), 'checks')
+    const log = join(tempDir(), 'checks')
     const check = `echo "$(cat | tr -d '\\n') $(ls -A | xargs) $(cat ./* | od -An -c | xargs)" >> ${log}`
     const {coverage} = await searched(
       {...FILE, run: `echo new > t && ${COMMIT}`, check},

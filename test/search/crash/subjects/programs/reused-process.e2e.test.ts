@@ -8,11 +8,12 @@ import {CommandTimeline, NODE} from '../../../../../src/search/crash/subjects/di
 import type {Talk} from '../../../../../src/search/crash/subjects/directory/reused-process.ts'
 import {TracedDirectory} from '../../../../../src/search/crash/subjects/directory/traced-directory.ts'
 import {GeneratedNames} from '../../../../../src/search/crash/trace/generated-names.ts'
-import {canTrace, QUEUE, searched, temporaryFolder} from './search.ts'
+import {tempDir} from '../../../../helpers/temp-dir.ts'
+import {canTrace, QUEUE, searched} from './search.ts'
 
 /** Searches the states at the queue's writes, and counts the starts of the adapter. */
 async function searchedWith(flaw: string, fault: 'kill' | 'power-loss') {
-  const log = join(temporaryFolder(), 'starts')
+  const log = join(tempDir(), 'starts')
   const adapter = `echo >>${shellWord(log)}; exec ${QUEUE} ${flaw}`
   const search = await searched({adapter}, {only: {script: 'main', call: 'write', fault}})
   return {...search, starts: readFileSync(log).length, states: search.coverage?.states ?? 0}

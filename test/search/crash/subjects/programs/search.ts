@@ -1,9 +1,5 @@
 import {spawnSync} from 'node:child_process'
-import {mkdtempSync, rmSync} from 'node:fs'
-import {tmpdir} from 'node:os'
-import {join} from 'node:path'
 import {fileURLToPath} from 'node:url'
-import {onTestFinished} from 'vitest'
 import type {CrashCoverage, CrashProgram, CrashSelector} from '../../../../../src/base/contracts/crash-search.ts'
 import {shellWord} from '../../../../../src/base/shell-word.ts'
 import {conclude} from '../../../../../src/checks/conclusion.ts'
@@ -11,6 +7,7 @@ import type {Judgement} from '../../../../../src/checks/verdict.ts'
 import {workOf} from '../../../../../src/checks/work-of-verdicts.ts'
 import {whyNoTracing} from '../../../../../src/disk/tracer/tracer.ts'
 import {type CommandContext, CommandCrashStates} from '../../../../../src/search/crash/subjects/program-search.ts'
+import {tempDir} from '../../../../helpers/temp-dir.ts'
 
 export const canTrace = process.platform === 'linux' && (await whyNoTracing()) === undefined
 
@@ -20,16 +17,10 @@ const queue = fileURLToPath(new URL('../../../../fixtures/adapters/queue.py', im
 /** The command of an adapter with a short search. It is undefined without Python. */
 export const QUEUE = python ? `${shellWord(python)} -S ${shellWord(queue)}` : undefined
 
-export function temporaryFolder() {
-  const dir = mkdtempSync(join(tmpdir(), 'chronik-test-'))
-  onTestFinished(() => rmSync(dir, {recursive: true, force: true}))
-  return dir
-}
-
 /** Runs the search in this process. */
 export async function searched(command: CrashProgram, options: Partial<CommandContext> & {only?: CrashSelector} = {}) {
   const verdicts: Judgement[] = []
-  const runDir = temporaryFolder()
+  const runDir = tempDir()
   let coverage: CrashCoverage | undefined
   const states = new CommandCrashStates(command, {
     env: process.env,

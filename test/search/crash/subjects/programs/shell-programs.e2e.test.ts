@@ -2,7 +2,7 @@ import {writeFileSync} from 'node:fs'
 import {join} from 'node:path'
 import {expect, it} from 'vitest'
 import {withAbsolutePrograms} from '../../../../../src/search/crash/subjects/directory/shell-programs.ts'
-import {temporaryFolder} from './search.ts'
+import {tempDir} from '../../../../helpers/temp-dir.ts'
 
 /** `@` stands for a `./` that must become the directory. */
 it.each([
@@ -20,13 +20,13 @@ it.each([
   '7z ./a; time -o ./a true; sh -e @a',
   'cat > list <<EOF\n./a\nEOF\n@a',
 ])('%j', command => {
-  const dir = temporaryFolder()
+  const dir = tempDir()
   writeFileSync(join(dir, 'a'), '')
   expect(withAbsolutePrograms(command.replaceAll('@', './'), dir)).toBe(command.replaceAll('@', `${dir}/`))
 })
 
 it('quotes a path with a space', () => {
-  const dir = temporaryFolder()
+  const dir = tempDir()
   writeFileSync(join(dir, 'a b'), '')
   expect(withAbsolutePrograms('"./a b" x; ./a\\ b', dir)).toBe(`'${dir}/a b' x; '${dir}/a b'`)
 })

@@ -1,4 +1,5 @@
 // A finding names every fault that its bug needs, and no other, and gives only advice that fits.
+
 import {spawnSync} from 'node:child_process'
 import {mkdirSync, readFileSync, writeFileSync} from 'node:fs'
 import {join} from 'node:path'
@@ -6,7 +7,8 @@ import {describe, expect, it} from 'vitest'
 import type {CrashProgram} from '../../../../../src/base/contracts/crash-search.ts'
 import type {Judgement} from '../../../../../src/checks/verdict.ts'
 import {CAUSES} from '../../../../../src/search/crash/diagnosis/causes.ts'
-import {canTrace, searched, temporaryFolder} from './search.ts'
+import {tempDir} from '../../../../helpers/temp-dir.ts'
+import {canTrace, searched} from './search.ts'
 
 const setup = 'echo old > data'
 const hasCompiler = spawnSync('cc', ['--version']).status === 0
@@ -64,7 +66,7 @@ describe.runIf(canTrace)('a finding', {timeout: 60_000}, () => {
   })
 
   it.runIf(hasCompiler)('says that sync_file_range makes nothing durable, and shows the source', async () => {
-    const dir = temporaryFolder()
+    const dir = tempDir()
     const source = [
       '#define _GNU_SOURCE',
       '#include <fcntl.h>',
@@ -87,7 +89,7 @@ describe.runIf(canTrace)('a finding', {timeout: 60_000}, () => {
   })
 
   it('names the library, and not only the helper package whose callback makes the call', async () => {
-    const dir = temporaryFolder()
+    const dir = tempDir()
     const packages = {
       mover: `const fs = require('fs')
         module.exports = (from, to) => new Promise(done => fs.stat(from, () => fs.rename(from, to, done)))`,

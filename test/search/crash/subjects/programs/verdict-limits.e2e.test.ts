@@ -1,10 +1,12 @@
 // A pass names what it has not tested.
+
 import {spawnSync} from 'node:child_process'
 import {join} from 'node:path'
 import {describe, expect, it} from 'vitest'
 import type {CrashCommand} from '../../../../../src/base/contracts/crash-search.ts'
 import {shellWord} from '../../../../../src/base/shell-word.ts'
-import {canTrace, searched, temporaryFolder} from './search.ts'
+import {tempDir} from '../../../../helpers/temp-dir.ts'
+import {canTrace, searched} from './search.ts'
 
 const setup = 'echo old >f'
 const EITHER = 'grep -qx -e old -e new f'
@@ -46,7 +48,7 @@ describe.runIf(canTrace)('the limits of a pass', {timeout: 120_000}, () => {
   })
 
   it('a file outside the directory', async () => {
-    const run = `echo a >${join(temporaryFolder(), 'index')}; ${SAVE}`
+    const run = `echo a >${join(tempDir(), 'index')}; ${SAVE}`
     expect(await limitsOf({setup, run, check: STRICT})).toMatchObject({result: 'pass', limits: ['outside-files']})
   })
 
