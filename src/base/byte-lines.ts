@@ -1,3 +1,4 @@
+import {getBOMEncoding} from '@exodus/bytes/encoding-lite.js'
 import {concat} from './bytes.ts'
 import {UsageError} from './errors.ts'
 
@@ -61,13 +62,12 @@ export class ByteLines {
 
   #begin(start: Uint8Array): Uint8Array[] {
     this.#start = undefined
-    const [a, b, c, d] = start
-    if (a === 0xef && b === 0xbb && c === 0xbf) return this.#cut(start.subarray(3))
-    const utf16 = a === 0xff && b === 0xfe ? 'utf-16le' : a === 0xfe && b === 0xff ? 'utf-16be' : undefined
-    if (!utf16) return this.#cut(start)
-    if (utf16 === 'utf-16le' && start.length >= MARK_BYTES && c === 0 && d === 0)
+    const encoding = getBOMEncoding(start)
+    if (!encoding) return this.#cut(start)
+    if (encoding === 'utf-8') return this.#cut(start.subarray(3))
+    if (encoding === 'utf-16le' && start[2] === 0 && start[3] === 0)
       throw new UsageError('The input is UTF-32. Convert it to UTF-8 first, for example with iconv.')
-    this.#decoder = new TextDecoder(utf16, {fatal: true, ignoreBOM: true})
+    this.#decoder = new TextDecoder(encoding, {fatal: true, ignoreBOM: true})
     return this.#cut(this.#decoded(start.subarray(2)))
   }
 

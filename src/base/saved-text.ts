@@ -1,25 +1,26 @@
-/** Encodings of text files that chronik reads. Windows PowerShell saves output as UTF-16. */
+import {getBOMEncoding} from '@exodus/bytes/encoding-lite.js'
+import {UsageError} from './errors.ts'
+import {oneLine} from './one-line.ts'
+
 export type Encoding = 'utf-8' | 'utf-16le' | 'utf-16be'
 
-const DECODERS = {
-  'utf-8': new TextDecoder('utf-8'),
-  'utf-16le': new TextDecoder('utf-16le'),
-  'utf-16be': new TextDecoder('utf-16be'),
-} satisfies Record<Encoding, unknown>
-
-/** The encoding of a text, guessed from its first bytes. */
-export function encodingOf(head: Uint8Array): Encoding {
-  const [a, b, c, d] = head
-  if (a === 0xff && b === 0xfe) return 'utf-16le'
-  if (a === 0xfe && b === 0xff) return 'utf-16be'
-  // Without a byte order mark: in plain English every second byte of UTF-16 is zero.
-  if (head.length < 4) return 'utf-8'
-  if (a !== 0 && b === 0 && c !== 0 && d === 0) return 'utf-16le'
-  if (a === 0 && b !== 0 && c === 0 && d !== 0) return 'utf-16be'
-  return 'utf-8'
+/** The encoding that the byte order mark names, or UTF-8 without a mark. */
+export function encodingOf(bytes: Uint8Array): Encoding {
+  return getBOMEncoding(bytes) ?? 'utf-8'
 }
 
-/** The text, without a byte order mark. */
-export function savedText(bytes: Uint8Array, encoding: Encoding = encodingOf(bytes)): string {
-  return DECODERS[encoding].decode(bytes)
+/** The text of a user's file, without its byte order mark. Throws a `UsageError` if the bytes are not text. */
+export function savedText(bytes: Uint8Array, path: string): string {
+  const encoding = encodingOf(bytes)
+  const refusal = (textBefore: string, cause: string): UsageError =>
+    new UsageError(`Line ${textBefore.split('\n').length} of ${oneLine(path)} ${cause}. Save the file as UTF-8.`)
+  let text: string
+  try {
+    text = new TextDecoder(encoding, {fatal: true}).decode(bytes)
+  } catch {
+    const [before] = new TextDecoder(encoding).decode(bytes).split('\ufffd', 1)
+    throw refusal(before, `is not valid ${encoding.toUpperCase()}`)
+  }
+  if (!text.includes('\0')) return text
+  throw refusal(text.split('\0', 1)[0], 'has a NUL character, as in UTF-16 without a byte order mark, or UTF-32')
 }

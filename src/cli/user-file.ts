@@ -5,9 +5,8 @@ import {savedText} from '../base/saved-text.ts'
 
 const MEGABYTES_MAX = 64
 
-/** Reads a text file that the user named, in any encoding that editors and shells commonly write. */
 export function readUserText(path: string): string {
-  return savedText(readUserBytes(path, MEGABYTES_MAX))
+  return savedText(readUserBytes(path, MEGABYTES_MAX), path)
 }
 
 export function readUserJson(path: string): unknown {

@@ -1,5 +1,5 @@
 import type {LogLine} from '../base/contracts/node-state.ts'
-import {type Encoding, encodingOf, savedText} from '../base/saved-text.ts'
+import {type Encoding, encodingOf} from '../base/saved-text.ts'
 
 export interface Line extends LogLine {
   /** The program's own text, without leading timestamps and container names. */
@@ -32,12 +32,16 @@ export function* logLines(log: Uint8Array, encoding = encodingOf(log)): Generato
   for (const {at, bytes, text} of savedLines(log, encoding)) yield {at, bytes, ...programText(text)}
 }
 
-/** The lines as saved, without terminal escape sequences. */
+/**
+ * The lines as saved, without terminal escape sequences. A program may log any bytes, and a crash may cut a character,
+ * so invalid bytes become U+FFFD and the other lines stay readable.
+ */
 function* savedLines(log: Uint8Array, encoding: Encoding): Generator<Line> {
   const bytes = Buffer.from(log.buffer, log.byteOffset, log.byteLength)
+  const decoder = new TextDecoder(encoding)
   for (let at = 0; at < bytes.length; ) {
     const {end, next} = endOfLine(bytes, at, encoding)
-    const read = (most: number): string => savedText(bytes.subarray(at, Math.min(end, at + most)), encoding)
+    const read = (most: number): string => decoder.decode(bytes.subarray(at, Math.min(end, at + most)))
     let text = read(LINE_BYTES)
     if (end - at > LINE_BYTES && text.includes('{"')) text = read(JSON_BYTES)
     text = text.replace(/\r$/, '')
@@ -57,13 +61,6 @@ export function containersIn(log: Uint8Array): string[] {
     if (container !== undefined) found.add(container)
   }
   return [...found]
-}
-
-/** The length of the prefix that consists of complete lines. */
-export function wholeLines(bytes: Buffer, encoding: Encoding): number {
-  if (encoding === 'utf-8') return bytes.lastIndexOf(10) + 1
-  for (let i = bytes.length - (bytes.length % 2) - 2; i >= 0; i -= 2) if (isNewline(bytes, i, encoding)) return i + 2
-  return 0
 }
 
 function endOfLine(bytes: Buffer, at: number, encoding: Encoding): {end: number; next: number} {

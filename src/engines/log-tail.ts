@@ -1,6 +1,5 @@
 import {closeSync, fstatSync, openSync, readSync} from 'node:fs'
-import {type Encoding, encodingOf} from '../base/saved-text.ts'
-import {type Line, logLines, wholeLines} from './log-lines.ts'
+import {type Line, logLines} from './log-lines.ts'
 
 const POLL_MS = 20
 const READ_BYTES = 1 << 20
@@ -11,7 +10,6 @@ export class LogTail {
   readonly #take: (line: Line) => void
   readonly #timer: NodeJS.Timeout
   #at: number
-  #encoding: Encoding | undefined
 
   constructor(path: string, from: number, take: (line: Line) => void) {
     this.#path = path
@@ -30,22 +28,17 @@ export class LogTail {
     try {
       const {size} = fstatSync(fd)
       // The log had grown too long and was emptied.
-      if (size < this.#at) {
-        this.#at = 0
-        this.#encoding = undefined
-      }
-      if (size < 4) return
-      this.#encoding ??= encodingAtStart(fd)
+      if (size < this.#at) this.#at = 0
       while (this.#at < size) {
         const bytes = Buffer.alloc(Math.min(READ_BYTES, size - this.#at))
         const got = bytes.subarray(0, readSync(fd, bytes, 0, bytes.length, this.#at))
-        const end = wholeLines(got, this.#encoding)
+        const end = got.lastIndexOf('\n') + 1
         // The end of the line has not been written yet. A line that is longer than the limit is skipped.
         if (end === 0 && got.length < READ_BYTES) return
         const whole = end === 0 ? got : got.subarray(0, end)
         const from = this.#at
         this.#at += whole.length
-        for (const line of logLines(whole, this.#encoding)) this.#take({...line, at: line.at + from})
+        for (const line of logLines(whole, 'utf-8')) this.#take({...line, at: line.at + from})
       }
     } finally {
       closeSync(fd)
@@ -55,9 +48,4 @@ export class LogTail {
   close(): void {
     clearInterval(this.#timer)
   }
-}
-
-function encodingAtStart(fd: number): Encoding {
-  const head = Buffer.alloc(4)
-  return encodingOf(head.subarray(0, readSync(fd, head, 0, head.length, 0)))
 }

@@ -1,4 +1,5 @@
 // Reads and extends the file of accepted findings, which people edit too.
+
 import {accessSync, constants, existsSync, readFileSync, realpathSync, renameSync, rmSync, writeFileSync} from 'node:fs'
 import {dirname, resolve} from 'node:path'
 import * as z from 'zod'
@@ -8,6 +9,7 @@ import {RESTARTS} from '../base/contracts/restart-case.ts'
 import {ChronikError, EXIT, messageOf, systemCode} from '../base/errors.ts'
 import {oneLine} from '../base/one-line.ts'
 import {count} from '../base/plural.ts'
+import {savedText} from '../base/saved-text.ts'
 import {covers} from '../checks/accepted-findings.ts'
 import type {Verdict} from '../checks/verdict.ts'
 import {DEFAULT_ENGINE} from '../engines/index.ts'
@@ -129,8 +131,7 @@ function isIn(scope: AcceptedScope, entry: AcceptedScope): boolean {
 
 function readEntries(file: string): AcceptedFinding[] {
   const bytes = attempt(file, 'read', () => readFileSync(file))
-  // The decoder removes a byte order mark. Windows PowerShell writes UTF-16.
-  const source = new TextDecoder(bytes[0] === 0xff && bytes[1] === 0xfe ? 'utf-16le' : 'utf-8').decode(bytes)
+  const source = savedText(bytes, file)
   if (source.trim() === '') return []
   if (/^<{7} /m.test(source)) throw invalid(`${file} has the markers of a merge conflict.`)
   const parsed = <T>(schema: z.ZodType<T>, value: unknown, where: string): T => {

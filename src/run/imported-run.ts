@@ -80,6 +80,9 @@ export function checkImportedRun(
 /** Why a log cannot be used; undefined if it can. */
 function unfitLog(log: Uint8Array): string | undefined {
   if (log[0] === 0x1f && log[1] === 0x8b) return 'it is compressed; decompress it first (gunzip)'
+  // A power loss can leave zeros in a log, so only the first two bytes count.
+  if (log.length > 1 && (log[0] === 0) !== (log[1] === 0))
+    return 'it begins with a NUL character, as UTF-16 without a byte order mark does; save it as UTF-8'
   const containers = containersIn(log)
   if (containers.length < 2) return undefined
   const named = containers.slice(0, 5).map(oneLine).join(', ')

@@ -230,7 +230,7 @@ function isStep(step: Partial<StepReport> | null): boolean {
 
 export function readReport(dir: string): Report | undefined {
   try {
-    const value = JSON.parse(savedText(readFileSync(join(dir, 'report.json')))) as Report
+    const value = JSON.parse(savedText(readFileSync(join(dir, 'report.json')), dir)) as Report
     // The summary of several runs has a report too, but no steps.
     if (value?.schema !== 1 || !Array.isArray(value.steps) || !value.steps.every(isStep)) return undefined
     return migrateReport(value)

@@ -46,10 +46,10 @@ describe('log lines', () => {
     ])
   })
 
-  it.each(Object.entries(SAVED_AS))('a log that grows, saved by %s, is followed line by line', (_, save) => {
+  it('a log that grows is followed line by line', () => {
     const dir = tempDir()
     const path = join(dir, 'n.log')
-    const saved = save(log)
+    const saved = Buffer.from(log)
     writeFileSync(path, saved.subarray(0, 401))
     const seen: Line[] = []
     const tail = new LogTail(path, 0, line => seen.push(line))

@@ -8,7 +8,6 @@ export const SAVED_AS: Record<string, (log: string) => Buffer> = {
     Buffer.from(`\ufeffchronik-server.exe : ${joined(lines(log), '\r\n')}`, 'utf16le'),
   'PowerShell 7 with a byte order mark': log => Buffer.from(`\ufeff${joined(lines(log), '\r\n')}`),
   'a UTF-16 editor, big-endian': log => Buffer.from(`\ufeff${log}`, 'utf16le').swap16(),
-  'UTF-16 without a mark': log => Buffer.from(log, 'utf16le'),
   'the json-file driver of Docker': log =>
     Buffer.from(
       joined(

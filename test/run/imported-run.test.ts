@@ -168,6 +168,7 @@ describe('verify recovery --from: directories and logs of a run made elsewhere',
       'node1-1 | 2026-11-23 up\nnode2-1 | 2026-11-23 up\n',
       /output of 2 containers \(node1-1, node2-1\)/,
     ],
+    ['UTF-16 without a mark', Buffer.from('2026-11-23 up\n', 'utf16le'), /NUL/],
     ['gzip', Buffer.from([0x1f, 0x8b, 8, 0]), /it is compressed; decompress it first/],
   ])('a log that tells nothing as it is (%s) is refused with its cause', (_, bytes, why) => {
     const path = join(dir, 'odd.log')

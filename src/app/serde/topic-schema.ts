@@ -32,7 +32,7 @@ export class TopicSchema {
     registry: string | undefined,
     isInput: boolean,
   ): Promise<TopicSchema> {
-    const text = savedText(readFileSync(file))
+    const text = savedText(readFileSync(file), file)
     const isFramed = id !== undefined || registry !== undefined
     const schema = await (file.endsWith('.proto')
       ? protobufSchema(file, message, isFramed)

@@ -1,6 +1,6 @@
 // Reads the client.properties of Kafka's tools. Errors name keys and files, never a value that may be secret.
 import {existsSync, readFileSync} from 'node:fs'
-import {dirname, resolve} from 'node:path'
+import {basename, dirname, resolve} from 'node:path'
 import {type ClientTls, type Credentials, SASL_MECHANISMS, type SaslLogin} from '../../base/credentials.ts'
 import {messageOf, UsageError} from '../../base/errors.ts'
 import {clientTlsOptions} from '../../base/io/node/tls.ts'
@@ -45,12 +45,10 @@ export function readCommandConfig(path: string): CommandConfig {
   }
 }
 
-/** A file for librdkafka is read as kcat reads it: UTF-8, without escapes or continued lines. */
-function parseClientFile(bytes: Uint8Array): Map<string, string> {
-  const java = parseProperties(bytes)
-  const lines = savedText(bytes)
-    .split(/[\r\n]/)
-    .filter(line => !/^\s*(#|$)/.test(line))
+/** A file for librdkafka is read as kcat reads it: without escapes or continued lines. */
+function parseClientFile(text: string): Map<string, string> {
+  const java = parseProperties(text)
+  const lines = text.split(/[\r\n]/).filter(line => !/^\s*(#|$)/.test(line))
   const pairs = lines.map(line => /^\s*([\w.]+)\s*=(.*)/.exec(line)).filter(pair => pair !== null)
   const isLiteral = pairs.length === lines.length && !java.has('sasl.jaas.config')
   if (!isLiteral || !pairs.some(([, key]) => OF_LIBRDKAFKA.test(key))) return java
@@ -64,7 +62,7 @@ class ClientProperties {
 
   constructor(path: string) {
     this.#dir = dirname(path)
-    this.#values = parseClientFile(readFileSync(path))
+    this.#values = parseClientFile(savedText(readFileSync(path), basename(path)))
   }
 
   read(): CommandConfig {

@@ -103,8 +103,8 @@ function configurationOf(reader: Reader, source: Source, request: FileRequest): 
 }
 
 /** Earlier versions inferred no release, size or replication factor from a file. Their clusters keep that. */
-function asCreated(read: FileConfiguration, stored: Settings, {bytes}: Source): FileConfiguration {
-  const stated = parseProperties(bytes)
+function asCreated(read: FileConfiguration, stored: Settings, {text}: Source): FileConfiguration {
+  const stated = parseProperties(text)
   const settings = Object.fromEntries([
     ...Object.entries(stored).filter(([name]) => stated.has(name)),
     ...Object.entries(read.settings).filter(([name]) => name !== REPLICAS || stated.has(name)),

@@ -19,7 +19,6 @@ export interface ConfigFile {
 /** A configuration file, with access to the files and variables that it may refer to. */
 export class Source {
   readonly path: string
-  readonly bytes: Uint8Array
   /** Lines end with LF. */
   readonly text: string
   readonly env: Variables
@@ -33,8 +32,7 @@ export class Source {
 
   constructor({path, bytes}: ConfigFile, env: Variables, overrides: readonly ConfigFile[] = []) {
     this.path = path
-    this.bytes = bytes
-    this.text = savedText(bytes).replace(/\r\n?/g, '\n')
+    this.text = savedText(bytes, path).replace(/\r\n?/g, '\n')
     this.env = env
     this.#opened.set(resolve(path), this)
     this.overrides = overrides.map(file => this.#opened.get(resolve(file.path)) ?? this.#add(file))

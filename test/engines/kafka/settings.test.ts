@@ -36,7 +36,7 @@ describe('server.properties', () => {
     ['LF', Buffer.from(TEXT)],
     ['CRLF and a BOM', Buffer.from(`\ufeff${TEXT.replaceAll('\n', '\r\n')}`)],
     ['UTF-16', Buffer.from(`\ufeff${TEXT}`, 'utf16le')],
-    ['Latin-1', Buffer.from(TEXT.replace('\\u00fc', 'ü'), 'latin1')],
+    ['UTF-8 without an escape', Buffer.from(TEXT.replace('\\u00fc', 'ü'))],
   ])('is read with %s', (_, bytes) => {
     expect(read(bytes).settings).toEqual({
       'min.insync.replicas': '3',

@@ -9,9 +9,6 @@ const NESTING: ReadonlyMap<string, number> = new Map(Object.entries({'{': 1, '['
 /** The templates of `--values`: one per line, or JSON that spans lines. A lone array there lists the templates. */
 export function templatesIn(file: string): string[] {
   const all = readUserText(file).split(/\r\n|[\r\n]/)
-  const invalid = all.findIndex(line => line.includes('\ufffd'))
-  if (invalid >= 0)
-    throw new UsageError(`Line ${invalid + 1} of ${oneLine(file)} is not valid UTF-8. Save the file as UTF-8.`)
   const lines = all.filter(line => line.trim() !== '')
   const templates = indentedJson(lines, file) ?? lines
   if (templates.length === 0) throw new UsageError(`${oneLine(file)} is empty`)

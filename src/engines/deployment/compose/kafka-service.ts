@@ -52,7 +52,7 @@ export function kafkaService(service: Service, others: readonly Service[]): Kafk
   const {file, warnings = []} = started
     ? {file: startedFile(service, started, others)}
     : mountedProperties(service, image, others)
-  const mounted = file && propertiesIn(file.bytes)
+  const mounted = file && propertiesIn(file.text)
   const settings = started ? {...mounted, ...optionsIn(command, 'override')} : image.settings(variables, mounted)
   if (!known && !started)
     warnings.push(`The image ${withPlaceholders(service.image)} is unknown. Settings built into it are not tested.`)

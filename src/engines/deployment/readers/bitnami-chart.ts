@@ -1,5 +1,3 @@
-// The values of Bitnami's Kafka chart. They do not name the chart's version, so it is inferred from the keys.
-import {Buffer} from 'node:buffer'
 import {BITNAMI, bitnamiSettings, imageNamed, leadingVersion} from '../images.ts'
 import {topicSettings} from '../kafka-names.ts'
 import {DESCRIBE_INSTEAD, FileProblem} from '../problem.ts'
@@ -117,7 +115,7 @@ function requireInline(scope: YamlValue, keys: readonly string[]): void {
 
 /** A mapping, or the text of a properties file. */
 function settingsIn(value: YamlValue): Settings {
-  return value.text === undefined ? value.settings : propertiesIn(Buffer.from(value.text))
+  return value.text === undefined ? value.settings : propertiesIn(value.text)
 }
 
 /** From chart 24, the chart writes server.properties, and the image then ignores the KAFKA_CFG_ variables. */

@@ -6,17 +6,17 @@ import type {Reader, Settings, Syntax} from '../reader.ts'
 export const properties: Reader = {
   engine: 'kafka',
   format: 'a server.properties',
-  recognises: ({documents, bytes}) => documents.length === 0 && [...parseProperties(bytes).keys()].some(isOfBroker),
-  read({bytes, path}) {
-    const settings = propertiesIn(bytes)
+  recognises: ({documents, text}) => documents.length === 0 && [...parseProperties(text).keys()].some(isOfBroker),
+  read({text, path}) {
+    const settings = propertiesIn(text)
     if ('bootstrap.servers' in settings && !('log.dirs' in settings))
       throw new FileProblem("bootstrap.servers shows that it configures a client. Pass a broker's file.")
     return {groups: [{name: path, settings}], syntax: propertiesSyntax(`in ${path}`)}
   },
 }
 
-export function propertiesIn(bytes: Uint8Array): Settings {
-  const all = parseProperties(bytes)
+export function propertiesIn(text: string): Settings {
+  const all = parseProperties(text)
   const invalid = [...all.keys()].find(name => !/^[\w.-]+$/.test(name))
   if (invalid !== undefined)
     throw new FileProblem(`"${invalid.slice(0, 40)}" is not a key. Remove that line, or render the template.`)
