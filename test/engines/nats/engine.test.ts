@@ -64,19 +64,16 @@ cluster {
     expect(nats.definition!.config!(nodeOf(nats.definition!, config, ownUsers))).not.toContain('$SYS')
   })
 
-  it.each<[Record<string, string>, number, Record<string, number>]>([
-    [{compaction_interval: '1s'}, 30_000, {'"1s"': 1}],
-    [{compaction_interval: '1s', sync_interval: '2m'}, 30_000, {'"1s"': 1}],
-    [{compaction_interval: '1s', sync_interval: 'always'}, 30_000, {'"always"': 1, '"1s"': 255}],
-    [{sync_interval: 'always'}, 30_000, {'"always"': 1}],
-    [{sync_interval: 'always'}, 100, {'"always"': 1, '"100ms"': 255}],
-    [{sync_interval: '2m'}, 100, {'"2m"': 1}],
-  ])('with %j and a check every %i ms, sync_interval is %j', (properties, ms, counts) => {
+  it.each<[Record<string, string>, number, string]>([
+    [{compaction_interval: '1s'}, 30_000, '"1s"'],
+    [{compaction_interval: '1s', sync_interval: '2m'}, 30_000, '"1s"'],
+    [{compaction_interval: '1s', sync_interval: 'always'}, 30_000, '"always"'],
+    [{sync_interval: 'always'}, 100, '"always"'],
+    [{sync_interval: '2m'}, 100, '"2m"'],
+    [{}, 100, '"100ms"'],
+  ])('with %j and a check every %i ms, sync_interval is %s', (properties, ms, value) => {
     const options = withCompaction(settingsOf(properties), {...DEFAULT_SETTINGS, 'log.retention.check.interval.ms': ms})
-    const found: Record<string, number> = {}
-    for (const value of options.values()) found[value] = (found[value] ?? 0) + 1
-    expect(found).toEqual(counts)
-    expect(new Set([...options.keys()].map(name => name.toLowerCase()))).toEqual(new Set(['jetstream.sync_interval']))
+    expect([...options]).toEqual([['jetstream.sync_interval', value]])
   })
 
   it.each<[Record<string, string>, string]>([
