@@ -2,7 +2,8 @@ import {nativeChecksums} from './native-checksums.ts'
 
 /**
  * CRC-32C (Castagnoli), reflected polynomial 0x82f63b78, as in Kafka's record batches. Long inputs use @node-rs/crc32.
- * Short ones, and all where that package has no binary, use slicing by 16 (sixteen tables, 16 bytes per step).
+ * Short inputs use slicing by 16 (sixteen tables, 16 bytes per step), and so do all inputs if that package has no
+ * binary.
  */
 const NATIVE_BYTES_MIN = 512
 

@@ -16,7 +16,7 @@ export const METADATA_TOPIC = '__raft_metadata'
 export const METADATA_GROUP: GroupName = '__raft_metadata/0'
 export const OFFSETS_TOPIC = '__consumer_offsets'
 export const TRANSACTIONS_TOPIC = '__transaction_state'
-/** Per topic. */
+/** The most partitions that a topic can have. */
 export const PARTITIONS_MAX = 5_000
 
 const INTERNAL_TOPICS = new Set([OFFSETS_TOPIC, TRANSACTIONS_TOPIC, '__share_group_state'])

@@ -2,16 +2,25 @@
 import {existsSync} from 'node:fs'
 import {basename, sep} from 'node:path'
 
-/** An absolute path, also in a `file:` URL. In another URL, a name or a slash precedes it. */
+/**
+ * An absolute path, also in a `file:` URL. The path of any other URL does not match, because a host or a slash precedes
+ * it.
+ */
 const PATH =
   /(?:file:\/\/|(?<![\w.~/*$"')\]}-])|(?<=(?:^|[\s(=:[])["']))\/[^\s/"'`:;,()[\]<>|]+(?:\/[^\s"'`:;,()[\]<>|]*)?/g
-/** The same on every machine. */
+/** System directories, which are the same on every machine, and so reveal nothing. */
 const SYSTEM = /^\/(?:s?bin|dev|etc|lib\d*|proc|sys|usr\/(?:s?bin|lib\d*|include|share))(?:\/|$)/
-/** What follows the last of these is named by its package. */
+/**
+ * The directories in which packages are installed. Everything up to the last such directory is removed, so that
+ * `/home/a/node_modules/lowdb/lib/x.js` becomes `lowdb/lib/x.js`.
+ */
 const PACKAGES =
   /^.*\/(?:node_modules|site-packages|dist-packages|pkg\/mod|registry\/src\/[^/]+|lib(?=\/python\d)|go\/src)\//
 
-/** A file below `dir` gets a relative path, one of a package its path there, and any other its name alone. */
+/**
+ * A file below `dir` gets a relative path. A file of an installed package gets its path from the package's name on. Any
+ * other file keeps only its name.
+ */
 export function withoutLocalPaths(text: string, dir: string): string {
   const relative = dir === sep ? text : text.replaceAll(`file://${dir}/`, './').replace(startOf(dir), '.')
   return relative.replace(PATH, whole => {
@@ -23,7 +32,10 @@ export function withoutLocalPaths(text: string, dir: string): string {
   })
 }
 
-/** It may have spaces, which end any other path. */
+/**
+ * Matches `dir` at the beginning of a path. `dir` needs its own pattern, because it may contain spaces, at which `PATH`
+ * ends.
+ */
 function startOf(dir: string): RegExp {
   return new RegExp(`(?<![\\w./-])${dir.replace(/[^\w/]/g, '\\$&')}(?![\\w.-])`, 'g')
 }

@@ -1,6 +1,6 @@
 // Reads one line of a logger: as text, as JSON or as logfmt.
 
-/** The time, and a level, a process id or a date before it. */
+/** The time at the beginning of a line, with any level, process id or date that precedes the time. */
 const TIME =
   /^(?:[^a-z]|\b(?:Jan|Feb|Mar|Apr|May|Jun|Jul|Aug|Sep|Oct|Nov|Dec|Mon|Tue|Wed|Thu|Fri|Sat|Sun)\b){0,40}?\d\d:\d\d:\d\d[.,\d]*(?:Z|[+-]\d\d:?\d\d| UTC)?\]?[\s:|-]*/
 /** The level, or the thread and the place of glog. */
@@ -19,7 +19,7 @@ export function loggedStack(line: string): string[] {
   return fieldOf(line, 'stacktrace|stack')?.split('\n') ?? []
 }
 
-/** It does not parse the whole line, which may be cut short. */
+/** Finds one field without parsing the whole line, because the line may be cut short. */
 function fieldOf(line: string, names: string): string | undefined {
   const field = new RegExp(`(?:"(?:${names})": ?|(?:^| )(?:${names})=)(?:("(?:[^"\\\\]|\\\\.)*")|([^\\s",{}]+))`)
   const [, quoted, bare] = field.exec(line) ?? []

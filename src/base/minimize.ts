@@ -1,6 +1,6 @@
 /**
- * One pass of delta debugging. It removes runs of `longest` items, then of half as many, down to single items, and
- * keeps each removal after which `fails` still holds. `next` are the candidates that follow if this one passes.
+ * One pass of delta debugging. It removes runs of `longest` items, then runs of half as many, down to single items. A
+ * removal is kept if `fails` still holds afterwards. `next` has the candidates that follow if this candidate passes.
  */
 export async function minimize<T>(
   items: readonly T[],

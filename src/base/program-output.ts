@@ -1,4 +1,4 @@
-// Finds a program's own error message and its traceback in what it has printed.
+// Finds a program's own error message and traceback in the program's output.
 import {stripVTControlCharacters} from 'node:util'
 import {loggedMessage, loggedStack} from './log-line.ts'
 import {oneLine} from './one-line.ts'
@@ -27,20 +27,20 @@ const CAUSE = /^\s*(Caused by|\[cause\]): /
 const PYTHON_TRACEBACK = /^Traceback \(most recent call last\):/
 const PYTHON_CHAIN = /^(During handling of the above exception|The above exception was the direct cause)/
 
-/** What a program has said about its failure. It has no secrets, and is safe for a terminal. */
+/** What a program has printed about its failure. The text has no secrets, and is safe for a terminal. */
 export interface Explanation {
   /** A few lines, without stack frames. */
   output: string[]
-  /** Its own error message, on one line. */
+  /** The program's own error message, on one line. */
   error?: string
-  /** The whole traceback or panic, if it has frames. The middle of a long one is left out. */
+  /** The whole traceback or panic, if the error has frames. The middle of a long traceback is left out. */
   traceback?: string[]
 }
 
 export interface Excerpt extends Explanation {
-  /** `output` holds an error. Otherwise it is the last lines. */
+  /** True if `output` holds an error. Otherwise `output` holds the program's last lines. */
   isError: boolean
-  /** The index of its first line. */
+  /** The index of the excerpt's first line. */
   index: number
 }
 
@@ -51,21 +51,21 @@ interface Output {
 
 /** An error, by the indexes of its lines. */
 interface Found {
-  /** Those that say what went wrong. */
+  /** The lines that say what went wrong. */
   quoted: number[]
   message: string
-  /** All of them, with the frames. `to` is exclusive. */
+  /** The range of all lines of the error, including the frames. `to` is exclusive. */
   from: number
   to: number
 }
 
 interface ErrorFormat {
   begins: RegExp
-  /** Nothing but a stack dump can follow it, so it need not be recent. */
+  /** The error ends the process, and only a stack dump follows. So the error counts however many lines follow it. */
   isFinal?: true
-  /** The first occurrence causes the later ones. By default, the last one counts. */
+  /** The first such error causes the later errors, so the first one counts. By default, the last error counts. */
   isFirstCause?: true
-  /** `at`: the line that matches. Undefined: the error is cut short. */
+  /** Reads the error whose line `at` matches `begins`. Returns undefined if the error is cut short. */
   read(output: Output, at: number): Found | undefined
 }
 
@@ -90,15 +90,15 @@ const FORMATS: readonly ErrorFormat[] = [
   {begins: LOGGED_ERROR, read: loggedError},
 ]
 
-/** Without colours and empty lines, as the other functions expect them. */
+/** Splits output into lines without colours and without empty lines, as the other functions expect. */
 export function linesOf(text: string): string[] {
   const lines = text.split('\n').map(line => stripVTControlCharacters(line.slice(0, LINE_READ_MAX)).trimEnd())
   return lines.filter(line => line !== '')
 }
 
 /**
- * For a command, whose last lines all matter. `hasExited`: it has failed by itself, so its last line is its error
- * message unless there is a better one.
+ * Explains the failure of a command, all of whose last lines matter. `hasExited` says that the command has failed by
+ * itself. Its last line is then its error message, unless the output has a recognised error.
  */
 export function explainCommand(text: string, {hasExited = true} = {}): Explanation {
   const output = outputOf(linesOf(text))
@@ -111,7 +111,9 @@ export function explainCommand(text: string, {hasExited = true} = {}): Explanati
   return explanationOf(output, shown, found, hasExited)
 }
 
-/** For a server, whose other lines are only its log: the error, or else the last lines. */
+/**
+ * Explains the failure of a server, by its error or else by its last lines. A server's other lines are only its log.
+ */
 export function explainServer(lines: readonly string[], {hasExited = true} = {}): Excerpt {
   const output = outputOf(lines)
   const found = errorIn(output)
@@ -226,7 +228,7 @@ function rustPanic(output: Output, from: number): Found {
   return {quoted, message: message.slice(message.indexOf('panicked at ')), from, to}
 }
 
-/** The tracebacks of its causes come before it. */
+/** Reads a Python exception. The tracebacks of the exception's causes precede its own traceback. */
 function pythonException(output: Output, last: number): Found | undefined {
   const {lines} = output
   const at = endOf(output, last + 1, at => /^\s/.test(lines[at]))
@@ -237,7 +239,10 @@ function pythonException(output: Output, last: number): Found | undefined {
   return {quoted: [at], message: lines[at], from, to: at + 1}
 }
 
-/** With its innermost cause. Node.js prints the source line before it, and its properties and its version after it. */
+/**
+ * Reads an exception with its innermost cause. Node.js prints the source line before the exception, and prints the
+ * exception's properties and the version of Node.js after it.
+ */
 function thrownException(output: Output, at: number): Found {
   const {lines} = output
   const to = endOf(output, framesAfter(output, at), one => /^(\s|Caused by:|\}$|Node\.js v\d)/.test(lines[one]))
@@ -260,7 +265,7 @@ function innermostCause({lines, isFrame}: Output, from: number, to: number): num
   return undefined
 }
 
-/** With the exception that follows it. */
+/** Reads a logged error, together with the exception on the next line if there is one. */
 function loggedError(output: Output, from: number): Found {
   const message = loggedMessage(output.lines[from])
   if (!EXCEPTION.test(output.lines[from + 1] ?? ''))

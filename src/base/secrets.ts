@@ -9,7 +9,7 @@ const SECRET_NAME =
 /** Only as the name of a setting or variable: in running text, `key` is usually that of a record. */
 const SECRET_SETTING = /(^|[._-])(key|seed|accounts|users|resolver_preload)$|(^|\.)(accounts|authorization)\./i
 
-/** Group 1 of each is a secret. */
+/** In each of these patterns, group 1 is a secret. */
 const SECRET_SHAPES: readonly RegExp[] = [
   // user:password@ in a URL. The user may be empty, and the password may contain an @.
   /:\/\/[^/:@\s]*:([^/\s]+)@/dg,
@@ -99,7 +99,7 @@ export function redacted(name: string, value: string): string {
   return redactValue(name, value).shown
 }
 
-/** The same for NAME=VALUE. */
+/** Returns NAME=VALUE with the value redacted if it is a secret. */
 export function redactedPair(pair: string): string {
   return redactWord(pair).shown
 }

@@ -1,6 +1,6 @@
 // Tells the lines of a backtrace from the messages in a program's output.
 
-/** Of Java, JavaScript and .NET, and the place of a frame of Rust. */
+/** A frame of Java, JavaScript or .NET, or the line with the source location of a frame of Rust. */
 const AT = /^\s+(at \S.*[\d)\]>]( \{|,)?$|\.\.\. \d+ (more|common frames|lines matching))/
 const GO_PLACE = /^\t\S.*\.(go|s|c):\d+( |$)/
 export const GOROUTINE = /^goroutine \d+ .*\]:$/

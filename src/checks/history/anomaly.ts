@@ -44,7 +44,10 @@ export type AnomalyKind =
   | 'high-watermark-regress'
   /** A group's offset was older than an acknowledged commit, or was never committed. */
   | 'group-offset-regress'
-  /** The same, but the last response was right again. That may be lag, or a loss that a later commit hides. */
+  /**
+   * A group's offset was too old, but the last response was right again. That may be lag, or a loss that a later commit
+   * hides.
+   */
   | 'stale-group-offset'
   /** A group's offset is beyond the end of the log. */
   | 'offset-beyond-log'
@@ -59,7 +62,7 @@ export interface Anomaly {
   /** A description of the anomaly, with its values. */
   text: string
   operations: number[]
-  /** The record is nowhere in the final read. `goneAtMs`: when that was first evident. */
+  /** Present if the record is nowhere in the final read. `goneAtMs` is the time at which the loss was first evident. */
   lost?: {
     acknowledged: boolean
     wasRead: boolean
@@ -70,11 +73,11 @@ export interface Anomaly {
   }
   /** The final read itself shows this duplicate or order. */
   inFinalLog?: boolean
-  /** The final read still has the record whose loss could explain it. */
+  /** The final read still has the record whose loss could otherwise explain the anomaly. */
   isWithoutLoss?: boolean
 }
 
-/** The number of each kind that is kept with a description. All are counted. */
+/** This many anomalies of each kind are kept with a description. All anomalies are counted. */
 export const KEPT = 1_000
 
 export class Anomalies {
@@ -83,12 +86,12 @@ export class Anomalies {
 
   readonly #visit: ((anomaly: Anomaly) => void) | undefined
 
-  /** With `visit`, every anomaly is passed to it, and none is kept. */
+  /** With `visit`, every anomaly is passed to that function, and no anomaly is kept. */
   constructor(visit?: (anomaly: Anomaly) => void) {
     this.#visit = visit
   }
 
-  /** `words` is only called for those that are kept or visited. */
+  /** `words` is called only for an anomaly that is kept or visited. */
   add(kind: AnomalyKind, words: () => Omit<Anomaly, 'kind'>): void {
     const n = (this.counts[kind] ?? 0) + 1
     this.counts[kind] = n

@@ -1,7 +1,7 @@
 import type {Offset} from '../../base/ids.ts'
 import type {Operation} from '../evidence.ts'
 
-/** The operations on one partition. Lists hold indexes into the history, in its order. */
+/** The operations on one partition. The lists hold indexes into the history, in ascending order. */
 export interface PartitionColumns {
   key: string
   sends: number[]
@@ -10,20 +10,26 @@ export interface PartitionColumns {
   lists: number[]
   /** DeleteRecords requests. */
   deletes: number[]
-  /** Records below it may be gone because their deletion was requested, whatever the response was; 0 if none was. */
+  /**
+   * Records below this offset may be gone, because their deletion was requested, whatever the response was. The value
+   * is 0 if no deletion was requested.
+   */
   deletedTo: Offset
   /**
-   * Offset → slot, in the order of offsets. There is a slot for each offset that was seen, or, when they are dense, for
-   * the whole range.
+   * Returns the position of an offset in the arrays below, which is called its slot. If the observed offsets are dense,
+   * every offset in their range has a slot: 100, 101 and 103 get the slots 0, 1 and 3. Otherwise only the observed
+   * offsets have slots, in ascending order.
    */
   slotOf(offset: Offset): number
   offsetOf(slot: number): Offset
   slots: number
-  /** Slot → id (from 0) of the first value that was seen there, -1 when none was. */
+  /**
+   * For each slot, the id of the first value that was seen at that offset, or -1 if no value was seen. Ids begin at 0.
+   */
   valueAt: Int32Array
-  /** Slot → index of the operation that first saw it. */
+  /** For each slot, the index of the operation that first showed the value. */
   shownBy: Int32Array
-  /** Slot → the number of existing offsets below it. */
+  /** For each slot, the number of lower offsets at which a record was seen. */
   rank: Int32Array
 }
 
@@ -34,10 +40,10 @@ export interface PartitionColumns {
 export interface Columns {
   history: readonly Operation[]
   partitions: PartitionColumns[]
-  /** Value → its id. */
+  /** The id of each value. */
   ids: Map<string, number>
   values: string[]
-  /** Value id → index of its send; -1 if no client sent it. */
+  /** For each value's id, the index of the operation that sent the value, or -1 if no client sent it. */
   sentBy: Int32Array
   /** Values that were sent twice, which the client must not do. */
   sentTwice: string[]
@@ -45,7 +51,9 @@ export interface Columns {
   groups: Map<string, number[]>
 }
 
-/** With more slots than this many per seen offset, the offsets are sorted instead. */
+/**
+ * If the range of offsets is more than this many times the number of observed offsets, only observed offsets get slots.
+ */
 const SPARSE = 4
 
 export function toColumns(history: readonly Operation[]): Columns {
@@ -107,7 +115,7 @@ export function isAcknowledged(o: Operation): boolean {
   return o.result === 'ok' && o.acks !== 0
 }
 
-/** Was it sent with acks=all? Only that promise survives the leader. */
+/** Says whether a send was acknowledged with acks=all. Only that promise survives the loss of the leader. */
 export function promised(o: Operation): boolean {
   return o.result === 'ok' && (o.acks ?? -1) === -1
 }

@@ -5,7 +5,10 @@ import {valueWords} from '../words.ts'
 import type {Anomalies} from './anomaly.ts'
 import type {Columns, PartitionColumns} from './columns.ts'
 
-/** Checks DeleteRecords (KIP-107): it removes no more than was requested, and acknowledged deletions are permanent. */
+/**
+ * Checks DeleteRecords (KIP-107): the broker removes no more than was requested, and acknowledged deletions are
+ * permanent.
+ */
 export function deletions(p: PartitionColumns, c: Columns, anomalies: Anomalies): void {
   if (p.deletes.length === 0) return
   const {history} = c
@@ -63,7 +66,7 @@ interface Step {
   by: Operation
 }
 
-/** In order of time; only deletions that go further than all earlier ones. */
+/** Returns the deletions in the order of time, without those that go no further than an earlier deletion. */
 function steps(deletions: readonly Operation[], timeOf: (deletion: Operation) => number | undefined): Step[] {
   const all = deletions.flatMap(by => {
     const atMs = timeOf(by)

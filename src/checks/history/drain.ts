@@ -3,10 +3,11 @@ import type {Operation} from '../evidence.ts'
 import type {Columns, PartitionColumns} from './columns.ts'
 
 /**
- * The final reads. Together they have to cover everything from their first offset to the high watermark without a gap.
+ * The final reads of a partition. Together, the reads must cover every offset from their first one to the high
+ * watermark.
  */
 export interface Drain {
-  /** Slot → id of the value that was read there, -1 when none was. */
+  /** For each slot, the id of the value that the final reads returned at that offset, or -1 if they returned none. */
   valueAt: Int32Array
   complete: boolean
   /** The high watermark that was reached. */
@@ -43,8 +44,8 @@ export function finalDrain(p: PartitionColumns, c: Columns): Drain {
 }
 
 /**
- * Did this complete after the last final read began? That read need not show it: a write may be acknowledged long after
- * the lab stopped waiting for its client.
+ * Says whether an operation completed after the last final read began. The final read need not show such an operation,
+ * because a write may be acknowledged long after the lab has stopped waiting for the client.
  */
 export function isLate(o: Operation, c: Columns, {complete, last}: Drain): boolean {
   return complete && (o.endedAtMs ?? Number.POSITIVE_INFINITY) > c.history[last].invokedAtMs

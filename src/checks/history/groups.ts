@@ -4,9 +4,9 @@ import type {Anomalies} from './anomaly.ts'
 import type {Columns} from './columns.ts'
 
 /**
- * Checks a group's offset in one partition as a register: `commit` writes it, and `committed` reads it. A read must
- * return the last commit that completed before it, or a concurrent one. Once a value was read, only a later commit can
- * replace it.
+ * Checks a group's offset in one partition as a register: `commit` writes the register, and `committed` reads it. A
+ * read must return the last commit that completed before the read began, or a concurrent commit. Once a value has been
+ * read, only a later commit can replace the value.
  */
 export function groupOffsets(c: Columns, ends: ReadonlyMap<string, Offset>, anomalies: Anomalies): void {
   for (const [name, places] of c.groups) {
@@ -52,8 +52,8 @@ export function groupOffsets(c: Columns, ends: ReadonlyMap<string, Offset>, anom
         (ended.get(response) ?? -1) < reported.invokedAtMs
       ) {
         const {number} = reported
-        // When this response is the last commit, one of the two is stale, and nothing is lost. It may be the earlier
-        // one if that commit replaced its value.
+        // If this response equals the last commit, then one of the two responses is stale, and nothing is lost. The
+        // earlier response may be the stale one if the last commit has replaced its value.
         const current = last?.offset === response ? last : undefined
         const wasReplaced = current && commits.some(c => c.offset === earlier && c.invokedAtMs < current.invokedAtMs)
         anomalies.add(current ? 'stale-group-offset' : 'group-offset-regress', () => ({

@@ -5,9 +5,9 @@ import {valueWords} from '../words.ts'
 import type {Anomalies} from './anomaly.ts'
 import {type Columns, eachShown, isAcknowledged, type PartitionColumns} from './columns.ts'
 import {type Drain, isLate} from './drain.ts'
-import {passedIn} from './passed.ts'
+import {coveredByReads} from './read-ranges.ts'
 
-/** Where values were found, by value id, over all partitions. */
+/** Says, by a value's id, which reads of any partition have returned the value. */
 export interface Found {
   byAnyRead(id: number): boolean
   byFinalRead(id: number): boolean
@@ -21,7 +21,7 @@ export interface Found {
 export function lostWrites(p: PartitionColumns, c: Columns, drain: Drain, found: Found, anomalies: Anomalies): number {
   let highest = -1
   let unread = 0
-  let passed: ((offset: Offset) => boolean) | undefined
+  let isCovered: ((offset: Offset) => boolean) | undefined
   const goneAt = goneAtIn(p, c)
   for (const at of p.reads) for (const {offset} of c.history[at].records ?? []) if (offset > highest) highest = offset
   for (const at of p.sends) {
@@ -33,8 +33,8 @@ export function lostWrites(p: PartitionColumns, c: Columns, drain: Drain, found:
     const wasRead = found.byAnyRead(id)
     if (!drain.complete || isLate(o, c, drain)) {
       if (wasRead && drain.complete) continue
-      passed ??= passedIn(p, c)
-      if (wasRead || offset === undefined || !passed(offset)) {
+      isCovered ??= coveredByReads(p, c)
+      if (wasRead || offset === undefined || !isCovered(offset)) {
         unread++
         continue
       }
@@ -115,8 +115,8 @@ export function vanished(p: PartitionColumns, c: Columns, drain: Drain, found: F
 type GoneAt = (seenBy: Operation, offset: Offset | undefined, value: string, drain: Drain) => number
 
 /**
- * When a record was first known to be gone: when its offset held another value, or else at the final read. A fault
- * after that time cannot explain the loss.
+ * Returns a function that gives the time at which a record was first known to be gone: when its offset held another
+ * value, or else at the final read. A fault after that time cannot explain the loss.
  */
 function goneAtIn(p: PartitionColumns, c: Columns): GoneAt {
   const others = new Map<Offset, Array<{value: string; atMs: number}>>()

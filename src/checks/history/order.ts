@@ -6,13 +6,11 @@ import {type Drain, survived} from './drain.ts'
 const OUT_OF_ORDER = 'OUT_OF_ORDER_SEQUENCE_NUMBER'
 
 /**
- * An idempotent producer numbers its batches and waits for each. So a batch that it sends is always a known one or the
- * next one (KIP-98).
+ * Finds batches that the broker has rejected as out of order. An idempotent producer numbers its batches, and waits for
+ * each response. So every batch is either a retry or the next in sequence, and the broker must accept it (KIP-98).
  */
 export function refusedRetries(p: PartitionColumns, c: Columns, drain: Drain, anomalies: Anomalies): void {
-  /**
-   * The last acknowledged send of each process. A broker that rejects the next batch has lost its state for this one.
-   */
+  /** The last acknowledged send of each process. A broker that rejects the next batch has forgotten this send. */
   const acknowledged = new Map<string, number>()
   for (const at of p.sends) {
     const {acks, error, idempotent, number, process, result, value} = c.history[at]
@@ -38,7 +36,8 @@ export function sendOrder(p: PartitionColumns, c: Columns, drain: Drain, anomali
     if (!isAcknowledged(o) || o.offset === undefined || !(promised(o) || survived(o, p, c, drain))) continue
     const place = last.get(o.process)
     const before = place === undefined ? undefined : c.history[place]
-    // The sends of a transaction end together, but each waits for the response to the one before.
+    // The sends of a transaction are recorded as ending together, but each send waits for the response to the previous
+    // send.
     const follows =
       (before?.endedAtMs ?? 0) <= o.invokedAtMs || (o.transaction && o.transaction === before?.transaction)
     if (before?.offset !== undefined && o.offset <= before.offset && follows)
@@ -56,8 +55,8 @@ export function sendOrder(p: PartitionColumns, c: Columns, drain: Drain, anomali
 }
 
 /**
- * One process reads a partition from front to back: each record is the next one that exists. Between polls, a member of
- * a group may jump, because partitions move between members; within a poll it may not.
+ * Checks that a process reads a partition in order, so that each record is the next one that exists. A member of a
+ * group may jump between two polls, because partitions move between members. Within a poll, no reader may jump.
  */
 export function pollOrder(p: PartitionColumns, c: Columns, anomalies: Anomalies): void {
   const last = new Map<string, {rank: number; slot: number; at: number}>()

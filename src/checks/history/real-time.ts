@@ -12,7 +12,7 @@ import {type Drain, survived} from './drain.ts'
 export interface Lag {
   /** The number of reads that missed an acknowledged record. */
   answers: number
-  /** The most records that one of them missed. */
+  /** The most records that a single read missed. */
   records: number
   /** The longest time for which a missed record had been acknowledged. This is a lower bound on the lag. */
   ms: number
@@ -69,7 +69,8 @@ export function realTime(p: PartitionColumns, c: Columns, drain: Drain, anomalie
   }
   const asked = [...p.reads, ...p.lists]
   const highWatermarkOf = (o: Operation): Offset | undefined => (o.result === 'ok' ? o.highWatermark : undefined)
-  // A contradiction with a read that was sent to any node may be permitted, so it must not hide one that is not.
+  // A read that was sent to a chosen node may be permitted to be stale. Such reads are compared separately, so that a
+  // permitted anomaly cannot hide a violation.
   const reported = [
     heightsOf(asked, c, o => (o.node === undefined ? highWatermarkOf(o) : undefined)),
     heightsOf(asked, c, o => (o.node === undefined ? undefined : highWatermarkOf(o))),

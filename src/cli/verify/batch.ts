@@ -1,4 +1,4 @@
-// The runs of one `verify` command: repeats them, divides them among shards and jobs, and sums them up.
+// Repeats the runs of one `verify` command, divides the runs among shards and jobs, and sums up their results.
 import {join} from 'node:path'
 import type {WorkItem} from '../../base/contracts/work.ts'
 import {UsageError} from '../../base/errors.ts'
@@ -81,8 +81,9 @@ function tasksOf(options: BatchOptions): Task[] {
 }
 
 /**
- * The only run may divide its own work among the jobs, and the crash search also among the shards. With `--jobs 1`,
- * the crash search in a lab has one worker in any case, because its commands may not be safe to run in parallel.
+ * If there is only one run, it may divide its own work among the jobs, and a crash search may also divide its work
+ * among the shards. With `--jobs 1`, a lab's crash search has one worker in any case, because the lab's commands may
+ * not be safe to run in parallel.
  */
 function runsOf({applicable, flags, repeats, shard}: BatchOptions): BatchRun[] {
   const only = repeats === 1 && applicable.length === 1 ? applicable[0] : undefined
@@ -137,7 +138,7 @@ function summarise(
   const runs = tasks.flatMap(({id}) => finished.get(id) ?? [])
   const notStarted = tasks.filter(task => isOwn(task, shard) && !finished.has(task.id)).map(({id}) => id)
   const engines = planned.length > suiteCount ? engineTables(runs) : []
-  // Each run has its own folder, so the table that compares engines gets another.
+  // Each run has its own folder, so the table that compares engines gets a further folder.
   const dir = outDir ?? (engines.length > 0 ? makeRunDir('side-by-side', {atWallMs: Date.now()}) : undefined)
   const summary = summaryOf(dir ?? '.', runs, workOf(tasks, finished, shard), {
     isShard: shard !== undefined,

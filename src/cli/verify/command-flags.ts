@@ -22,7 +22,10 @@ const CLUSTER_FLAGS: ReadonlyArray<keyof VerifyFlags> = [
   'rate',
 ]
 
-/** The flag that a message names. `--setup` is the least telling. */
+/**
+ * Returns the flag that an error message names. `--adapter`, `--run` and `--check` are preferred to `--setup`, because
+ * they say more clearly what the user wants to test.
+ */
 function givenPart(flags: VerifyFlags): (typeof COMMAND_PARTS)[number] | undefined {
   const given = COMMAND_PARTS.filter(part => flags[part] !== undefined)
   return given.includes('adapter') ? 'adapter' : (given.find(part => part !== 'setup') ?? given.at(0))

@@ -25,7 +25,7 @@ function group<T extends Record<string, object>>(helpGroup: string, flags: T): T
   return withProperties({helpGroup}, flags)
 }
 
-/** Flags that only these suites use. The help lists them under the first. */
+/** Marks flags that only these suites use. The help lists the flags under the first suite. */
 function onlyFor<T extends Record<string, object>>(suite: string | readonly string[], flags: T): T {
   const suites = [suite].flat()
   return withProperties({suites, helpGroup: `Only for verify ${suites[0]}`}, flags)
@@ -140,7 +140,7 @@ export const runFlags = {
   ...group('Output', exitFlags),
 } satisfies Record<KebabCase<keyof RunOptions>, unknown>
 
-/** They are no part of a run's request, because a rerun begins anew. */
+/** These flags are not stored in a run's request, because a rerun begins a new search. */
 const continueFlags = group(`Only for verify ${CRASH_POINTS}`, {
   continue: Flags.string({
     helpValue: 'RUN',
@@ -209,7 +209,7 @@ export function runOptionsOf(flags: Omit<VerifyFlags, 'config'> & Pick<RunOption
   return Object.fromEntries(given.map(name => [name.replace(/-(.)/g, (_, c: string) => c.toUpperCase()), flags[name]]))
 }
 
-/** Undefined: every suite takes it. */
+/** Returns the suites that take this flag, or undefined if every suite takes it. */
 function suitesOf(flag: string): readonly string[] | undefined {
   return (verifyFlags as Record<string, object> as Record<string, {suites?: string[]}>)[flag]?.suites
 }

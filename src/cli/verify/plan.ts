@@ -1,4 +1,4 @@
-// Turns the command line of `verify` into a list of runs, and that of `crash` into one.
+// Turns the command line of `verify` into a list of runs, and the command line of `crash` into a single run.
 import {resolve} from 'node:path'
 import type {EngineOptions} from '../../base/contracts/engine.ts'
 import {ChronikError, EXIT, UsageError} from '../../base/errors.ts'
@@ -67,7 +67,7 @@ function clusterFlagOf(flags: VerifyFlags): string | undefined {
   return name && `--${name}`
 }
 
-/** What did not pass when it was last run. The flags that are given now replace the stored ones. */
+/** Returns the suites that did not pass in their last run. The flags that are given now replace the stored flags. */
 export async function rerunCalls(words: readonly string[], flags: VerifyFlags): Promise<SuiteCall[]> {
   if (words.length > 0 || flags.phase !== undefined)
     throw new UsageError('rerun-failed selects the suites that did not pass; do not specify any')
@@ -84,7 +84,8 @@ export async function rerunCalls(words: readonly string[], flags: VerifyFlags): 
     // The location and settings of one engine mean nothing to another.
     const {binary, 'kafka-home': kafkaHome, config, set, ...anyEngine} = call.flags
     const stored: VerifyFlags = flags.engine === undefined ? call.flags : anyEngine
-    // A value that some runs have stored is for those runs alone: it may be a secret of their engine.
+    // A setting that only some runs have stored is given to those runs alone, because its value may be a secret of
+    // their engine.
     const given = flags.set?.filter(pair => isIn(call, pair) || !failed.some(other => isIn(other, pair)))
     return {suite: call.suite, flags: {...stored, ...flags, set: mergeSettings(stored.set, given)}}
   })

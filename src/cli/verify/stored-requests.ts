@@ -25,12 +25,12 @@ export async function storedCall({request}: Report): Promise<SuiteCall | undefin
   try {
     return {suite, flags: (await Parser.parse(optionArguments(options), {flags: runFlags})).flags}
   } catch {
-    // It has other flags: -c, or those of verify app.
+    // The run had flags that a rerun does not take, such as -c or the flags of `verify app`.
     return undefined
   }
 }
 
-/** The newest stored run of each suite and engine, where that did not pass. */
+/** Returns the suites whose newest stored run, on each engine, did not pass. */
 export async function failedCalls(root?: string): Promise<SuiteCall[]> {
   const seen = new Set<string>()
   const failed: SuiteCall[] = []
@@ -46,7 +46,10 @@ export async function failedCalls(root?: string): Promise<SuiteCall[]> {
   return failed
 }
 
-/** The stored `--set` pairs, with those given now in their place. Throws if a redacted value was not given again. */
+/**
+ * Merges the stored `--set` pairs with the pairs that are given now, which take precedence. Throws if a redacted value
+ * was not given again.
+ */
 export function mergeSettings(stored: readonly string[] = [], given: readonly string[] = []): string[] | undefined {
   const nameOf = (pair: string): string => pair.split('=', 1)[0]
   const pairs = [...stored.filter(pair => !given.map(nameOf).includes(nameOf(pair))), ...given]

@@ -22,12 +22,18 @@ import {RAFT, scratchSize} from '../../run/suites.ts'
 import type {VerifyFlags} from './flags.ts'
 import type {PlannedRun} from './plan.ts'
 
-/** A step may exceed the time by this share of it, and its suite is then stopped. The search ends by itself. */
+/**
+ * A step may exceed the time limit by this share of the limit. After that, its suite is stopped. The crash search ends
+ * by itself.
+ */
 const OVERTIME_SHARE = 0.2
 /** A brief form is required, so it may plan to use this share of overtime. */
 const BRIEF_OVERTIME_SHARE = 0.1
 
-/** An optional run may be cut short. Its warnings count in the summary, so that they start no repeats. */
+/**
+ * An optional run may be cut short. Its warnings count only in the summary, so that a warning does not cause the run to
+ * be repeated.
+ */
 const OPTIONAL = {allowPartial: true, strict: undefined}
 
 export interface TimedCommand {
@@ -143,7 +149,7 @@ class TimedVerification {
     return runs
   }
 
-  /** The failures of a rapid run get the command of its repeats, and their result. */
+  /** Adds to each failure of a rapid run the command that repeats the run, and the result of the repetitions. */
   #addRegression({failures = []}: SummaryReport): void {
     const regression = this.#rapid?.runs.regression
     if (!regression) return
@@ -165,7 +171,7 @@ class TimedVerification {
     return !needsPowerLoss || this.#whyNoPowerLoss === undefined
   }
 
-  /** More time does not close an item that is open for another reason. */
+  /** Waits until the search has no item left that more time could close. */
   async #searched(): Promise<void> {
     while (this.#openInSearch?.some(item => item.reason === 'out of time' || item.isEssential) ?? true)
       await once(this.#events, 'search')

@@ -13,12 +13,15 @@ const ADVICE =
 export interface Diagnosis {
   label: string
   files: CheckedFile[]
-  /** Absent if the reader makes none, as for a part of a directory. */
+  /**
+   * Whether the node will start. Absent if the reader cannot predict that, for example for a part of a node's
+   * directory.
+   */
   prediction?: Prediction
   steps: NextStep[]
 }
 
-/** By the label of the node. */
+/** Returns a diagnosis for each node, keyed by the node's label. */
 export function diagnose(all: readonly CheckedFile[]): Map<string, Diagnosis> {
   const nodes = new Map<string, Diagnosis>()
   for (const [label, files] of groupedBy(all, file => file.label)) {

@@ -37,13 +37,18 @@ export async function diff(inspector: Inspector, inspection: Inspection): Promis
   return exit === EXIT.ok && absent.length > 0 ? EXIT.unknown : exit
 }
 
-/** The files do not show whether another node should have these logs, so they do not change the exit code. */
+/**
+ * Names the logs that only one node has. The files do not show whether another node should have such a log, so these
+ * logs do not change the exit code.
+ */
 function singleText(logs: readonly string[]): string {
   const more = logs.length > NAMED_MAX ? ` and ${formatCount(logs.length - NAMED_MAX)} more` : ''
   return `Not compared, because only one of these nodes has a replica: ${logs.slice(0, NAMED_MAX).join(', ')}${more}.`
 }
 
-/** It has the fields of a comparison, with some other replica on the left. */
+/**
+ * The JSON row of a node without files. The row has the fields of a comparison, with another replica as its left side.
+ */
 function absentJson({node, path, why}: Absent, other: Comparison | undefined): object {
   const right = {
     node,
@@ -60,12 +65,12 @@ export function pairsOf<T>(replicas: readonly T[]): Array<[T, T]> {
   return replicas.flatMap((a, i) => replicas.slice(i + 1).map((b): [T, T] => [a, b]))
 }
 
-/** A node that was down while a topic was deleted and recreated still has the old one. */
+/** A node that was down while a topic was deleted and recreated still has the old topic. */
 export function differentTopics(a: string | undefined, b: string | undefined): string | undefined {
   return a && b && a !== b ? `different topics, with IDs ${a} and ${b}` : undefined
 }
 
-/** The replicas of each log that has at least two, and the names of the other logs. */
+/** Returns the replicas of each log that has at least two replicas, and the names of the other logs. */
 export function replicasByLog<T>(
   replicas: readonly T[],
   logOf: (replica: T) => string,

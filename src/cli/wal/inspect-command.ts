@@ -55,7 +55,7 @@ export abstract class InspectCommand extends BaseCommand {
     return [(engine && (await inspectorOfEngine(engine, targets))) ?? (await detect(targets, engine)), inspection]
   }
 
-  /** The nodes and paths that were typed, or the nodes that a selector stands for. None stands for all nodes. */
+  /** The nodes and paths that were typed, or the nodes that a selector stands for. An empty list means all nodes. */
   async #argumentsOf(flags: NodeChoice): Promise<string[]> {
     const who = selectorOf([], flags, this.id ?? '')
     if (!who || !('role' in who)) return this.words
@@ -83,7 +83,8 @@ export async function nodesOf(
   const targets = withLog.flatMap(target => {
     const folder = target.node === undefined ? nodesIn(target, isNode) : undefined
     absent.push(...(folder?.absent ?? []))
-    // Kafka's reader finds its log directories itself, and also partitions that were copied without them.
+    // Kafka's reader finds the log directories itself. It also finds partitions that were copied without their log
+    // directory.
     const isKafka = !engine && folder?.nodes.every(({path}) => isKafkaNode(linkedFiles, path))
     return folder && !isKafka ? folder.nodes : target
   })

@@ -16,7 +16,7 @@ export interface Inspector {
   /** One source per log that has at least two replicas, and the names of the other logs. */
   replicaSets(inspection: Inspection): Promise<{sets: Array<Source<Comparison[]>>; single: string[]}>
   storedStates(inspection: Inspection): Array<Source<StoredState>>
-  /** `hardstate --history`. Without it, the current state is shown. */
+  /** Implements `hardstate --history`. If an inspector lacks this method, the current state is shown. */
   stateHistory?(inspection: Inspection): Iterable<StateRecord>
   /** The records of each format have their own fields, so this method lays out its own rows. */
   dump(inspection: Inspection, options: DumpOptions, output: DumpOutput): Promise<ExitCode>
@@ -26,7 +26,7 @@ export interface Inspector {
 export interface Inspection {
   /** Nodes and paths. Empty: every node of the cluster. */
   targets: readonly string[]
-  /** Nodes that were meant too, but have nothing to read. */
+  /** Nodes that the arguments include, but that have no files to read. */
   absent?: readonly Absent[]
   cluster: string
   dir: string
@@ -62,7 +62,7 @@ export interface DumpOptions {
 
 export interface LiveState {
   term: Term
-  /** Each is absent if the node does not report it. */
+  /** The vote and the commit index are absent if the node does not report them. */
   vote?: NodeId
   commit?: Index
 }
@@ -70,7 +70,7 @@ export interface LiveState {
 /** A result that is read again if a concurrent write may explain it (`readSettled`). */
 export interface Source<Result> {
   read(): Result | Promise<Result>
-  /** Changes when the files do. Undefined if changes cannot be observed. */
+  /** Returns a value that changes whenever the files change, or undefined if changes cannot be observed. */
   version(): string | undefined
 }
 
@@ -105,22 +105,25 @@ export interface CheckedFile {
   range?: {first?: number; last?: number}
   verdict: Verdict
   findings: FileFinding[]
-  /** With NOT CHECKED: it may hold something that clients wrote. */
+  /** With the verdict NOT CHECKED: the file may hold data that clients have written. */
   holdsData?: boolean
-  /** `wal verify --all` only counts the file if it is OK. */
+  /** If the file is OK, `wal verify --all` counts the file, but does not list it. */
   isAuxiliary?: boolean
-  /** What this file means for its node. Of the files with one label, the lowest rank counts. */
+  /**
+   * What this file means for the next start of its node. Among the files of one node, the prediction with the lowest
+   * rank counts.
+   */
   nextStart?: Prediction & {rank: number}
-  /** Why there is no `nextStart`. Default: the files are only a part of a node's. */
+  /** Why there is no `nextStart`. The default reason is that only a part of the node's directory was given. */
   whyUndecided?: string
-  /** Those of all files with one label are printed at the end, each once. */
+  /** The remedies for this file. The remedies for all files of one node are printed at the end, each once. */
   nextSteps?: readonly NextStep[]
   /** The row of `--json`. `file` is an absolute path. */
   json: {file?: string} & Record<string, unknown>
 }
 
 export interface Prediction {
-  /** Null: the files do not determine it. */
+  /** Null if the files do not determine whether the node will start. */
   willStart: boolean | null
   /** A sentence for the summary of the node. */
   text: string
@@ -132,7 +135,7 @@ export interface FileFinding {
   at?: number
   bytes?: number
   torn?: boolean
-  /** Further lines, such as what the broker will do about it. */
+  /** Further lines, such as what the broker will do about the damage. */
   notes?: string[]
 }
 
@@ -140,21 +143,21 @@ export interface FileFinding {
 export interface Comparison {
   log: string
   unit: 'entries' | 'records'
-  /** What numbers the records. Default: their offset. */
+  /** The name of the records' numbers. By default, records are numbered by offset. */
   numbering?: 'sequence'
   sides: Side[]
   verdict: DiffVerdict
-  /** The range in which their contents are equal. */
+  /** The range in which the contents of the replicas are equal. */
   same?: {from: number; to: number}
   /** In place of `same`, if contents are missing: the range in which nothing else differs. */
   sameWithoutContents?: {from: number; to: number}
-  /** Not every index or offset of that range is on both. */
+  /** Some indexes or offsets of that range are on only one of the two replicas. */
   hasGaps?: boolean
   /** The first index or offset that differs. */
   at?: number
   /** Why the comparison is incomplete, apart from damage. */
   caveat?: string
-  /** False if another comparison covers these replicas when this one has no common range. */
+  /** False if the two replicas need no common range, because another comparison covers them. */
   needsOverlap?: boolean
   /** The fields of `--json` that only this format has. */
   json: object

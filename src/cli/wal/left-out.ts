@@ -1,4 +1,4 @@
-// The files of a node that its reader has not reported, which `wal verify` names too.
+// The files of a node that the node's reader has not reported. `wal verify` lists these files too.
 import {existsSync} from 'node:fs'
 import {dirname, relative, resolve} from 'node:path'
 import type {NodeId} from '../../base/ids.ts'
@@ -16,7 +16,7 @@ interface Owner {
   node?: NodeId
 }
 
-/** The broker may need any of them, so they leave its start undecided. */
+/** The broker may need any unreadable file, so such a file leaves it undecided whether the node will start. */
 export function unreadableFiles(
   owner: Owner,
   unreadable: FileTree['unreadable'],
@@ -42,7 +42,7 @@ export function unfinishedRemedies(checked: readonly CheckedFile[]): CheckedFile
   )
 }
 
-/** The row of a node that has no files to check. It may have lost all of them. */
+/** The row of a node that has no files to check. The node may have lost all its files. */
 export function absentDirectory({name, path, why}: Absent): CheckedFile {
   const verdict = why === 'cannot be read' ? 'UNREADABLE' : 'UNKNOWN'
   const file = unopenedFile({label: name, root: path}, path, verdict, `the directory ${why}`)
@@ -56,7 +56,9 @@ function unopenedFile({label, root, node}: Owner, path: string, verdict: Verdict
   return {label, root, name: relative(root, path) || '.', content: [], verdict, findings, json}
 }
 
-/** The files with content that neither are among the checked ones, nor lie in a directory that is, and still exist. */
+/**
+ * Returns the files that have content, still exist, and were not checked, either by themselves or with their directory.
+ */
 export function unknownFiles(
   {label, root, node}: Owner,
   files: FileTree['files'],

@@ -15,11 +15,14 @@ const DIRECTORIES_MAX = 500
 
 export interface NodeFolder {
   nodes: Target[]
-  /** Subdirectories without a log that are empty, or named like those with one, and whatever cannot be read. */
+  /**
+   * Subdirectories that may be nodes which have lost their files: those that are empty, that cannot be read, or that
+   * are named like the nodes, such as `node3` beside `node1` and `node2`.
+   */
   absent: Absent[]
 }
 
-/** Undefined if the target is one node or a part of one, or has none. */
+/** Returns undefined if the folder is a single node, is a part of a node, or contains no node. */
 export function nodesIn(folder: Target, isNode: (path: string) => boolean): NodeFolder | undefined {
   const children = childrenOf(folder)
   if (isNode(folder.path)) {
@@ -50,7 +53,7 @@ export function nodesIn(folder: Target, isNode: (path: string) => boolean): Node
   return {nodes, absent: [...readable.map(withoutLog), ...unreadable]}
 }
 
-/** What cannot be read may be another node, or the rest of one that was found only in part. */
+/** A directory that cannot be read may be another node, or the rest of a node that was found only in part. */
 function unreadableBeside(nodes: readonly Target[], folder: Target): Absent[] {
   return fileTreeOf(folder.path)
     .unreadable.filter(({path}) => !nodes.some(node => isWithin(path, node.path)))
@@ -61,7 +64,7 @@ export function withoutLog(target: Target): Absent {
   return {...target, why: isEmpty(target.path) ? 'is empty' : 'has no log'}
 }
 
-/** It is a directory, and has no file at any depth. */
+/** Says whether the path is a directory without a file at any depth. */
 export function isEmpty(path: string): boolean {
   try {
     const entries = readdirSync(path, {withFileTypes: true}).filter(({name}) => name !== 'lost+found')

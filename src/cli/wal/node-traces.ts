@@ -17,7 +17,7 @@ export function isTraced(spec: ClusterSpec): boolean {
   return spec.disk === 'lossy' && !contractOf(spec).bundled
 }
 
-/** The traces of the nodes that the arguments name, or of all nodes. They need not be running. */
+/** The traces of the nodes that the arguments name, or of all nodes. The nodes need not be running. */
 export function nodeTraces(
   {dir, spec}: {dir: string; spec: ClusterSpec},
   words: readonly string[],

@@ -53,7 +53,7 @@ export function selectsIndex({index}: Selection, first: number | undefined, last
   return first !== undefined && last !== undefined && first <= index.to && last >= index.from
 }
 
-/** Whether `--at` names a byte of this record. A problem without bytes counts as having one. */
+/** Whether `--at` names a byte of this record. A problem with a length of 0 counts as one byte long. */
 export function containsByte(record: {at: number; bytes: number}, byte: number): boolean {
   return record.at <= byte && byte < record.at + Math.max(1, record.bytes)
 }

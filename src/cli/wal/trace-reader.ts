@@ -8,7 +8,7 @@ import type {NodeTrace} from './node-traces.ts'
 
 export interface TraceRow {
   node: NodeId
-  /** Its position among the records that are still kept, from 1. */
+  /** The row's position among the records that the trace still has, starting at 1. */
   number: number
   wallMs: number
   operation: FileOperation
@@ -22,7 +22,7 @@ export interface SyncStatus {
    * failed fsync has marked as clean. `power-loss`: it was still unsynced when the power was cut.
    */
   state: 'synced' | 'unsynced' | 'committed' | 'dropped' | 'power-loss'
-  /** The operation that decided it. That of a synchronous write is the write itself. */
+  /** The operation that has decided the state, such as an fsync. For a synchronous write, that is the write itself. */
   by?: TraceRow
 }
 
@@ -40,7 +40,10 @@ export class TraceReader {
   #rows = 0
   #end = Infinity
   #lastMs = -Infinity
-  /** The wall time at which the monotonic clock was 0. Each start records it, in case of a reboot. */
+  /**
+   * The wall time at which the monotonic clock was 0. Each start of the node records this time, because a reboot
+   * changes it.
+   */
   #epochMs = Date.now() - monotonicMs()
 
   constructor(source: NodeTrace) {

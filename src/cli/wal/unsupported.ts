@@ -14,7 +14,7 @@ const SUPPORTED =
 /** The error for a path that has no file in a supported format. It makes no statement about the health of the files. */
 export function unsupported({name, path}: Target): ChronikError {
   const isDirectory = linkedFiles.stat(path)?.kind === 'directory'
-  // What cannot be read may be all that shows the format.
+  // An unreadable file may be the only file that shows the format, so the message names such a file.
   const [hidden] = isDirectory ? fileTreeOf(path).unreadable : []
   const note = hidden ? ` ${hidden.path} cannot be read: ${hidden.why}.` : ''
   if (isDirectory && linkedFiles.list(path).length === 0) return new UsageError(`${sanitise(name)} is empty.`)

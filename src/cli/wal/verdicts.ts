@@ -17,7 +17,10 @@ export function bySeverity(a: Verdict, b: Verdict): number {
   return VERDICTS.indexOf(a) - VERDICTS.indexOf(b)
 }
 
-/** A torn write or a warning does not exit 0 if it stands for acknowledged data. */
+/**
+ * Raises the verdict of a torn write or a warning if acknowledged data is affected, so that the command does not exit
+ * 0.
+ */
 export function withLoss(verdict: Verdict, loss: DiskProblem['loss']): Verdict {
   if (loss === undefined) return verdict
   const least = loss === 'known' ? 'CORRUPT' : 'UNKNOWN'

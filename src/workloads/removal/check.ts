@@ -53,7 +53,7 @@ export function checkRemoval(
   return {anomalies, seen, unknown, insufficient: appends === 0 ? 'no record was acknowledged' : undefined}
 }
 
-/** Has a reader stopped while a replica that had caught up showed an anomaly that was not confirmed yet? */
+/** Says whether a reader has stopped while it was seeing an unconfirmed anomaly on a replica that had caught up. */
 function endsInDoubt(reads: readonly Read[], checker: TopicChecker): boolean {
   const lastOfEachReader = new Map(reads.map(read => [sourceOf(read), read]))
   return [...lastOfEachReader.values()].some(
@@ -71,7 +71,10 @@ function overdueReads(calls: readonly RemovalCall[], checker: TopicChecker, faul
   })
 }
 
-/** A topic that has lost a change applies its earlier limits again. */
+/**
+ * Finds the change of limits whose loss would explain an anomaly. A topic that has lost a change applies its earlier
+ * limits.
+ */
 function lostChange(
   {kind, calls}: Pick<RemovalAnomaly, 'kind' | 'calls'>,
   changes: readonly RemovalCall[],

@@ -10,9 +10,12 @@ export interface RetentionLimits {
 }
 
 export interface Retention {
-  /** Those that the broker applies. */
+  /** The limits that the broker really applies, which may be fewer than were requested. */
   limits: RetentionLimits
-  /** Every replica enforces the limits on size and count with each append. Otherwise each one does so at some time. */
+  /**
+   * True if every replica enforces the limits on size and count with each append. Otherwise a replica enforces the
+   * limits at some later time.
+   */
   isExact: boolean
 }
 
@@ -31,13 +34,13 @@ export interface KeyedRecord {
 export interface TopicContents {
   /** In order, and without padding. A tombstone has an empty value. */
   records: Array<{offset: number; value: string}>
-  /** The offset after the last record that was committed, even if that was removed. Determine it before `records`. */
+  /** The offset after the last committed record, even if that record was removed. Determine `end` before `records`. */
   end: number
 }
 
 /** A log from which records can be removed. Each method makes one attempt. */
 export interface RemovalClient extends WorkloadClient {
-  /** Creates a topic with one partition, and those of the limits that the broker has. Succeeds if it exists. */
+  /** Creates a topic with one partition, and with the limits that the broker supports. Succeeds if the topic exists. */
   create: Method<{topic: string; replicas: number; limits: RetentionLimits}, Retention>
   /** Replaces the limits, as in `create`. `isCompressed`: whether to compress what is stored from now on. */
   configure?: Method<{topic: string; limits: RetentionLimits; isCompressed: boolean}, Pick<Retention, 'limits'>>
@@ -60,8 +63,8 @@ export interface RemovalClient extends WorkloadClient {
   purgeKey?: Method<{topic: string; key: string; before?: number}>
   /** Removes all but the newest `count` records of the topic, or of one key. */
   keepLast?: Method<{topic: string; key?: string; count: number}>
-  /** `erase`: also overwrite it on disk, if the broker can. */
+  /** Deletes one record. With `erase`, the record is also overwritten on disk, if the broker can do that. */
   deleteRecord?: Method<{topic: string; offset: number; erase: boolean}>
-  /** Appends a record that replaces all earlier ones of its key, or of the topic. */
+  /** Appends a record that replaces all earlier records of its key, or of the topic. */
   rollup?: Method<KeyedRecord & {scope: 'key' | 'topic'}, {offset: number}>
 }

@@ -1,4 +1,4 @@
-// Which records a topic must have, may have and must not have. Only one process writes to it.
+// Which records a topic must have, may have and must not have. Only one process writes to the topic.
 import type {CallOf} from '../calls/definition.ts'
 import type {RemovalClient, Retention} from './client.ts'
 import {PossibleLimits} from './limits.ts'
@@ -6,30 +6,38 @@ import {PossibleLimits} from './limits.ts'
 export type RemovalCall = CallOf<RemovalClient>
 export type Append = CallOf<RemovalClient, 'append' | 'rollup'>
 
-/** An upper bound on what a broker adds to the size of a record, unless its engine declares another. */
+/** An upper bound on the bytes that a broker adds to each record, unless the engine declares another bound. */
 const OVERHEAD_BYTES = 256
 /** Allows for the resolution of a broker's clock. */
 const AGE_TOLERANCE_MS = 250
 
 export interface ExpectedRecord {
   offset: number
-  /** Absent: no append was acknowledged at this offset, so it may hold one whose outcome is unknown. */
+  /**
+   * Absent if no append was acknowledged at this offset. The offset may then hold an append whose outcome is unknown.
+   */
   append?: Append
-  /** A limit may have removed it, or its offset may be unused. */
+  /** A limit may have removed the record, or the offset may be unused. */
   mayBeRemoved?: boolean
-  /** That may have been the limit per key, which leaves earlier records of other keys. */
+  /**
+   * The limit per key may have removed the record. Unlike the other limits, that limit leaves earlier records of other
+   * keys.
+   */
   mayBeOverwritten?: boolean
   /** A call may have deleted this one record. */
   mayBeDeleted?: boolean
-  /** It may be absent if all earlier records are. */
+  /** The record may be absent if all earlier records are absent too. */
   mayBePurged?: boolean
-  /** It may be absent if all earlier records of its key are. */
+  /** The record may be absent if all earlier records of its key are absent too. */
   mayBePurgedByKey?: boolean
-  /** The last call that may have purged or deleted it. */
+  /** The last call that may have purged or deleted the record. */
   mayBeRemovedBy?: RemovalCall
-  /** The call that removed it, or the one that showed that it was removed. */
+  /** The call that has removed the record, or the read that has shown the record to be gone. */
   removedBy?: RemovalCall
-  /** The next acknowledged offset after that. A replica that has reached it has applied the removal. */
+  /**
+   * The first offset that was acknowledged after the removal. A replica that has reached this offset has applied the
+   * removal.
+   */
   removedAt?: number
 }
 
@@ -41,7 +49,7 @@ interface Purge {
 }
 
 export class ExpectedLog {
-  /** As it was created. */
+  /** The retention with which the topic was created. */
   retention: Retention | undefined
   limits = new PossibleLimits({}, 1)
   /** The offset after the last record that is known to be committed. */
@@ -51,9 +59,9 @@ export class ExpectedLog {
   readonly #byOffset = new Map<number, ExpectedRecord>()
   /** Appends with an unknown outcome. They may take effect at any time. */
   readonly #open = {count: 0, bytesMax: 0, keys: new Set<string>()}
-  /** Likewise, purges that are not limited to an offset. */
+  /** Purges with an unknown outcome that are not limited to an offset. They may take effect at any time too. */
   readonly #openPurges: Purge[] = []
-  /** Since the last acknowledged append. */
+  /** The records that were removed since the last acknowledged append. */
   #recentlyRemoved: ExpectedRecord[] = []
   #recentKeepLast: Purge | undefined
   readonly #overheadBytes: number
@@ -102,7 +110,7 @@ export class ExpectedLog {
     const last = Math.min(end, this.end + this.#open.count) - 1
     for (let offset = this.end; offset <= last; offset++) this.#add({offset, mayBeRemoved: true})
     this.end = end
-    // These records may have been among those that it kept.
+    // The latest `keepLast` may have kept these unacknowledged records, and removed older records in their place.
     if (this.#recentKeepLast) this.#mayPurge(this.#recentKeepLast, this.retained)
     this.#applyLimits()
   }
@@ -149,7 +157,10 @@ export class ExpectedLog {
     for (const offset of this.#byOffset.keys()) if (offset >= end) this.#byOffset.delete(offset)
   }
 
-  /** `start`: how far the broker says it has purged. For a whole log, that is a high watermark, which may lag. */
+  /**
+   * `start` is the offset up to which the broker says it has purged. For a whole log, that is a high watermark, which
+   * may lag.
+   */
   #purge(purge: Purge, start?: number): void {
     const {call, key, before} = purge
     this.#mayPurge(purge, this.retained)
@@ -191,7 +202,7 @@ export class ExpectedLog {
     return append ? append.request.key === key : this.#open.keys.has(key)
   }
 
-  /** A limit may remove a record if it and the later ones exceed it. */
+  /** A limit may remove a record if that record and all later records together exceed the limit. */
   #applyLimits(): void {
     const {maxBytes, maxRecords, maxPerKey} = this.limits.lowest
     if (Math.min(maxBytes, maxRecords, maxPerKey) === Infinity) return
@@ -209,8 +220,9 @@ export class ExpectedLog {
   }
 
   /**
-   * The records that the limits have removed from every replica, even if each has applied the changes at another
-   * offset. A later record counts only if a replica that has kept the earlier one must have it too.
+   * Returns the records that the limits have removed from every replica, even if each replica has applied a change of
+   * the limits at another offset. A later record counts towards a limit only if a replica that has kept the earlier
+   * record must have the later record too.
    */
   #beyondLimits(): ExpectedRecord[] {
     const {highest, appliedBefore} = this.limits

@@ -15,7 +15,7 @@ const REQUEST_MS = 1_500
 const CREATE_MS = 5_000
 /** Only closed segments are deleted or cleaned, and Apache Kafka rejects a segment size below 1 MiB. */
 const SEGMENT_MS = 1_000
-/** In DeleteRecords. */
+/** In a DeleteRecords request, this offset means the high watermark. */
 const HIGH_WATERMARK = -1
 
 export const KAFKA_APIS: KafkaApis = {
@@ -65,7 +65,7 @@ export class KafkaRemovalClient extends KafkaWorkloadClient implements RemovalCl
     return {limits}
   }
 
-  /** A broker describes a topic from its own metadata, from which it also configures its log. */
+  /** A broker describes a topic from its own metadata, and configures the topic's log from the same metadata. */
   readLimits: RemovalClient['readLimits'] = async ({topic}) => {
     const broker = this.cluster.any()
     const request = {topics: [{name: topic}], allowAutoTopicCreation: false}
@@ -115,8 +115,8 @@ function supported({maxBytes, maxAgeMs, maxPerKey}: RetentionLimits): RetentionL
 }
 
 /**
- * `null` stands for the default. Tombstones keep their default lifetime: a replica that is down for longer than that
- * never applies them.
+ * `null` stands for the default. Tombstones keep their default lifetime, because a replica that is down for longer than
+ * that lifetime never applies the tombstones.
  */
 function configsOf({maxBytes, maxAgeMs, maxPerKey}: RetentionLimits): Array<{name: string; value: string | null}> {
   const configs = {

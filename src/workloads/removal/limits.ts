@@ -1,15 +1,15 @@
-// The limits that the replicas of a topic may apply. A change need not reach them at the same offset.
+// The limits that the replicas of a topic may apply. A change of the limits can reach each replica at another offset.
 import type {CallOf} from '../calls/definition.ts'
 import type {RemovalClient, RetentionLimits} from './client.ts'
 
-/** A node may report new limits just before it applies them, so it is asked again after further appends. */
+/** A node may report new limits just before it applies them, so the node is asked again after further appends. */
 const CONFIRMATIONS = 2
 const NAMES = ['maxBytes', 'maxRecords', 'maxAgeMs', 'maxPerKey'] as const
 
 export class PossibleLimits {
-  /** A record beyond these may be removed. */
+  /** The lowest limits that any replica may apply. A record beyond these limits may be removed. */
   lowest: Required<RetentionLimits>
-  /** No replica may exceed these. */
+  /** The highest limits that any replica may apply. No replica may keep more than these limits allow. */
   highest: Required<RetentionLimits>
   /** A replica that lags applies other limits to the same appends, and may keep what the others have removed. */
   mayDiffer = false
@@ -21,7 +21,9 @@ export class PossibleLimits {
   #newest: RetentionLimits
   /** Changes with an unknown outcome may take effect at any time. */
   readonly #open: RetentionLimits[] = []
-  /** By node: how often it has reported the newest, and its end at the last time. */
+  /**
+   * For each node: how often the node has reported the newest limits, and the end of its log in the last such report.
+   */
   readonly #confirmations = new Map<number | undefined, {times: number; end: number}>()
 
   constructor(limits: RetentionLimits, replicas: number) {
@@ -56,7 +58,7 @@ export class PossibleLimits {
     this.highest = combine([this.#newest, ...this.#open], Math.max)
   }
 
-  /** The log has lost its records from this offset on, so no replica is known to have applied those that follow. */
+  /** The log has lost its records from this offset on, so no replica is known to have applied any later record. */
   truncate(end: number): void {
     for (const reported of this.#confirmations.values()) reported.end = Math.min(reported.end, end)
     this.appliedBefore = Math.min(this.appliedBefore, end)

@@ -19,15 +19,18 @@ export function readUntilSettled(
   return repeat(context, checker, () => reader.call(f, requestOf(checker)))
 }
 
-/** Replicas that differ in a removal with an unknown outcome are read again, after a record that follows it. */
+/**
+ * Reads every replica. If the replicas differ in a removal whose outcome is unknown, another record is appended, and
+ * they are read again.
+ */
 export async function finalRead(context: Context, checker: TopicChecker): Promise<void> {
   const reads = await appendAndRead(context, checker)
   if (reads.some(read => checker.mayLagBehindRemoval(read))) await appendAndRead(context, checker)
 }
 
 /**
- * Appends one more record. A replica that has it has applied every earlier removal, and is read. Returns the last read
- * of each replica, or none if there is no use in reading again.
+ * Appends one more record, and reads each replica once that replica has the record, because it has then applied every
+ * earlier removal. Returns the last read of each replica, or an empty list if reading again would not help.
  */
 async function appendAndRead(context: Context, checker: TopicChecker): Promise<Read[]> {
   const {topic, log} = checker

@@ -1,4 +1,5 @@
-// Compares the reads of one topic with its expected log. The generator uses it too, to decide when to read again.
+// Compares the reads of one topic with the expected log. The generator uses the checker too, to decide when to read
+// again.
 
 import {valueWords} from '../../checks/words.ts'
 import type {Anomaly, CallOf} from '../calls/definition.ts'
@@ -8,10 +9,10 @@ import {type Append, ExpectedLog, type ExpectedRecord, type RemovalCall} from '.
 export type Read = CallOf<RemovalClient, 'read' | 'readReplica'>
 type SuccessfulRead = Extract<Read, {result: 'ok'}>
 
-/** A read takes several requests, so it may mix two states. An anomaly counts if so many reads in a row show it. */
+/** A read takes several requests, so it may mix two states. An anomaly counts if this many reads in a row show it. */
 export const READS_TO_CONFIRM = 10
 
-/** For the calls that only show a removal. */
+/** How a message describes the calls that show a removal, but have not caused it. */
 const EVIDENCE: Partial<Record<RemovalCall['f'], string>> = {
   read: 'an earlier read lacked it',
   readReplica: 'an earlier read lacked it',
@@ -19,7 +20,7 @@ const EVIDENCE: Partial<Record<RemovalCall['f'], string>> = {
 }
 
 export interface RemovalAnomaly extends Anomaly {
-  /** The same for each read that shows it. */
+  /** A key that is the same for each read that shows the anomaly. */
   id: string
   calls: RemovalCall[]
   record?: ExpectedRecord
@@ -28,7 +29,7 @@ export interface RemovalAnomaly extends Anomaly {
 export class TopicChecker {
   readonly topic: string
   readonly log: ExpectedLog
-  /** The confirmed ones, by id. */
+  /** The confirmed anomalies, by id. */
   readonly anomalies = new Map<string, RemovalAnomaly>()
   /** The acknowledged records that a read lacked because of a limit. */
   readonly removedByLimits = new Set<ExpectedRecord>()
@@ -57,7 +58,10 @@ export class TopicChecker {
     return (read.value?.end ?? 0) <= (this.#lastAcknowledged?.value?.offset ?? -1)
   }
 
-  /** As `isBehind`, for a replica whose end is that of its records: one that is empty may have removed them all. */
+  /**
+   * Like `isBehind`, for a replica that reports the end of its last record as its end. If such a replica is empty, it
+   * may have removed all records, and need not be behind.
+   */
   lacksLastRecord(read: Read): boolean {
     if (!read.value || !this.isBehind(read)) return false
     if (read.value.records.length > 0) return true
@@ -65,7 +69,9 @@ export class TopicChecker {
     return last !== undefined && !this.log.mayHaveExpired(last, read.request.timestamp)
   }
 
-  /** Has this read a record that another has shown to be removed, with no append since then? */
+  /**
+   * Says whether this read has returned a record that another read has shown to be removed, with no append since then.
+   */
   mayLagBehindRemoval({value}: Read): boolean {
     const records = value?.records.flatMap(({offset}) => this.log.at(offset) ?? []) ?? []
     return records.some(({removedBy, removedAt}) => removedBy !== undefined && removedAt === undefined)
@@ -130,7 +136,7 @@ export class TopicChecker {
     })
   }
 
-  /** Also notes the records that may have been removed, and were. */
+  /** Returns the lost records. Also notes which of the records that were allowed to be removed are gone. */
   #lostRecords(read: SuccessfulRead): RemovalAnomaly[] {
     const {end, records} = read.value
     const present = new Set(records.map(({offset}) => offset))
@@ -178,7 +184,7 @@ export class TopicChecker {
     })
   }
 
-  /** `write`: the call whose loss would explain it. */
+  /** `write` is the call whose loss would explain the anomaly. */
   #anomaly(kind: string, offset: number, what: string, read: Read, write?: RemovalCall): RemovalAnomaly {
     const record = this.log.at(offset)
     const calls = [record?.append, record?.removedBy, read].filter(call => call !== undefined)

@@ -22,17 +22,20 @@ export type Removal =
 
 export interface TopicPlan {
   limits(random: Context['random']): RetentionLimits
-  /** They come once, in this order, before any other. */
+  /** Removals that run once, in this order, before all other removals. */
   first?: readonly Removal[]
-  /** Each comes once, in this order. After that they are drawn at random. */
+  /** Each of these removals runs once, in this order. After that, the removals are drawn at random. */
   removals: readonly Removal[]
   /** Later removals would hide a mistake, so the topic is also read while the workload runs. */
   isAudited: boolean
-  /** A few of its records are as large as this. */
+  /** A few records of the topic are as large as this. */
   largeBytesMax?: number
 }
 
-/** It seldom removes a record. A broker may derive the size of its files from it, so that they roll more often. */
+/**
+ * A limit that seldom removes a record. A broker may derive the size of its files from the limit, so that files roll
+ * more often.
+ */
 const HIGH_MAX_BYTES = 120_000
 const BY_KEY: readonly Removal[] = ['delete a record', 'purge a key', 'keep last of a key', 'roll up a key']
 
@@ -57,7 +60,7 @@ export const TOPICS: Readonly<Record<string, TopicPlan>> = {
     removals: ['none', ...BY_KEY, 'none', 'purge to an offset'],
     isAudited: true,
   },
-  // No removal covers an old one again, so a record that returns stays until the final read.
+  // No removal covers the records of an earlier removal again, so a record that returns stays until the final read.
   sparse: {
     limits: () => ({}),
     first: ['purge to an offset', 'keep last'],
@@ -65,8 +68,8 @@ export const TOPICS: Readonly<Record<string, TopicPlan>> = {
     isAudited: false,
     largeBytesMax: Infinity,
   },
-  // Only its oldest records are purged. A replica that lags applies new limits before earlier removals, so with any
-  // other removal it could drop more than the others.
+  // Only the oldest records of this topic are purged. A replica that lags applies new limits before earlier removals,
+  // so with any other kind of removal, that replica could drop more records than the other replicas.
   reconfigured: {
     limits: highLimits,
     removals: ['none', 'lower the limits', 'none', 'raise the limits', 'none', 'none', 'none', 'purge to an offset'],

@@ -16,7 +16,7 @@ const AUDIT_EVERY_MS = 1_000
 const RETAINED_MAX = 100
 const PADDING_BYTES_MAX = 3_000
 const TOMBSTONE_EVERY = 12
-/** So many keys are in use at a time. One of them is replaced after every few removals. */
+/** This many keys are in use at a time. One key is replaced after every few removals. */
 const KEYS = 4
 const ROUNDS_PER_KEY = 3
 /** A removal by key or offset picks one of the newest records. */
@@ -153,7 +153,7 @@ export class TopicWriter {
       case 'lower the limits':
         return client.call('configure', {topic, limits: lowLimits(random), isCompressed: this.#isCompressed})
       case 'raise the limits':
-        // This shows how far each replica has applied the low ones.
+        // This read shows how far each replica has applied the low limits.
         await this.#readLimits()
         this.#isCompressed = !this.#isCompressed
         return client.call('configure', {topic, limits: highLimits(), isCompressed: this.#isCompressed})

@@ -178,7 +178,7 @@ describe('the required errors of a server', () => {
           return check(...args)
         },
         replay(injection: Parameters<typeof replay>[0]) {
-          if (injection.needsOneRun) replayed.add(subject)
+          if (injection.isOneHitEnough) replayed.add(subject)
           return replay(injection)
         },
       })

@@ -256,7 +256,7 @@ describe('the crashes in an error handler', () => {
   it('go to the lone node, and the end of the run to the cluster', async () => {
     const subject = new ScreenedSubject(replacingId('id.new'))
     const {result} = await screened(subject)
-    const afterErrors = subject.checked.filter(({timeline}) => timeline.injected?.needsOneRun)
+    const afterErrors = subject.checked.filter(({timeline}) => timeline.injected?.isOneHitEnough)
     expect(result).toBe('pass')
     expect(afterErrors.some(({timeline, atMs}) => atMs === timeline.endedAtMs)).toBe(true)
     expect(afterErrors.filter(({step}) => step?.operation.path === 'id.new' && !step.operation.to)).toEqual([])
@@ -266,7 +266,7 @@ describe('the crashes in an error handler', () => {
     const subject = new ScreenedSubject({...replacingId('id.new'), savedBefore: 2})
     await screened(subject)
     const inHandler = subject.checked.filter(
-      ({timeline: {injected}, step}) => injected?.needsOneRun && injected.from && step?.site === 'write id.new',
+      ({timeline: {injected}, step}) => injected?.isOneHitEnough && injected.from && step?.site === 'write id.new',
     )
     expect(new Set(inHandler.map(({losses}) => losses.size))).toEqual(new Set([1]))
   })

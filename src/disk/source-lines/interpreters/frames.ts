@@ -2,9 +2,9 @@
 import type {NamedFrame} from '../../../base/contracts/source-lines.ts'
 
 export interface Caller {
-  /** The innermost first. None: they are not known. */
+  /** The innermost frame comes first. The list is empty if the frames are not known. */
   frames: readonly NamedFrame[]
-  /** Only of Python. */
+  /** The id of the calling thread. Only Python's hook records it. */
   thread?: number
 }
 

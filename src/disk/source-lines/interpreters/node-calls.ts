@@ -1,4 +1,4 @@
-// Matches operations with the calls that hooks/node-calls.cjs has logged.
+// Matches file operations with the calls of `node:fs` that hooks/node-calls.cjs has logged.
 import {readdirSync, readFileSync} from 'node:fs'
 import {join} from 'node:path'
 import type {NamedFrame} from '../../../base/contracts/source-lines.ts'
@@ -47,13 +47,19 @@ interface Call {
   endedMs: number
 }
 
-/** A line of a log. Only the first one with an id has the call. */
+/**
+ * A line of a hook's log. Each call has two lines with the same id: the first names the call, and the second marks its
+ * end.
+ */
 interface Entry extends Partial<Pick<Call, 'call' | 'path' | 'frames'>> {
   id: number
   ms: number
 }
 
-/** An operation gets the frames on which all calls agree that were in progress, and can have made it. */
+/**
+ * Finds the stack of each operation. If several calls were in progress that can have made the operation, the operation
+ * gets only the innermost frames that the stacks of all those calls share.
+ */
 export function nodeFrames(
   dir: string,
   operations: readonly FileOperation[],
@@ -71,7 +77,10 @@ export function nodeFrames(
   return frames
 }
 
-/** A function such as `writeFile` calls others later, when the program has no frame on the stack. */
+/**
+ * Leaves out the calls that Node.js has made by itself. For example, `writeFile` calls `open` and `write` later, when
+ * the program has no frame on the stack.
+ */
 function withoutParts(calls: readonly Call[]): Call[] {
   const isCompound = ({call}: Call): boolean => EFFECTS[call].length > 1
   const isPart = (part: Call): boolean =>
@@ -93,7 +102,7 @@ function isBelow(path: string, directory: string): boolean {
   return path.startsWith(`${directory}/`)
 }
 
-/** A kill may have cut the last line short. A call that it has interrupted never ends. */
+/** A kill may have cut the last line short. A call that the kill has interrupted has no end. */
 function callsIn(log: string): Call[] {
   const calls: Call[] = []
   const byId = new Map<number, Call>()

@@ -10,7 +10,10 @@ const FRAME = /^ {2}File "(.*)", line (\d+|\?+) in (.*)$/
 /** faulthandler writes only ASCII. */
 const ESCAPE = /\\(?:x([\da-f]{2})|u([\da-f]{4})|U(00(?:0[\da-f]|10)[\da-f]{4}))/g
 
-/** By the time at which an operation began. It has only the threads that have written a stack at least once. */
+/**
+ * Returns the callers, keyed by the time at which each operation began. Threads that have never written a stack are
+ * left out, because they do not run Python code.
+ */
 export function pythonCallers(dir: string): Map<number, Caller> {
   const path = join(dir, PYTHON_STACKS)
   const bytes = existsSync(path) ? readFileSync(path) : Buffer.alloc(0)

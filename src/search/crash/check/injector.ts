@@ -70,7 +70,7 @@ export class Injector {
 
   async #runInNewProcess(injection: Injection, purpose: OfGroup): Promise<Ending> {
     const {group, key} = purpose
-    const ending = await (injection.needsOneRun && !this.#search.options.noShortcuts
+    const ending = await (injection.isOneHitEnough && !this.#search.options.noShortcuts
       ? this.#runUntilReached(waysToReach(injection), purpose)
       : this.#runFromBothStarts(injection, purpose))
     if (key === undefined && ending.result === 'open' && ending.reason === 'no verdict')
@@ -84,7 +84,7 @@ export class Injector {
 
   /** Tries a fault from the first start, and then from a saved state, because a bug may need the restart. */
   async #runFromBothStarts(injection: Injection, purpose: OfGroup): Promise<Ending> {
-    const retry = injection.needsOneRun ? atAnyOperation(injection) : injection
+    const retry = injection.isOneHitEnough ? atAnyOperation(injection) : injection
     const attempts = [injection, ...Array.from({length: purpose.key === undefined ? 0 : ATTEMPTS - 1}, () => retry)]
     const ending = await this.#runUntilReached(attempts, purpose)
     const restarted = fromSavedState(injection)

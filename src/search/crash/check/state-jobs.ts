@@ -186,7 +186,7 @@ export class StateJobs {
       categories: categoriesOf(group),
       group,
       jobs,
-      claimed: 'in the pool',
+      claimedIn: 'pool',
     })
   }
 

@@ -6,7 +6,10 @@ import {some} from '../../../base/lists.ts'
 import {oneLine} from '../../../base/one-line.ts'
 import {addProgress, type Identity, type Progress, readProgress} from './progress-file.ts'
 
-/** The progress of the first candidate with this identity, and a note for the report. Without one, it is empty. */
+/**
+ * Returns the progress of the first earlier run with this identity, and a note for the report. A search that continues
+ * no run gets an empty progress.
+ */
 export function earlierProgress(identity: Identity, wanted?: Continuation): {progress: Progress; note?: string} {
   if (!wanted) return {progress: addProgress(identity, [])}
   let refusal: string | undefined

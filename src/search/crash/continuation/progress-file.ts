@@ -1,4 +1,4 @@
-// The file with which a later run continues a search. It includes what all earlier runs have done.
+// The file with which a later run continues a search. The file includes the progress of all earlier runs.
 
 import {readFileSync, renameSync, rmSync, statSync, writeFileSync} from 'node:fs'
 import * as z from 'zod'
@@ -8,17 +8,20 @@ import {crashSignatureSchema} from '../finding/signature-schema.ts'
 
 const SCHEMA = 1
 const BYTES_MAX = 64 << 20
-/** Beyond these, the oldest are dropped. A task that is dropped is tried again. */
+/** Beyond these numbers, the oldest entries are dropped. A task that is dropped is tried again. */
 const KEPT = {runs: 5_000, tasks: 200_000, failures: 1_000}
 
 const number = z.int().min(0)
 const schema = z.object({
-  /** What must be equal in a run that continues it, by the words for each part. */
+  /**
+   * The program and the settings of the search. A run can continue the search only if it has the same values. Each key
+   * is a name for the user, which an error message shows if the values differ.
+   */
   identity: z.record(z.string(), z.string()),
   runs: z.array(z.object({id: z.string(), states: number, screened: number})),
   /** Digests of the tasks that have passed. */
   tasks: z.array(z.string()),
-  /** They hold no output of the program, which may have secrets. */
+  /** The failures hold no output of the program, because the output may have secrets. */
   failures: z.array(
     z.object({
       title: z.string(),
@@ -37,12 +40,12 @@ export type Progress = z.infer<typeof schema>
 export type Identity = Progress['identity']
 export type StoredFailure = Progress['failures'][number]
 
-/** Equal for two reports of one bug. */
+/** Returns a key that is equal for two reports of the same bug. */
 export function failureKey({result, harm, because, signature}: StoredFailure): string {
   return [result, harm, because, JSON.stringify(signature)].join('|')
 }
 
-/** What several runs have done together. Runs that they have all continued count once. */
+/** Adds up the progress of several runs. An earlier run that several of them have continued counts once. */
 export function addProgress(identity: Identity, all: readonly Progress[]): Progress {
   const distinct = <T>(items: T[], keyOf: (item: T) => string): T[] => [
     ...new Map(items.map(item => [keyOf(item), item])).values(),
@@ -61,7 +64,7 @@ export function addProgress(identity: Identity, all: readonly Progress[]): Progr
   }
 }
 
-/** Undefined: it has another version of the format. */
+/** Returns undefined if the file has another version of the format. */
 export function readProgress(path: string): Progress | undefined {
   const stats = statSync(path)
   const text = stats.isFile() && stats.size <= BYTES_MAX ? readFileSync(path, 'utf8') : ''

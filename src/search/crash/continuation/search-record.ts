@@ -1,5 +1,6 @@
-// What earlier runs of a search have done, and what this one adds. The program may have changed in a way that its
-// identity does not show, so an earlier pass closes no required item. It lets optional work be skipped.
+// What earlier runs of a search have done, and what this run adds. The program may have changed in a way that its
+// identity does not show, so an earlier pass closes no required item. An earlier pass only lets the search skip an
+// optional task.
 
 import {createHash, randomUUID} from 'node:crypto'
 import {rmSync} from 'node:fs'
@@ -25,7 +26,7 @@ export class SearchRecord {
   #saved = {atMs: 0, findings: 0}
   #writeError: string | undefined
 
-  /** It is saved at once, so that a run which ends during its trace can be continued too. */
+  /** Saves the record at once, so that a run which ends during its trace can be continued too. */
   constructor(earlier: Progress, runDir: string) {
     this.#earlier = earlier
     this.#runDir = runDir
@@ -40,7 +41,7 @@ export class SearchRecord {
     return runs.length === 0 ? undefined : {runs: runs.length, states: sum('states'), screened: sum('screened')}
   }
 
-  /** In an earlier run. */
+  /** Says whether the task has passed in an earlier run. */
   hasPassed(task: string): boolean {
     return this.#earlierTasks.size > 0 && this.#earlierTasks.has(digestOf(task))
   }
@@ -49,12 +50,15 @@ export class SearchRecord {
     this.#tasks.add(digestOf(task))
   }
 
-  /** Takes back every pass, also those of earlier runs. */
+  /** Takes back every pass, including the passes of earlier runs. */
   forgetPassed(): void {
     this.#tasks.clear()
   }
 
-  /** The failures of earlier runs that are not among these. The program is the same, so it still has them. */
+  /**
+   * Returns the failures of earlier runs that this run has not found. The program is the same, so it still has those
+   * bugs.
+   */
   carriedOver(findings: readonly TitledJudgement[], accepted?: AcceptedList): TitledJudgement[] {
     const repeated = new Set(this.#failuresOf(findings).map(failureKey))
     const signatures = findings.flatMap(({judgement}) => judgement.signature ?? [])
@@ -104,7 +108,7 @@ export class SearchRecord {
       writeProgress(path, progress)
       this.#writeError = undefined
     } catch (error) {
-      // A full disk must not cost the verdict. The older file may lack a failure.
+      // A full disk must not prevent the verdict. The previous file is removed, because it may lack a failure.
       this.#writeError = systemCode(error)
       if (this.#writeError === undefined) throw error
       rmSync(path, {force: true})

@@ -10,7 +10,7 @@ import {
   killAt,
   killBefore,
   MOMENT_MS,
-  type Occurrence,
+  type NodeStep,
   type Timeline,
 } from '../trace/timeline.ts'
 import {type Culprit, culprit, updatesAt} from './causes.ts'
@@ -50,7 +50,7 @@ async function explainByChange(failure: Failure, {probe, separatesBugs}: Experim
 }
 
 /** All nodes crash in every state, so any of them may have made the change, unless one node alone fails to start. */
-function changesBefore({state, violation: {harm, nodes = [], isLocal}}: Failure): Occurrence[] {
+function changesBefore({state, violation: {harm, nodes = [], isLocal}}: Failure): NodeStep[] {
   const {timeline} = state
   return (isLocal || (harm === 'exit' && nodes.length === 1) ? nodes : [...timeline.disks.keys()])
     .flatMap(node => timeline.ownSteps(node, cutOf(state, node)).map(step => ({node, step})))
@@ -58,7 +58,7 @@ function changesBefore({state, violation: {harm, nodes = [], isLocal}}: Failure)
     .sort((a, b) => a.step.operation.endedMs - b.step.operation.endedMs)
 }
 
-async function classify(timeline: Timeline, {node, step}: Occurrence, probe: Probe): Promise<Culprit | undefined> {
+async function classify(timeline: Timeline, {node, step}: NodeStep, probe: Probe): Promise<Culprit | undefined> {
   const {injected} = timeline
   // That run ended at the site, so only the one that it repeats shows how the update goes on.
   if (injected?.fault === 'all-nodes' && nameOfSite(injected.step) === nameOfSite(step)) {

@@ -2,12 +2,12 @@
 import type {Inode} from '../../../disk/power-loss/states/image.ts'
 import {nameOfSite} from '../../../disk/power-loss/states/power-loss.ts'
 import {isSync} from '../../../disk/tracer/sites.ts'
-import type {CrashState, Occurrence} from '../trace/timeline.ts'
+import type {CrashState, NodeStep} from '../trace/timeline.ts'
 import {culprit} from './causes.ts'
 import type {Hypothesis, Probe} from './hypothesis.ts'
 
 /** The writes that the next sync of each existing file shows. They may have been made before the crash. */
-export function pendingMappedWrites({timeline, cuts}: CrashState): Occurrence[] {
+export function pendingMappedWrites({timeline, cuts}: CrashState): NodeStep[] {
   return [...cuts].flatMap(([node, cut]) => {
     const {steps, unobserved} = timeline.disk(node)
     const excluded = new Set<Inode>()
@@ -22,7 +22,7 @@ export function pendingMappedWrites({timeline, cuts}: CrashState): Occurrence[] 
 /** Undefined: the state of this kill does harm with its pending writes too. */
 export async function explainMappedWrites(kill: CrashState, probe: Probe): Promise<Hypothesis | undefined> {
   const pending = pendingMappedWrites(kill)
-  const at = (sites: readonly string[]): Occurrence[] => pending.filter(({step}) => sites.includes(nameOfSite(step)))
+  const at = (sites: readonly string[]): NodeStep[] => pending.filter(({step}) => sites.includes(nameOfSite(step)))
   const helps = async (sites: readonly string[]): Promise<boolean> =>
     (await probe({...kill, mappedWrites: at(sites)})).passed > 0
   let sites = [...new Set(pending.map(({step}) => nameOfSite(step)))]

@@ -4,7 +4,7 @@ import type {Variant} from '../../../disk/power-loss/states/power-loss.ts'
 import {momentAfter} from '../plan/crashes.ts'
 import {neighboursOf} from '../plan/regression.ts'
 import {keeping, lostSteps, withPowerLoss} from '../trace/state-losses.ts'
-import {type CrashState, cutOf, endOf, killAt, killDuring, type Occurrence, type Timeline} from '../trace/timeline.ts'
+import {type CrashState, cutOf, endOf, killAt, killDuring, type NodeStep, type Timeline} from '../trace/timeline.ts'
 
 const OCCURRENCES_MAX = 8
 
@@ -20,7 +20,7 @@ function killsLike(state: CrashState, run: Timeline): CrashState[] {
   const step = timeline.ownSteps(node, cut).at(-1)
   if (!step) return []
   const isDuringStep = cut > timeline.disk(node).cutAt(atMs)
-  const acknowledgedBy = (of: Timeline, {step: last}: Occurrence, untilMs: number): number | undefined =>
+  const acknowledgedBy = (of: Timeline, {step: last}: NodeStep, untilMs: number): number | undefined =>
     of.acknowledgements().findLast(one => one.atMs > last.operation.endedMs && one.atMs <= untilMs)?.atMs
   const hasAcknowledged = acknowledgedBy(timeline, {node, step}, atMs) !== undefined
   const similar = occurrencesLike(timeline, {node, step}, run).slice(0, OCCURRENCES_MAX)
@@ -56,18 +56,18 @@ function variantsLike(variant: Variant, sites: readonly string[]): Variant[] {
  * Returns the operations of the same site in another run, the most similar first: the same one of the same request,
  * and then those between the same sites.
  */
-export function occurrencesLike(original: Timeline, at: Occurrence, run: Timeline): Occurrence[] {
+export function occurrencesLike(original: Timeline, at: NodeStep, run: Timeline): NodeStep[] {
   const {node, step} = at
-  const ofSite = (timeline: Timeline): Occurrence[] =>
+  const ofSite = (timeline: Timeline): NodeStep[] =>
     timeline.ownSteps(node).flatMap(one => (one.site === step.site ? {node, step: one} : []))
   const request = original.requestNumberOf?.(step)
-  const ofRequest = (timeline: Timeline): Occurrence[] =>
+  const ofRequest = (timeline: Timeline): NodeStep[] =>
     request === undefined ? [] : ofSite(timeline).filter(one => timeline.requestNumberOf?.(one.step) === request)
-  const sameIn = (select: (timeline: Timeline) => Occurrence[]): Occurrence | undefined =>
+  const sameIn = (select: (timeline: Timeline) => NodeStep[]): NodeStep | undefined =>
     select(run)[select(original).findIndex(one => one.step.index === step.index)]
 
   const neighbours = neighboursOf(original, at)
-  const likeness = (one: Occurrence): number =>
+  const likeness = (one: NodeStep): number =>
     neighboursOf(run, one).filter((site, side) => site === neighbours[side]).length
   const similar = ofSite(run)
     .reverse()

@@ -1,5 +1,5 @@
-// Recognises a further failure of an accepted missing fsync without a diagnosis. Most power losses of such a program
-// fail, so a diagnosis for each would take most of the search.
+// Recognises, without a diagnosis, that a failure comes from a missing fsync which the user has accepted. Most power
+// losses of such a program fail, so diagnosing each one would take most of the search's time.
 import {reasonFor} from '../../../checks/accepted-findings.ts'
 import {isSync} from '../../../disk/tracer/sites.ts'
 import {injectedStep} from '../diagnosis/error.ts'
@@ -10,9 +10,9 @@ import {type CrashState, cutOf} from '../trace/timeline.ts'
 import {isMissingSync, signatureOf} from './signature.ts'
 
 /**
- * Returns the same crash in which the accepted site loses nothing. That state must still pass, which makes it the
- * control. It is undefined unless the lost write is that of a request which the site has left unsynced, and the list
- * accepts that for this kind of request.
+ * Returns the same crash, except that the accepted site loses nothing. That state must pass; otherwise the program has
+ * another bug too. Returns undefined unless the lost write belongs to a request that the site has left unsynced, and
+ * the list accepts the missing fsync for that kind of request.
  */
 export function withoutAcceptedLoss(
   state: CrashState,
@@ -34,7 +34,7 @@ export function withoutAcceptedLoss(
   return undefined
 }
 
-/** The data may then be unsynced because the program has ignored that error, which is another bug. */
+/** After a failed fsync, data may be unsynced because the program has ignored the error, which is another bug. */
 function followsFailedSync(state: CrashState): boolean {
   const failed = injectedStep(state)
   const {timeline, node} = state

@@ -12,13 +12,13 @@ const FAIL_REQUEST = 'fail the request, because the new names in that directory 
 const OVERWRITE =
   'do not overwrite the only copy: write the data to a log or a second copy first, with a checksum, and fsync that'
 const REPLACE = CAUSES['rewritten-in-place'].advice
-/** A write that overwrites a whole file may be cut into so many calls. */
+/** A program may overwrite a whole file with up to this many write calls. */
 const REWRITE_STEPS_MAX = 200
 
 export interface Explanation {
   cause: string
   advice: string
-  /** It is equal for explanations that the same kind of change removes. */
+  /** A key that is equal for two explanations if the same kind of change fixes both. */
   remedy: string
 }
 
@@ -90,9 +90,9 @@ function ofOtherCause(state: CrashState, {cause, file, step}: Culprit): Partial<
   return overwritesData(state, step) ? {advice: OVERWRITE} : undefined
 }
 
-/** Says whether this write is part of those that overwrite a file from its first byte to its new end. */
+/** Says whether this write is one of several that overwrite a file from its first byte to its new end. */
 function rewritesFile({timeline, node}: CrashState, step: Step): boolean {
-  // An error has cut the writes short, so only the run without it shows how far they go.
+  // An error has cut the writes short, so only the run without the error shows how far the writes would have gone.
   const {injected} = timeline
   const [of, own] = injected && step.operation.isInjected ? [injected.source, injected.step] : [timeline, step]
   if (!isWrite(own)) return false
@@ -115,7 +115,10 @@ function rewritesFile({timeline, node}: CrashState, step: Step): boolean {
   return operation.at === 0 && reachesEnd && hadData
 }
 
-/** True for a header or a whole file, and false for the first record of a log. */
+/**
+ * Says whether the write gives an empty file its header or its whole contents. The first record of a log does not
+ * count.
+ */
 function fillsEmptyFile({timeline, node}: CrashState, step: Step): boolean {
   const disk = timeline.disk(node)
   const emptied = emptiedBefore(disk, step)
@@ -133,7 +136,7 @@ function fillsEmptyFile({timeline, node}: CrashState, step: Step): boolean {
   return !later.some(isRepeated)
 }
 
-/** A log that is preallocated overwrites only zeros. */
+/** Says whether the write replaces earlier data. A write to a preallocated log replaces only zeros. */
 function overwritesData(
   {timeline, node}: CrashState,
   {index, inode, operation: {at, length}, sizeBefore}: Step,

@@ -4,7 +4,8 @@ import {harmKindOf, symptomOf} from '../subject.ts'
 import {type Diagnosed, signatureOf} from './signature.ts'
 
 /**
- * A check may quote its data, and so never fail twice alike. Only so many kinds of harm of one cause are told apart.
+ * A check may quote its data, so that no two failures have the same message. At most this many kinds of harm of one
+ * cause become separate findings.
  */
 const HARMS_MAX = 3
 
@@ -32,7 +33,7 @@ export class BugKeys {
     const harm = harmKindOf(diagnosis)
     const harms = [...(this.#harmsOfCause.get(cause) ?? [])]
     const isBeyondLimit = harms.length >= HARMS_MAX && !harms.includes(harm)
-    // A loss is never left out for other harm.
+    // Beyond the limit, a new kind of harm joins the last finding of its cause. A loss always stays separate.
     return `${cause}|${isBeyondLimit && diagnosis.violation.harm !== 'loss' ? harms.at(-1) : harm}`
   }
 
@@ -43,7 +44,7 @@ export class BugKeys {
   }
 }
 
-/** The symptom stands for a cause that is not known. */
+/** Returns the key of the cause. If the cause is not known, the symptom is the key. */
 function causeOf(diagnosis: Diagnosed): string {
   const {culprit} = diagnosis
   if (!culprit) return symptomOf(diagnosis)

@@ -88,7 +88,7 @@ interface Writer {
   list(items: ReadonlyArray<string | false | undefined>): string
 }
 
-/** Paths and secrets are removed before any escaping, which would hide them. */
+/** Paths and secrets are removed before the text is escaped, because they could not be recognised afterwards. */
 function writerWith(redact: (text: string) => string): Writer {
   const shareable = (value: string): string => withoutLocalPaths(redactText(redact(value)).shown, process.cwd())
   const sentence = (value: string): string => text(shareable(value))
@@ -126,7 +126,7 @@ function methodOf(finding: Finding): string {
     .join(' ')
 }
 
-/** The libraries on the stacks. The outermost is the one under test, and comes first. */
+/** The libraries on the stacks. The outermost library is the one under test, and comes first. */
 function packagesOf(finding: Finding): string[] {
   const packages = wholeCodeOf(finding).flatMap(({frames}) => frames.toReversed().flatMap(frame => frame.package ?? []))
   return [...new Set(packages.flatMap(({name, version}) => (version ? `${name} ${version}` : [])))]

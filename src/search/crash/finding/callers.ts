@@ -7,7 +7,7 @@ import {linesOf} from '../../../disk/source-lines/lookup.ts'
 import {knownInterpreterStack} from '../diagnosis/interpreter-stacks.ts'
 import type {SentRequest, Timeline} from '../trace/timeline.ts'
 
-/** A commit of etcd is 14 frames below its compaction. */
+/** The number of functions in a call path. In etcd, 14 frames lie between a compaction and the commit that it makes. */
 const DEPTH = 16
 /** A function without a symbol is shown as an address, which changes with each build. */
 const ADDRESS = /\+0x[\da-f]+$/
@@ -17,8 +17,9 @@ const GENERATED_NUMBER = /0x[\da-f]+|(?<=\$|\.func)\d+/g
 const requestsOfRun = new WeakMap<Timeline, SentRequest[]>()
 
 /**
- * The kind of the request that was in progress: its name for an adapter, and the next word that a command prints.
- * Undefined for a server, whose threads and clients overlap.
+ * Returns the kind of request that was in progress at this step. For an adapter, that is the request's name, such as
+ * `put`. For a command, it is the next word that the command prints. For a server it is undefined, because the requests
+ * of a server overlap.
  */
 export function requestDuring(timeline: Timeline, step: Step): string | undefined {
   if (!timeline.requestOf) return undefined
@@ -39,7 +40,9 @@ export function requestDuring(timeline: Timeline, step: Step): string | undefine
   return (next && printing.requestOf?.(next, [])) || '(no word)'
 }
 
-/** The names of the program's own functions, the innermost first. Undefined: none is known. */
+/**
+ * Returns the names of the program's own functions on the stack, the innermost first, or undefined if no name is known.
+ */
 export function callPathOf(timeline: Timeline, step: Step): string | undefined {
   const {operation} = step
   const stack = knownInterpreterStack(runOf(timeline, step), operation) ?? operation.stack ?? operation.mappedBy
@@ -48,7 +51,7 @@ export function callPathOf(timeline: Timeline, step: Step): string | undefined {
   return [...distinct].slice(0, DEPTH).join(CALLER_SEPARATOR) || undefined
 }
 
-/** A recovery inherits the steps that were not durable at the first crash. */
+/** Returns the run that has made a step. A recovery also lists the steps that were not durable at the first crash. */
 function runOf(timeline: Timeline, step: Step): Timeline {
   const {origin} = timeline
   return origin && step.operation.endedMs <= origin.atMs ? runOf(origin.timeline, step) : timeline

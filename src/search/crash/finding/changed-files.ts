@@ -1,4 +1,4 @@
-// Compares the files of a crash state with those before the update that the crash has interrupted.
+// Compares the files of a crash state with the same files before the update that the crash has interrupted.
 
 import type {FileAtCrash, FileVersion} from '../../../base/contracts/crash-search.ts'
 import {redactText} from '../../../base/secrets.ts'
@@ -11,13 +11,13 @@ import type {Finding} from './finding.ts'
 
 const FILES_MAX = 6
 const EXCERPT = {before: 24, bytes: 56}
-/** A secret that an excerpt cuts is recognised in so many bytes around it. */
+/** An excerpt may hold only a part of a secret, so this many bytes on each side of the excerpt are searched too. */
 const SECRET_BYTES = 256
 
 type Files = Map<string, SparseFile>
 type Redact = (text: string) => string
 
-/** The guilty file comes first. */
+/** The file of the operation that has caused the failure comes first. */
 export function changedFiles({state, culprit}: Pick<Finding, 'state' | 'culprit'>, redact: Redact): FileAtCrash[] {
   const step = culprit?.step ?? state.step
   const before = filesOf(beforeUpdate(state, step?.operation.endedMs ?? state.atMs))
@@ -57,7 +57,7 @@ function isSame(one: SparseFile | undefined, other: SparseFile | undefined): boo
   return one && other ? one.equals(other) : one === other
 }
 
-/** It compares only the bytes that both files have. */
+/** Returns the range in which two files differ. Bytes beyond the end of the shorter file are not compared. */
 function differenceOf(one: SparseFile | undefined, other: SparseFile | undefined): FileAtCrash['differs'] {
   if (!one || !other) return undefined
   const offsets = [...new Set([...one.storedPages(), ...other.storedPages()])].flatMap(page => {

@@ -1,4 +1,4 @@
-// The source lines of a finding: where the program made the guilty operation, and the lost one.
+// The source lines of a finding: where the program made the operation that caused it, and the operation that was lost.
 import type {OperationCode} from '../../../base/contracts/crash-search.ts'
 import type {SourceFrame, SourceLines} from '../../../base/contracts/source-lines.ts'
 import type {Step} from '../../../disk/power-loss/states/step.ts'
@@ -10,9 +10,9 @@ import {operationWords} from './code-words.ts'
 import type {Finding} from './finding.ts'
 
 const FRAMES_MAX = 3
-/** Many packages have these files. */
+/** File names that many packages have. A frame in such a file is shown with the name of its package. */
 const COMMON_FILE = /^((src|lib|dist)\/)?(index|lib|mod|main|utils?)\.\w+$/
-/** What an I/O layer calls the functions that lead to each system call. */
+/** For each system call, the usual names of the functions that only wrap it, such as `write_all` for `write`. */
 const IO_NAMES: ReadonlyArray<[calls: RegExp, names: RegExp]> = [
   [/^write/, /^(posix\w*|p?(write|flush|append)_?(v|n|at|all|full\w*|string|bytes|buffer\w*|pending|direct)?)$/i],
   [/^mmap/, /^m?map$/i],
@@ -22,12 +22,12 @@ const IO_NAMES: ReadonlyArray<[calls: RegExp, names: RegExp]> = [
   [/^(unlink|rmdir)/, /^(unlink|remove|delete)_?(file|all)?$/i],
   [/^(truncate|allocate)/, /^(f?truncate|(f|pre)?allocate)$/i],
 ]
-/** A package with more frames than this does work of its own, and is no helper. */
+/** A package with more frames than this on the stack is not treated as a mere helper of its caller. */
 const HELPER_FRAMES_MAX = 4
 
 type Located = Pick<Finding, 'state' | 'culprit' | 'lost' | 'stacks' | 'recovery'>
 
-/** With all of the program's frames. An operation about which nothing is known is left out. */
+/** Returns the operations of a finding with all of the program's frames. An operation without a stack is left out. */
 export function wholeCodeOf(finding: Located): OperationCode[] {
   const {state, culprit, lost, recovery} = finding
   const failed = injectedStep(state)
@@ -58,7 +58,7 @@ export function codeOf(finding: Located): OperationCode[] {
   })
 }
 
-/** Returns the frames of one operation, from the first one that does more than pass the call on. */
+/** Returns the frames of one operation, without the innermost frames that only pass the call on. */
 export function ownFramesOf(finding: Located, role: OperationCode['role']): SourceFrame[] {
   const code = wholeCodeOf(finding).find(one => one.role === role)
   return code ? code.frames.slice(skippedDepth(code)) : []
@@ -85,7 +85,10 @@ function linesAt({stacks}: Located, step: Step): SourceLines | undefined {
   return stack && linesOf(stack)
 }
 
-/** Below a deep I/O layer or helper package, it begins with the outermost function of that. */
+/**
+ * Returns the frames that are printed. If the innermost frames belong to a deep I/O layer or a helper package, the
+ * result begins with the outermost function of that layer or package.
+ */
 function shownFrames(code: OperationCode): SourceFrame[] {
   const depth = skippedDepth(code)
   const first = depth < FRAMES_MAX - 1 || (depth < FRAMES_MAX && helperDepth(code.frames) === 0) ? 0 : depth - 1
@@ -97,8 +100,9 @@ function skippedDepth({call, frames}: OperationCode): number {
 }
 
 /**
- * The number of innermost frames that belong to a package which the library under test only uses. That library is the
- * one that the outermost file calls, which is the adapter or the main program.
+ * Counts the innermost frames that belong to a helper package. For example, if an adapter calls lowdb, and lowdb calls
+ * steno to write a file, steno is the helper. The library under test is the package that the outermost file calls; that
+ * file is the adapter or the main program.
  */
 function helperDepth(frames: readonly SourceFrame[]): number {
   const outermost = frames.at(-1)
@@ -111,8 +115,9 @@ function helperDepth(frames: readonly SourceFrame[]): number {
 }
 
 /**
- * The number of innermost frames that only pass the call on: they are named after it, and their last one is called
- * from another source file. All files of a program go through them, so they do not tell its bugs apart.
+ * Counts the innermost frames that only pass the system call on, such as `PosixWritableFile::Sync`. Such frames are
+ * named after the call, and the outermost of them is called from another source file. A program accesses all its files
+ * through these frames, so the frames do not tell its bugs apart.
  */
 function ioLayerDepth(call: string, frames: readonly SourceFrame[]): number {
   const names = IO_NAMES.find(([calls]) => calls.test(call))?.[1]

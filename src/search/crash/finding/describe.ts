@@ -11,7 +11,7 @@ import type {Culprit} from '../diagnosis/causes.ts'
 import {injectedStep} from '../diagnosis/error.ts'
 import {type CrashState, cutOf, firstCrashOf, type Injection, isCleanStop, type Timeline} from '../trace/timeline.ts'
 
-/** Without a cause, the last operation may have nothing to do with the harm, so the headline does not name it. */
+/** Without a cause, the last operation may have nothing to do with the harm, so the headline names no operation. */
 export function headlineOf({state, culprit}: {state: CrashState; culprit?: Culprit}): string {
   const {timeline, step, losses} = state
   if (culprit || timeline.injected || !step || isCleanStop(state)) return describeState(state, culprit)
@@ -20,8 +20,8 @@ export function headlineOf({state, culprit}: {state: CrashState; culprit?: Culpr
 }
 
 /**
- * `kill after rename of manifest, during writes`. It names the guilty operation, or else the last one, and an error
- * that has preceded the crash.
+ * Describes a crash, as in `kill after rename of manifest, during writes`. The text names the operation that has caused
+ * the failure, or else the last operation. It also names an error that has preceded the crash.
  */
 export function describeState(state: CrashState, culprit?: Culprit): string {
   const {event, phases, injected, origin} = state.timeline
@@ -57,7 +57,7 @@ function describeCrash(state: CrashState, culprit: Culprit | undefined): string 
   }
   const step = culprit?.step ?? state.step
   if (!step) return `${fault} before the first file operation`
-  // The trace has the time at which such a write was seen, and not when it was made.
+  // For a write through a mapping, the trace has the time at which the write was seen, and not when it was made.
   if (step.operation.isMapped) return `${fault} after write of ${siteOf(step.operation).file} through a mapping`
   return `${fault} ${step.index < cutOf(state, state.node) ? 'after' : 'before'} ${operationWords(step, timeline)}`
 }
@@ -71,7 +71,7 @@ function operationWords(step: Step, timeline: Timeline): string {
   return `${call} of ${file}, during ${timeline.phaseOf(step)}`
 }
 
-/** The operations near the crash and near the guilty one, and the first few that were lost. */
+/** The operations near the crash, those near the cause of the failure, and the first few operations that were lost. */
 export function operationsAround(state: CrashState, guilty: Step | undefined, distance: number): OperationAtCrash[] {
   const {steps} = state.timeline.disk(state.node)
   const cut = cutOf(state, state.node)
@@ -108,7 +108,7 @@ export function operationsAround(state: CrashState, guilty: Step | undefined, di
     }))
 }
 
-/** The same as lines of text. */
+/** The result of `operationsAround` as lines of text. */
 export function traceLines(state: CrashState, guilty: Step | undefined, distance: number): string[] {
   const prefix = state.cuts.size > 1 ? `n${state.node} ` : ''
   return operationsAround(state, guilty, distance).flatMap(({index, text, outcome}, at, all) => {

@@ -16,21 +16,21 @@ export interface Suspect extends Failure, Purpose {
 
 export interface Finding extends Diagnosis, Pick<Suspect, 'subject' | 'scope'> {
   fileSystems: FileSystemModel[]
-  /** It may come from changes to mapped files that the trace does not show. */
+  /** The failure may come from changes to mapped files that the trace does not show. */
   isUnconfirmed?: boolean
-  /** Only optional work has shown it. */
+  /** Only optional work has shown the failure. */
   isOptional?: boolean
-  /** Only a lone node shows it. */
+  /** Only a lone node shows the failure. In the whole cluster, the other nodes repair the damage. */
   isRepaired?: true
-  /** The stacks of Python and Node.js for the steps that it shows. They take the place of those in the trace. */
+  /** The Python or Node.js stacks of the steps that the finding shows. They replace the native stacks of the trace. */
   stacks?: ReadonlyMap<Step, CallStack>
   /** The run with the injected error has failed by itself, before any recovery. */
   isOfErrorRun?: true
-  /** If the recovery is at fault: its first operation on the guilty file. */
+  /** Present if the recovery is at fault: the recovery's first operation on the file that has caused the failure. */
   recovery?: {timeline: Timeline; step: Step}
   /**
-   * The same bug in a shorter workload, or without a crash. The user sees this one. Regression tests and lists of
-   * accepted findings refer to the finding itself, because its workload is the same in every run.
+   * The same bug in a shorter workload, or without a crash. The user sees the example. Regression tests and lists of
+   * accepted findings refer to the finding itself, because the finding's workload is the same in every run.
    */
   example?: Finding
 }

@@ -10,7 +10,7 @@ import type {Finding, Suspect} from './finding.ts'
 import type {Severity} from './severity.ts'
 import {type Diagnosed, isBeforeFirstAcknowledgement} from './signature.ts'
 
-/** It is higher than any rank of a state's faults. */
+/** This number is higher than any result of `faultRankOf`. */
 const FAULT_RANKS = 1_000
 
 export class Findings {
@@ -20,9 +20,12 @@ export class Findings {
   readonly #keys: BugKeys
   readonly #severity: Severity
   readonly #byKey = new Map<string, Finding>()
-  /** Damage that the cluster repairs is kept apart, so that it cannot stand for a failure of the cluster. */
+  /**
+   * Damage that the cluster repairs is kept separately, so that it cannot hide a failure of the cluster with the same
+   * key.
+   */
   readonly #repaired = new Map<string, Finding>()
-  /** For each bug, the sites and faults at which it has shown. */
+  /** For each bug, the sites and faults at which the bug has shown. */
   readonly #cells = new Map<string, Map<string, FailedCell>>()
   readonly #undiagnosed = new WeakMap<Suspect, Finding>()
 
@@ -35,7 +38,7 @@ export class Findings {
     return [...this.#byKey.values()]
   }
 
-  /** The findings, and one undiagnosed failure for each symptom that none of them has. The most serious come first. */
+  /** The findings, and one undiagnosed failure for each symptom that no finding has. The most serious come first. */
   get all(): Finding[] {
     const all = this.diagnosed
     for (const suspect of this.suspects) {
@@ -72,14 +75,20 @@ export class Findings {
     return this.all.some(one => symptomOf(one) === symptomOf({violation}) && !this.#severity.isWarning(one))
   }
 
-  /** An update that is interrupted at another point has another message, but is no other bug. */
+  /**
+   * Says whether no failing finding concerns the file of this diagnosis yet. An update of one file gives another
+   * message for each point at which it is interrupted, but that is still one bug.
+   */
   isOfOtherFile({culprit}: Diagnosed): boolean {
     const isOfUpdate = ({culprit: known}: Finding): boolean =>
       known?.file === culprit?.file && known?.cause !== 'not-recovered'
     return culprit !== undefined && !this.diagnosed.some(one => isOfUpdate(one) && !this.#severity.isWarning(one))
   }
 
-  /** The result is also false if this state shows a known bug more convincingly than the state that is reported. */
+  /**
+   * Says whether this bug has been found before. Returns false if this state is a better example of the bug than the
+   * state that is reported, so that the caller replaces the example.
+   */
   isKnown(diagnosis: Diagnosed): boolean {
     const known = this.#byKey.get(this.#keys.of(diagnosis))
     return known !== undefined && !known.isUnconfirmed && this.#weightOf(known.state) <= this.#weightOf(diagnosis.state)
@@ -115,7 +124,10 @@ export class Findings {
     return !this.#severity.isWarning(known) || this.#severity.isWarning(other)
   }
 
-  /** The weight is lower for a state that needs less to happen, or in which more is at stake. */
+  /**
+   * Orders the examples of one bug. A state gets a lower weight, and is preferred, if it needs milder faults, or if
+   * acknowledged data is at stake.
+   */
   #weightOf(state: CrashState): number {
     const rank = rankBy([!this.#severity.isPossible(state), isBeforeFirstAcknowledgement(state)])
     // The run in which each node is killed is harder to repeat than one kill of all.

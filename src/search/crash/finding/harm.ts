@@ -7,7 +7,7 @@ import {imageOf} from '../trace/timeline.ts'
 import type {Finding} from './finding.ts'
 
 const QUOTE_CHARACTERS = 60
-/** So much of an error tells whether a message quotes it already. */
+/** A message counts as quoting an error if it contains this many characters of the error's beginning. */
 const KNOWN_CHARACTERS = 30
 
 export function describeHarm(finding: Pick<Finding, 'state' | 'culprit' | 'violation'>): string {
@@ -20,7 +20,7 @@ export function describeHarm(finding: Pick<Finding, 'state' | 'culprit' | 'viola
   return explains ? `${message}: ${error}` : message
 }
 
-/** What the crash has left of the guilty operation's file. */
+/** Describes what the crash has left of the file that has caused the failure, as in `manifest is empty`. */
 function conditionOfFile({state, culprit}: Pick<Finding, 'state' | 'culprit'>): string | undefined {
   if (!culprit || culprit.step.operation.isDirectory) return undefined
   const {kind, path, to} = culprit.step.operation

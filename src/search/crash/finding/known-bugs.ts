@@ -1,4 +1,4 @@
-// Keeps the bugs that have been found out of further states, where they would cost time and hide other bugs.
+// Avoids the bugs that this search has already found. In further states, they would cost time and hide other bugs.
 
 import {nameOfSite} from '../../../disk/power-loss/states/power-loss.ts'
 import {areSiblings, siteName} from '../../../disk/tracer/sites.ts'
@@ -14,17 +14,20 @@ import type {Finding} from './finding.ts'
 import type {Findings} from './findings.ts'
 import type {Severity} from './severity.ts'
 
-/** A fault is no longer tried at a site once it has shown known bugs there so often. */
+/** A fault is no longer tried at a site once it has shown known bugs there this many times. */
 const DUPLICATES_MAX = 2
-/** After so many warnings, the states that can give only a warning are no longer tried. */
+/** After this many warnings, the states that can give only a warning are no longer tried. */
 const WARNINGS_MAX = 3
-/** A check may quote its data, and so never fail twice alike. Only so many kinds of harm count as new. */
+/**
+ * A check may quote its data, so that no two failures have the same message. At most this many kinds of harm count as
+ * new.
+ */
 const HARMS_MAX = 12
 
 interface HarmfulLoss extends NonNullable<Hypothesis['lost']> {
-  /** The key of its cause, if the diagnosis has found one. */
+  /** The key of the loss's cause, if the diagnosis has found a cause. */
   cause?: string
-  /** The file system of the run does not allow the state that has shown it. */
+  /** Only a weaker file system than that of the run allows the state in which this loss did harm. */
   isWarning: boolean
 }
 
@@ -35,7 +38,7 @@ export class KnownBugs {
   readonly #harmfulLosses: HarmfulLoss[] = []
   /** The bugs whose harm shows in every state after their site. */
   readonly #lasting: Array<{symptom: string; site: string}> = []
-  /** The workloads that such a bug has harmed, or that have failed for no known cause. */
+  /** The workloads that a lasting bug has harmed, or that have failed for no known cause. */
   readonly #failingWorkloads = new Set<string>()
   readonly #diagnosedHarms = new Set<string>()
   /** How often each fault has shown a known bug at each site. */
@@ -63,7 +66,7 @@ export class KnownBugs {
     return [...new Set([...this.#failingWorkloads, ...failedTwice])].sort()
   }
 
-  /** `suspect`: the failure whose diagnosis the finding is. */
+  /** `suspect` is the failure before its diagnosis, and `finding` is the result of the diagnosis. */
   add(finding: Finding, suspect: Failure): void {
     const {culprit: found, violation, lost, state} = finding
     this.#diagnosedHarms.add(harmKindOf(finding)).add(harmKindOf(suspect))
@@ -74,7 +77,10 @@ export class KnownBugs {
     if (violation.workload) this.#failingWorkloads.add(violation.workload)
   }
 
-  /** A bug whose harm lasts explains every later failure. So does an unsynced write through a mapping. */
+  /**
+   * Says whether a known bug explains this failure, so that the failure needs no diagnosis. That holds after the site
+   * of a bug whose harm lasts, and in a state that lacks a mapped write whose loss is known to do harm.
+   */
   explains(failure: Failure): boolean {
     if (!this.areSkipped || this.hasNewHarm(failure)) return false
     const mappedSites = this.#findings

@@ -1,4 +1,4 @@
-// Keeps the folders of a search's findings up to date while it runs, so that they outlast a process that dies.
+// Keeps the folders of the findings up to date during a search, so that the findings survive if the process dies.
 
 import {existsSync} from 'node:fs'
 import {join} from 'node:path'
@@ -29,13 +29,16 @@ export interface ReporterOptions {
   accepted?: AcceptedList
   /** The command that runs a lab. */
   rerun(lab: string): string
-  /** Removes the run's secrets from a text. Absent: it has none. */
+  /** Removes the run's secrets from a text. Absent if the run has no secrets. */
   redact?(text: string): string
 }
 
-/** One finding as the user knows it. It keeps its folder and its number when a milder example replaces it. */
+/**
+ * One finding as the user sees it. The entry keeps its folder and its number when a milder example replaces the
+ * finding.
+ */
 export interface Entry {
-  /** Its verdict, as far as the search has got. */
+  /** The current verdict. Further work of the search can still change it. */
   verdict: TitledJudgement
   /** The finding that the verdict shows. It is absent as long as the failure has no complete diagnosis. */
   shows?: Finding
@@ -54,9 +57,12 @@ export class FindingReporter {
   readonly #findings: Findings
   readonly #severity: Severity
   readonly #options: ReporterOptions
-  /** The complete findings. Those that have since been merged into another one keep their place. */
+  /** The complete findings. A finding that has since been merged into another finding stays in this list. */
   readonly #saved: Saved[] = []
-  /** The failures without a complete diagnosis. Their folders come last, and give way to any new finding. */
+  /**
+   * The failures without a complete diagnosis. Their folders have the highest numbers, and are renumbered for a new
+   * finding.
+   */
   #provisional: Saved[] = []
   #original: OriginalProgram | undefined
 
@@ -96,7 +102,7 @@ export class FindingReporter {
     return accepted ? groupedByEntry(all, accepted, resultOf) : groupedByFix(all, resultOf)
   }
 
-  /** `taken`: the entries that other groups have. */
+  /** `taken` has the entries that other groups of findings already use. */
   #saveComplete(findings: SameFix, taken: readonly Saved[]): Saved {
     const hasBugOf = (saved: Saved): boolean =>
       saved.findings.some(one => findings.some(other => this.#findings.areSameBug(one, other)))
@@ -157,7 +163,7 @@ function isSameList(one: readonly Finding[], other: readonly Finding[]): boolean
   return one.length === other.length && one.every((finding, at) => finding === other[at])
 }
 
-/** A full disk must not cost the verdict. */
+/** Returns false if the files could not be written. A full disk must not prevent the verdict. */
 function isWritten(write: () => void): boolean {
   try {
     write()

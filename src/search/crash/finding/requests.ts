@@ -12,7 +12,7 @@ export function requestLines({state, violation, isOfErrorRun}: Finding): string[
   if (!state.timeline.requestsBy) return []
   const lines = linesUntil(state)
   const ofCheck = violation.requests ?? []
-  // Such a run has shown the harm itself, before it ended.
+  // The run with the error has shown the harm before it ended, so its end is left out.
   const untilCrash = isOfErrorRun ? lines.slice(0, -1).filter(line => line !== ofCheck[0]) : lines
   return [...lastOf(untilCrash, LINES_MAX.untilCrash), ...lastOf(ofCheck, LINES_MAX.ofCheck)]
 }

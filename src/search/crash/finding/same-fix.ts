@@ -1,4 +1,4 @@
-// Groups the findings that one change to the program would cure. In case of doubt, they stay apart.
+// Groups the findings that one change to the program would fix. In case of doubt, findings stay separate.
 import type {AcceptedList} from '../../../base/contracts/accepted-findings.ts'
 import type {SourceFrame} from '../../../base/contracts/source-lines.ts'
 import {covers} from '../../../checks/accepted-findings.ts'
@@ -10,7 +10,7 @@ import {ownFramesOf} from './code.ts'
 import {type Finding, shownOf} from './finding.ts'
 import {isBeforeFirstAcknowledgement, keyWithoutCallers, signatureOf} from './signature.ts'
 
-/** The first has the mildest fault. It is reported, and names the others. */
+/** The first finding has the mildest fault. Only that finding is reported, and its report names the other findings. */
 export type SameFix = [Finding, ...Finding[]]
 
 /** What decides whether two findings have the same fix. */
@@ -18,17 +18,22 @@ interface Traits {
   remedy: string
   file: string
   harm: string
-  /** Where the guilty operation was made. They are empty if that is not known. */
+  /**
+   * Where the program made the operation that has caused the failure. The three fields are empty if that is not known.
+   */
   stack: string
   line: string
   function: string
-  /** Present if the recovery is at fault: where it handles that file. */
+  /** Present if the recovery is at fault: the line at which the recovery handles the file. */
   recoveryLine?: string
 }
 
 const traits = new WeakMap<Finding, Traits>()
 
-/** Keeps the order. `resultOf`: findings with different results stay apart, so a warning cannot stand for a failure. */
+/**
+ * Keeps the order of the findings. Findings that differ in `resultOf` stay separate, so a warning cannot hide a
+ * failure.
+ */
 export function groupedByFix(findings: readonly Finding[], resultOf: (finding: Finding) => unknown): SameFix[] {
   const groups: SameFix[] = []
   const hasSameResult = (a: Finding, b: Finding): boolean => JSON.stringify(resultOf(a)) === JSON.stringify(resultOf(b))
@@ -78,7 +83,7 @@ function requestNamesOf(finding: Finding): string {
   return (timeline.requestsBy?.(atMs) ?? []).map(({request}) => request.split(' ')[0]).join(' ')
 }
 
-/** A failure that puts no data at stake does not stand for one that does. */
+/** A failure with acknowledged data at stake comes first, even if another failure has a milder fault. */
 function mildestFirst(group: SameFix): SameFix {
   const isEarly = (finding: Finding): number => Number(isBeforeFirstAcknowledgement(shownOf(finding).state))
   const rankOf = (finding: Finding): number => faultRankOf(shownOf(finding).state)
@@ -86,8 +91,9 @@ function mildestFirst(group: SameFix): SameFix {
 }
 
 /**
- * A list of accepted findings has an entry for each file and harm. So with one, findings are grouped only if they
- * differ in their callers alone, and the same entry accepts them, or none does.
+ * Groups the findings of a run that has a list of accepted findings. The list has an entry for each file and harm. So
+ * two findings are grouped only if they differ in their callers alone, and if the same entry accepts both, or no entry
+ * accepts either.
  */
 export function groupedByEntry(
   findings: readonly Finding[],

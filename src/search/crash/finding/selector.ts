@@ -1,4 +1,4 @@
-// Describes a finding by sites, so that its lab finds the same crash in a new trace.
+// Describes a finding by its sites, so that the finding's regression test finds the same crash in a new trace.
 import type {CrashSelector, ExpectedFinding, OriginalProgram, SiteChange} from '../../../base/contracts/crash-search.ts'
 import {DEFAULT_FILE_SYSTEM} from '../../../base/contracts/power-loss.ts'
 import {nameOfSite} from '../../../disk/power-loss/states/power-loss.ts'
@@ -26,7 +26,9 @@ function selectorOfState(state: CrashState, expected: ExpectedFinding, guilty?: 
   const timeline = injected?.source ?? state.timeline
   const {node, step = guilty} = injected ?? state
   if (!step) return {finding: expected}
-  // A trace without the error lacks the sites of its handler, so the error then stands for them.
+  // The regression test looks for the selected operation in a trace without the error. An operation of the error
+  // handler is not in that trace, so the failed operation is selected instead. For example, if a handler unlinks a file
+  // after a failed write, the selector names the write.
   const isInTrace = (one: Step): boolean => timeline.ownSteps(node).some(({site}) => site === one.site)
   const selected = guilty && (!injected || isInTrace(guilty)) ? guilty : step
   const {call, file} = siteOf(selected.operation)

@@ -37,7 +37,10 @@ export class Severity {
     return this.whyWarning(finding) !== undefined
   }
 
-  /** Most programs rely on the fsync of a file to make its name durable, so that gets only a sentence. */
+  /**
+   * Says whether a finding gets a note instead of a verdict. Most programs rely on the fsync of a new file to make the
+   * file's name durable too, and only POSIX allows that name to be lost.
+   */
   isNote({culprit, fileSystems}: Finding): boolean {
     const isOnlyOfPosix = this.#request.fileSystem !== 'posix' && fileSystems.every(model => model === 'posix')
     return isOnlyOfPosix && !this.#policy.warnsOfDirectories && culprit?.cause === 'directory-not-synced'
@@ -53,7 +56,8 @@ export class Severity {
   }
 
   /**
-   * Returns how the item ends whose state has shown this finding. A warning says nothing about the rest of that state.
+   * Returns the ending of the ledger item whose state has shown this finding. After a warning, the item is not a pass,
+   * because the warning may have hidden another failure of the same state.
    */
   endingOf(finding: Finding): Ending {
     const why = this.whyWarning(finding)

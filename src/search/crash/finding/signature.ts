@@ -1,4 +1,5 @@
-// Describes a finding so that a list of accepted findings can name it, whatever the seed and the timing.
+// Gives a finding a signature, by which a list of accepted findings names it. Seeds and timing do not change a
+// signature.
 import type {CrashSignature} from '../../../base/contracts/accepted-findings.ts'
 import {LISTS} from '../../../checks/accepted-findings.ts'
 import {SparseFile} from '../../../disk/power-loss/states/sparse-file.ts'
@@ -12,11 +13,14 @@ import {type CrashState, isCleanStop, type Timeline} from '../trace/timeline.ts'
 import {callPathOf, requestDuring} from './callers.ts'
 
 export type Diagnosed = Pick<Diagnosis, 'state' | 'culprit' | 'violation' | 'undecided'> & {
-  /** Only optional work has shown it. */
+  /** Only optional work has shown the failure. */
   isOptional?: boolean
 }
 
-/** With these causes a request is acknowledged without being durable, which may be so for some kinds and not others. */
+/**
+ * With these causes, a request is acknowledged without being durable. That may hold for some kinds of request only, for
+ * example for `delete` and not for `put`, so the signature names the kind.
+ */
 const OF_REQUESTS: ReadonlyArray<Culprit['cause']> = [
   'not-synced',
   'directory-not-synced',
@@ -27,8 +31,8 @@ const OF_REQUESTS: ReadonlyArray<Culprit['cause']> = [
 ]
 
 /**
- * Undefined: any other bug could pass for it, because it has no diagnosis. An intermittent failure has a signature
- * only if it follows an injected error, whose site tells it from others.
+ * Returns undefined for a failure without a diagnosis, because any other bug could match its signature. An intermittent
+ * failure has a signature only if it follows an injected error, because the site of the error identifies the failure.
  */
 export function signatureOf(finding: Diagnosed): CrashSignature | undefined {
   const {state, culprit, violation, undecided} = finding
@@ -52,7 +56,9 @@ export function signatureOf(finding: Diagnosed): CrashSignature | undefined {
   }
 }
 
-/** Without a cause, it is the operation of the error or the crash. */
+/**
+ * Returns the operation that has caused the failure. Without a cause, returns the operation of the error or the crash.
+ */
 export function guiltyStepOf({state, culprit}: Diagnosed): Step | undefined {
   return culprit?.step ?? injectedStep(state) ?? (isCleanStop(state) ? undefined : state.step)
 }
@@ -68,12 +74,12 @@ function distinct(names: readonly string[]): string[] | undefined {
   return names.length > 0 ? [...new Set(names)].sort() : undefined
 }
 
-/** It is equal for the signatures of one bug in different requests and call paths. */
+/** Returns a key that is equal for the signatures of one bug in different requests and call paths. */
 export function keyWithoutCallers(signature: CrashSignature): string {
   return JSON.stringify({...signature, requests: undefined, during: undefined, callPaths: undefined})
 }
 
-/** The first signature, with the requests and call paths of both. */
+/** Returns the first signature, with the requests and call paths of both signatures. */
 function joined(signature: CrashSignature, other: Partial<CrashSignature> = {}): CrashSignature {
   const lists = LISTS.map(field => [
     field,
@@ -82,7 +88,9 @@ function joined(signature: CrashSignature, other: Partial<CrashSignature> = {}):
   return {...signature, ...Object.fromEntries(lists)}
 }
 
-/** Findings that differ only in their callers share a signature. There is none unless each finding has one. */
+/**
+ * Findings that differ only in their callers share a signature. The result is empty if any finding has no signature.
+ */
 export function signaturesOf(findings: readonly Diagnosed[], of = signatureOf): CrashSignature[] {
   const all = new Map<string, CrashSignature>()
   for (const signature of findings.map(of)) {
@@ -98,9 +106,9 @@ export function isMissingSync({cause}: Culprit): boolean {
 }
 
 /**
- * Returns the signature for a new entry. It has every request and call path with which the trace makes the same mistake
- * at the guilty site. A search without a list stops at the first, but a user who accepts the bug means all that the
- * program has today.
+ * Returns the signature for a new entry in a list of accepted findings. The signature has every request and call path
+ * with which the trace makes the same mistake at the same site. A search without a list reports only the first caller,
+ * but a user who accepts the bug means all callers that the program has today.
  */
 export function widestSignatureOf(finding: Diagnosed): CrashSignature | undefined {
   const {state, culprit, undecided, isOptional} = finding
@@ -125,7 +133,10 @@ export function widestSignatureOf(finding: Diagnosed): CrashSignature | undefine
   return joined(signature, {requests, ...callersOf(run, steps)})
 }
 
-/** The kind of the request that has made the guilty operation. It is empty for an operation in the background. */
+/**
+ * Returns the kind of the request that has made the faulty operation, or an empty list for an operation in the
+ * background.
+ */
 function requestsOf({state: {timeline, atMs}, culprit, violation}: Diagnosed): string[] | undefined {
   if (!timeline.requestOf || !culprit || !OF_REQUESTS.includes(culprit.cause)) return undefined
   const acknowledgements = timeline.acknowledgements().filter(one => one.atMs <= atMs)
@@ -137,7 +148,10 @@ function requestsOf({state: {timeline, atMs}, culprit, violation}: Diagnosed): s
   return request ? [request] : []
 }
 
-/** False for a command that never prints, or whose setup has stored data: its output does not say what it must keep. */
+/**
+ * Says whether the crash precedes the first acknowledgement, so that no data is at stake. Returns false for a command
+ * that never prints, or whose setup has stored data, because its output does not say what the command must keep.
+ */
 export function isBeforeFirstAcknowledgement({timeline, atMs}: CrashState): boolean {
   const {origin, injected} = timeline
   const sinceMs = origin?.atMs ?? -Infinity

@@ -40,7 +40,7 @@ const UNDECIDED = {
 export interface TitledJudgement {
   title: string
   judgement: Judgement
-  /** Present if it has been printed, with this number. */
+  /** The number under which the verdict has been printed, if it has been. */
   number?: string
 }
 
@@ -49,7 +49,7 @@ export interface Presentation {
   original?: OriginalProgram
   whyWarning?: WarningReason
   accepted?: AcceptedList
-  /** Its folder, relative to that of the run, and the command for its lab. */
+  /** The finding's folder, relative to the run folder, and the command that runs the finding's regression test. */
   saved?: {dir: string; rerun: string}
   files?: FileAtCrash[]
   cells?: FailedCell[]

@@ -1,20 +1,20 @@
 // The crashes of a cluster's run with an injected error. A check of the whole cluster takes seconds, so only the states
-// that need the client or the other nodes get one. The others go to a lone node first.
+// that need the client or the other nodes get such a check. The other states go to a lone node first.
 import {isChange} from '../../../disk/power-loss/states/step.ts'
 import {isSync} from '../../../disk/tracer/sites.ts'
-import {cutOf, endOf, killAfter, type Occurrence, type Timeline} from '../trace/timeline.ts'
+import {cutOf, endOf, killAfter, type NodeStep, type Timeline} from '../trace/timeline.ts'
 import {atNextAcknowledgement, groupAfterError, isShortAppend, withDeviations} from './after-error.ts'
-import type {Context} from './contexts.ts'
+import type {SiteContext} from './contexts.ts'
 import {crashesAt, everythingLost} from './crashes.ts'
-import {type Distinctions, eachKind} from './each-kind.ts'
+import {type Classifiers, eachKind} from './each-kind.ts'
 import type {Crash, PlanOptions, TaskGroup} from './task.ts'
 
 export interface ErrorRun {
   timeline: Timeline
-  failed: Occurrence
+  failed: NodeStep
   /** The contexts of each site. */
-  sites: readonly Context[][]
-  distinctions: Partial<Distinctions>
+  sites: readonly SiteContext[][]
+  classifiers: Partial<Classifiers>
   options: PlanOptions
 }
 
@@ -22,7 +22,10 @@ export function planErrorRun(run: ErrorRun): TaskGroup[] {
   return [...atEnd(run), ...atAcknowledgement(run), ...atFailedCall(run), ...inHandler(run)]
 }
 
-/** Any harm that lasts shows here. If the engine may lose what it has not synced, a lone node can judge that loss. */
+/**
+ * Any lasting harm shows at the end of the run. If the engine may lose unsynced data, a lone node can judge the power
+ * loss.
+ */
 function atEnd({timeline, failed, options}: ErrorRun): TaskGroup[] {
   return crashesAt(endOf(timeline, failed.node), options).map(crash => ({
     ...groupAfterError(timeline, failed, [crash]),
@@ -31,8 +34,9 @@ function atEnd({timeline, failed, options}: ErrorRun): TaskGroup[] {
 }
 
 /**
- * The node may acknowledge a write that it has failed to store, and store it later. One crash shows that: the harshest
- * one in which no loss is permitted. A node without later operations has the same disk at the end.
+ * The node may acknowledge a write that it has failed to store, and store the write later. The harshest crash in which
+ * no loss is permitted shows that bug. A node without later operations needs no such crash, because its disk is the
+ * same at the end of the run.
  */
 function atAcknowledgement({timeline, failed, options}: ErrorRun): TaskGroup[] {
   const kill = atNextAcknowledgement(timeline, failed)
@@ -42,25 +46,25 @@ function atAcknowledgement({timeline, failed, options}: ErrorRun): TaskGroup[] {
 }
 
 /**
- * A crash right after the error differs from one just before it only if the call has written a part of its data, or if
- * the program has responded before its next change.
+ * A crash right after the error differs from a crash just before the error only if the call has written a part of its
+ * data, or if the program has responded before its next change.
  */
-function atFailedCall({timeline, failed, sites, distinctions, options}: ErrorRun): TaskGroup[] {
+function atFailedCall({timeline, failed, sites, classifiers, options}: ErrorRun): TaskGroup[] {
   const responsesBefore = timeline.responsesBy(failed.step.operation.endedMs)
   const hasResponded = timeline.responsesBy(killAfter(timeline, failed).atMs) > responsesBefore
   if (!hasResponded && !isChange(failed.step)) return []
   const needsClient = hasResponded || isShortAppend(timeline, failed)
-  return eachKind(timeline, withDeviations(sites, ['failed']), options, distinctions).map(group => ({
+  return eachKind(timeline, withDeviations(sites, ['failed']), options, classifiers).map(group => ({
     ...group,
     needsCluster: needsClient && (group.fault === 'kill' || options.powerLoss === 'all-nodes'),
   }))
 }
 
-/** The order of the operations differs between any two runs, so only new sites are those of an error handler. */
-function inHandler({timeline, failed, sites, distinctions, options}: ErrorRun): TaskGroup[] {
+/** The order of the operations differs between any two runs, so only new sites are attributed to an error handler. */
+function inHandler({timeline, failed, sites, classifiers, options}: ErrorRun): TaskGroup[] {
   const {operation} = failed.step
   const handledCall = isSync(operation) ? 'sync' : operation.kind
-  const groups = eachKind(timeline, withDeviations(sites, ['new site']), options, distinctions)
+  const groups = eachKind(timeline, withDeviations(sites, ['new site']), options, classifiers)
   // In a run from a saved state, the screen has no reference with the writes that were synced since the restart.
   const mayLoseSyncedWrites = timeline.origin !== undefined && options.powerLoss === 'all-nodes'
   return groups.map(group => ({...group, handledCall, needsCluster: mayLoseSyncedWrites && group.fault !== 'kill'}))

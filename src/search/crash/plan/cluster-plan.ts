@@ -5,11 +5,11 @@ import {isWrite} from '../../../disk/power-loss/states/step.ts'
 import {canMeetFault, siteOf} from '../../../disk/tracer/sites.ts'
 import {culprit} from '../diagnosis/causes.ts'
 import {earlyAcknowledgements, logSiteOf} from '../trace/acknowledgements.ts'
-import {killAfter, killAt, killDuring, type Occurrence, type Timeline} from '../trace/timeline.ts'
+import {killAfter, killAt, killDuring, type NodeStep, type Timeline} from '../trace/timeline.ts'
 import {planErrorRun} from './cluster-error-run.ts'
-import type {Context} from './contexts.ts'
+import type {SiteContext} from './contexts.ts'
 import {everythingLost, singleChange} from './crashes.ts'
-import {type Actions, asWarnings, type Distinction, eachKind, groupAt} from './each-kind.ts'
+import {type Actions, asWarnings, type ContextClassifier, eachKind, groupAt} from './each-kind.ts'
 import {eachPair} from './each-pair.ts'
 import {afterFailedFsync} from './inherited-damage.ts'
 import {earliestOf, errorGroups, killsAt, oneErrorAt} from './injections.ts'
@@ -19,9 +19,12 @@ import {coversSite, type PlanOptions, type Task, type TaskGroup} from './task.ts
 const LONG_RECOVERY_WRITES_MAX = 1_000
 const HEADER_BYTES_MAX = 32
 
-/** A file with one acknowledged write may hold only its header, so more must be at stake in a second crash. */
-const bySuspicion: Distinction = ({suspicion, atStake}) => [suspicion?.cause, atStake > 1]
-const byPlace: Distinction = ({place, isLarge}) => [place, isLarge]
+/**
+ * A file with one acknowledged write may hold only its header, so a second crash with more writes at stake counts as
+ * different.
+ */
+const bySuspicion: ContextClassifier = ({suspicion, atStake}) => [suspicion?.cause, atStake > 1]
+const byPlace: ContextClassifier = ({place, isLarge}) => [place, isLarge]
 
 export const CLUSTER_PLAN: Planner = {
   priorityOf(group, isOnLoneNode) {
@@ -41,7 +44,7 @@ export const CLUSTER_PLAN: Planner = {
     const {powerLoss, hasUnsyncedMetadata} = options
     const wholeDisks = {kill: bySuspicion, 'everything lost': hasUnsyncedMetadata ? undefined : bySuspicion}
     const failed = timeline.failedStep
-    if (failed) return {groups: planErrorRun({timeline, failed, sites, distinctions: wholeDisks, options})}
+    if (failed) return {groups: planErrorRun({timeline, failed, sites, classifiers: wholeDisks, options})}
     const single = powerLoss === 'all-nodes' && !timeline.origin ? byPlace : undefined
     const groups = [
       ...atEarlyAcknowledgements(timeline, options),
@@ -51,7 +54,8 @@ export const CLUSTER_PLAN: Planner = {
         'one change lost': single,
         'one change kept': single,
       }),
-      // Which thread makes an update varies, and with it the pairs. There are also several times as many as sites.
+      // The thread that makes an update varies between runs, and so do the pairs of site and call path. There are also
+      // several times as many pairs as sites. So the pairs are optional.
       ...eachPair(timeline, sites, options, 'optional'),
       ...sites.flatMap(contexts => onWholeCluster(timeline, contexts, options)),
       ...asWarnings(posix => eachKind(timeline, sites, posix, {}), options),
@@ -60,7 +64,7 @@ export const CLUSTER_PLAN: Planner = {
   },
 }
 
-function onWholeCluster(timeline: Timeline, contexts: readonly Context[], options: PlanOptions): TaskGroup[] {
+function onWholeCluster(timeline: Timeline, contexts: readonly SiteContext[], options: PlanOptions): TaskGroup[] {
   const killEach: Actions = at =>
     timeline.disks.size > 1 && canMeetFault(at.step.operation) ? [['', () => killsAt(timeline, at)]] : []
   const ofKind = {needsCluster: true, occurrencesOf: earliestOf}
@@ -78,8 +82,8 @@ function onWholeCluster(timeline: Timeline, contexts: readonly Context[], option
   ]
 }
 
-/** A torn tail that recovery keeps does harm only after further writes, so a lone node does not show it. */
-function tornLog(timeline: Timeline, contexts: readonly Context[], options: PlanOptions): TaskGroup[] {
+/** A torn tail that recovery keeps does harm only after further writes, so a lone node does not show the harm. */
+function tornLog(timeline: Timeline, contexts: readonly SiteContext[], options: PlanOptions): TaskGroup[] {
   const {powerLoss, fileSystem} = options
   const actions: Actions = ({node, step}) =>
     isWrite(step) && step.site === logSiteOf(timeline, node)
@@ -91,17 +95,17 @@ function tornLog(timeline: Timeline, contexts: readonly Context[], options: Plan
               singleChange(killDuring(timeline, {node, step}), 'one', {step, part: {unit, index: count - 1}}, options),
           ])
       : []
-  const distinction = powerLoss === 'all-nodes' ? () => [] : undefined
-  const group = {kind: 'torn log', fault: 'power-loss', needsCluster: true, actions, distinction} as const
+  const classifier = powerLoss === 'all-nodes' ? () => [] : undefined
+  const group = {kind: 'torn log', fault: 'power-loss', needsCluster: true, actions, classifier} as const
   return powerLoss ? groupAt(timeline, contexts, group) : []
 }
 
 /**
- * A kill between the header of a record and its body leaves such a tail too. Where the log is not known, any file that
- * is written like that may be it.
+ * A kill between the header of a record and the record's body also leaves a torn tail. If the program's log is not
+ * known, every file that is written in this way is treated as the log.
  */
-function headerAlone(timeline: Timeline, contexts: readonly Context[]): TaskGroup[] {
-  const isHeader = ({node, step}: Occurrence): boolean => {
+function headerAlone(timeline: Timeline, contexts: readonly SiteContext[]): TaskGroup[] {
+  const isHeader = ({node, step}: NodeStep): boolean => {
     const next = timeline.disk(node).steps.at(step.index + 1)
     const {at, length} = step.operation
     if (!next || !isWrite(step) || length > HEADER_BYTES_MAX || step.operation.isMapped) return false
@@ -113,12 +117,12 @@ function headerAlone(timeline: Timeline, contexts: readonly Context[]): TaskGrou
     return occurrences.length > 0 ? {...one, occurrences} : []
   })
   const actions: Actions = at => [['', () => ({kill: killAfter(timeline, at)})]]
-  const distinction: Distinction = ({place}) => [place]
-  return groupAt(timeline, own, {kind: 'header alone', fault: 'kill', needsCluster: true, actions, distinction})
+  const classifier: ContextClassifier = ({place}) => [place]
+  return groupAt(timeline, own, {kind: 'header alone', fault: 'kill', needsCluster: true, actions, classifier})
 }
 
 /** The files that a crash leaves behind may matter only when the same operation comes again. */
-function longRecovery(timeline: Timeline, contexts: readonly Context[]): TaskGroup[] {
+function longRecovery(timeline: Timeline, contexts: readonly SiteContext[]): TaskGroup[] {
   const actions: Actions = at => {
     const action = () => {
       const before = timeline.acknowledgements().filter(({atMs}) => atMs <= at.step.operation.endedMs)
@@ -130,7 +134,7 @@ function longRecovery(timeline: Timeline, contexts: readonly Context[]): TaskGro
   return groupAt(timeline, withRecords, {kind: 'long recovery', fault: 'kill', needsCluster: true, actions})
 }
 
-/** Crashes right after an acknowledgement that came too early: the first in each phase, and then the others. */
+/** Crashes right after an acknowledgement that came too early. The first such crash in each phase is required. */
 function atEarlyAcknowledgements(timeline: Timeline, options: PlanOptions): TaskGroup[] {
   const early = timeline.origin ? [] : earlyAcknowledgements(timeline, options.replicas)
   return (options.powerLoss === 'all-nodes' ? ['written', 'synced'] : ['written']).flatMap(before => {

@@ -2,11 +2,11 @@
 
 import {PAGE_BYTES} from '../../../disk/power-loss/states/sparse-file.ts'
 import {siteOf} from '../../../disk/tracer/sites.ts'
-import {killAt, MAIN_SCRIPT, type Occurrence, type Timeline} from '../trace/timeline.ts'
+import {killAt, MAIN_SCRIPT, type NodeStep, type Timeline} from '../trace/timeline.ts'
 import {atEndOfErrorRun, withDeviations} from './after-error.ts'
-import type {Context} from './contexts.ts'
+import type {SiteContext} from './contexts.ts'
 import {everythingLost} from './crashes.ts'
-import {asWarnings, type Distinction, eachKind} from './each-kind.ts'
+import {asWarnings, type ContextClassifier, eachKind} from './each-kind.ts'
 import {eachPair} from './each-pair.ts'
 import {allRequired, everyState, STATE_KINDS} from './every-state.ts'
 import {afterFailedFsync, afterIncompleteWrite} from './inherited-damage.ts'
@@ -16,20 +16,27 @@ import {neighboursOf} from './regression.ts'
 import type {Planner} from './search-plan.ts'
 import {coversSite, type PlanOptions, type Task, type TaskGroup, type TimelinePlan} from './task.ts'
 
-/** A trace with more states is long. */
+/** A trace with more states than this counts as long, and gets one state of each kind instead of every state. */
 const STATES_MAX = 3_000
 /**
- * Each state of a short run has a recovery, and each of its errors a run. Such a trace gets every state if it has no
- * more than this number, divided by that of the states of the run.
+ * Limits the second crashes of a short run. Each state of the run has a recovery, and each error has a run of its own.
+ * Such a second trace gets every state only if its share of this number suffices. For example, if the run has 200
+ * states, a recovery with up to 100 states gets all of them.
  */
 const SECOND_STATES_MAX = 20_000
-/** Further errors of one kind count as repetitions. The first operations often have no record to lose yet. */
+/**
+ * After this many errors of one kind, further errors count as repetitions. One error is not enough, because the first
+ * operations often have no record to lose yet.
+ */
 const ERRORS_OF_A_KIND = 3
 
-const byContext: Distinction = ({key}) => [key]
-const byUnsynced: Distinction = ({unsyncedSites, atStake}) => [atStake, ...unsyncedSites.toSorted()]
-const byDeviation: Distinction = ({deviation, neighbours}) => [deviation, deviation === 'new order' && neighbours[0]]
-const byPlace: Distinction = ({place, isLarge, atStake}) => [atStake, place, isLarge]
+const byContext: ContextClassifier = ({key}) => [key]
+const byUnsynced: ContextClassifier = ({unsyncedSites, atStake}) => [atStake, ...unsyncedSites.toSorted()]
+const byDeviation: ContextClassifier = ({deviation, neighbours}) => [
+  deviation,
+  deviation === 'new order' && neighbours[0],
+]
+const byPlace: ContextClassifier = ({place, isLarge, atStake}) => [atStake, place, isLarge]
 
 export const COMMAND_PLAN: Planner = {
   priorityOf: () => 'required',
@@ -46,7 +53,7 @@ export const COMMAND_PLAN: Planner = {
     const ofEachKind = failedStep
       ? ofErrorRun(timeline, failedStep, sites, options)
       : ofRecovery(timeline, sites, options)
-    // The extent is about one or two faults in a row. A third one is always tried once for each kind.
+    // The extent describes one or two faults in a row. A third fault is always tried once for each kind.
     if (run.origin || run.injected) return {groups: ofEachKind}
     const all = allRequired(everyState(timeline, options), SECOND_STATES_MAX / stateCountOf(run, options))
     if (!all) return {groups: ofEachKind, extent: 'each kind of state'}
@@ -69,7 +76,7 @@ export const ADAPTER_PLAN: Planner = {
 
 const stateCounts = new WeakMap<Timeline, number>()
 
-/** The number of states of a short run. It is infinite for a long one. */
+/** Returns the number of states of a short run, and Infinity for a long run. */
 function stateCountOf(run: Timeline, options: PlanOptions): number {
   const countOf = (groups?: TaskGroup[]): number => groups?.flatMap(({required}) => required).length ?? Infinity
   const count = stateCounts.get(run) ?? countOf(allRequired(everyState(run, options), STATES_MAX))
@@ -77,7 +84,7 @@ function stateCountOf(run: Timeline, options: PlanOptions): number {
   return count
 }
 
-function ofRun(timeline: Timeline, sites: readonly Context[][], options: PlanOptions): TimelinePlan {
+function ofRun(timeline: Timeline, sites: readonly SiteContext[][], options: PlanOptions): TimelinePlan {
   const all = everyState(timeline, options)
   const warnings = asWarnings(posix => everyState(timeline, posix), options)
   const small = allRequired(all, STATES_MAX)
@@ -99,8 +106,11 @@ function ofRun(timeline: Timeline, sites: readonly Context[][], options: PlanOpt
   return {groups: markLikelyFailures(timeline, groups), extent: 'each kind of state'}
 }
 
-/** A long script repeats the main one, except at its rolls, flushes and merges, and in its wide requests. */
-function ofLongScript(timeline: Timeline, sites: readonly Context[][], options: PlanOptions): TaskGroup[] {
+/**
+ * A long script repeats the operations of the main script, except at its rolls, flushes and merges, and in requests
+ * that change several files.
+ */
+function ofLongScript(timeline: Timeline, sites: readonly SiteContext[][], options: PlanOptions): TaskGroup[] {
   const widePhases = new Set(timeline.phases.flatMap(({name, isWide}) => (isWide ? name : [])))
   const wideSites = sites.map(all => all.filter(({phase}) => widePhases.has(phase))).filter(all => all.length > 0)
   const inWideRequests = eachKind(timeline, wideSites, options, {kill: byContext, 'everything lost': byContext})
@@ -112,8 +122,8 @@ function ofLongScript(timeline: Timeline, sites: readonly Context[][], options: 
   ]
 }
 
-/** Most recoveries repeat each other, so they count as one long trace. */
-function ofRecovery(timeline: Timeline, sites: readonly Context[][], options: PlanOptions): TaskGroup[] {
+/** Most recoveries make the same operations, so all recoveries together are planned like one long trace. */
+function ofRecovery(timeline: Timeline, sites: readonly SiteContext[][], options: PlanOptions): TaskGroup[] {
   return [
     ...afterFailedFsync(timeline, options),
     ...afterIncompleteWrite(timeline, options),
@@ -121,7 +131,7 @@ function ofRecovery(timeline: Timeline, sites: readonly Context[][], options: Pl
   ]
 }
 
-function atEachSite(timeline: Timeline, sites: readonly Context[][], options: PlanOptions): TaskGroup[] {
+function atEachSite(timeline: Timeline, sites: readonly SiteContext[][], options: PlanOptions): TaskGroup[] {
   const kinds = {
     kill: byUnsynced,
     'everything lost': byUnsynced,
@@ -138,8 +148,8 @@ function atEachSite(timeline: Timeline, sites: readonly Context[][], options: Pl
 /** Single changes are tried only at the operations that the run without the error does not have. */
 function ofErrorRun(
   timeline: Timeline,
-  failed: Occurrence,
-  sites: readonly Context[][],
+  failed: NodeStep,
+  sites: readonly SiteContext[][],
   options: PlanOptions,
 ): TaskGroup[] {
   const isRepetition = timeline.injected?.isRepetition
@@ -173,7 +183,10 @@ function everyError(timeline: Timeline): TaskGroup[] {
   return [...bySite.values()]
 }
 
-/** Any of them may be early. Those between the same two sites are of one kind, and its first and last are tried. */
+/**
+ * Any acknowledgement may come too early. Acknowledgements between the same two sites are of one kind, and the first
+ * and the last of each kind are tried.
+ */
 function atAcknowledgements(timeline: Timeline, options: PlanOptions): TaskGroup[] {
   const [[node, disk]] = timeline.disks
   const kinds = new Map<string, [first: number, last: number]>()

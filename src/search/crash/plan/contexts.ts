@@ -6,33 +6,43 @@ import {persistedAt} from '../../../disk/power-loss/states/loss.ts'
 import {PAGE_BYTES} from '../../../disk/power-loss/states/sparse-file.ts'
 import type {Step} from '../../../disk/power-loss/states/step.ts'
 import {type Culprit, suspicionOf} from '../diagnosis/causes.ts'
-import type {Occurrence, Timeline} from '../trace/timeline.ts'
+import type {NodeStep, Timeline} from '../trace/timeline.ts'
 import {type Deviation, deviationsOf} from './deviations.ts'
 import {recordsAtStake} from './records-at-stake.ts'
 import {UnsyncedSites} from './unsynced-sites.ts'
 
-/** The occurrences of a site with the same phase, neighbouring operations and unsynced changes. */
-export interface Context {
-  /** The same for equal contexts of different runs. */
+/**
+ * The operations of one site that have the same phase, neighbouring operations and unsynced changes. For example, the
+ * site `write of log` has one context for a record's header, which another write follows, and one for the record's
+ * body, which an fsync follows.
+ */
+export interface SiteContext {
+  /** A key that is the same for equal contexts of different runs. */
   key: string
   phase: string
-  /** The site just before it, and the two after it. They tell apart the writes that make up one record. */
+  /**
+   * The site before the operation, and the two sites after the operation. They distinguish the writes that make up one
+   * record.
+   */
   neighbours: string[]
-  /** How many operations of the same site follow it directly, up to three. */
+  /** How many operations of the same site directly follow the operation, up to three. */
   place: number
-  /** It writes more than a page. */
+  /** The operation writes more than a page. */
   isLarge: boolean
   /** The most recent sites with changes that a power loss can still remove, the latest first. */
   unsyncedSites: string[]
-  /** Some write was acknowledged before it, so a crash can do more harm. */
+  /** Some write was acknowledged before the operation, so a crash can do more harm. */
   hasRecords: boolean
-  /** In a recovery that removes data from its file: the acknowledged writes to that file, up to two. */
+  /**
+   * In a recovery that removes data from the operation's file: the number of acknowledged writes in that file, up to
+   * two.
+   */
   atStake: number
   suspicion?: Culprit
   /** Present in a run with an injected error. */
   deviation?: Deviation
-  /** A sample from the whole run, in the order in which they are tried. */
-  occurrences: Occurrence[]
+  /** A sample of the context's operations from the whole run, in the order in which they are tried. */
+  occurrences: NodeStep[]
 }
 
 /** The number of different sites on each side that belong to a context. */
@@ -40,14 +50,17 @@ const NEIGHBOURS = 3
 const NEIGHBOURHOOD = 12
 const OCCURRENCES_MAX = 8
 export const CONTEXTS_MAX = 32
-/** Concurrent threads give nearly every operation other neighbours, so only so many are kept in each phase. */
+/**
+ * Concurrent threads give nearly every operation other neighbours, so each site keeps at most this many contexts in a
+ * phase.
+ */
 const CANDIDATES_MAX = 128
 
 /**
- * The contexts of each site, the most promising first. It takes time in proportion to the length of the trace. Of a run
- * with an injected error, only the operations count that deviate from the run without it.
+ * Returns the contexts of each site, the most promising first. The time is proportional to the length of the trace. In
+ * a run with an injected error, only the operations that deviate from the run without the error count.
  */
-export function contextsOf(timeline: Timeline, fileSystem: FileSystemModel): Map<string, Context[]> {
+export function contextsOf(timeline: Timeline, fileSystem: FileSystemModel): Map<string, SiteContext[]> {
   const candidates = new Candidates()
   const {injected, failedStep} = timeline
   if (injected && failedStep) {
@@ -64,7 +77,10 @@ type NameId = number
 const NO_NAME: NameId = 0
 
 interface Candidate
-  extends Pick<Context, 'phase' | 'hasRecords' | 'atStake' | 'suspicion' | 'deviation' | 'isLarge' | 'occurrences'> {
+  extends Pick<
+    SiteContext,
+    'phase' | 'hasRecords' | 'atStake' | 'suspicion' | 'deviation' | 'isLarge' | 'occurrences'
+  > {
   /** The nearest first. */
   before: NameId[]
   after: NameId[]
@@ -108,7 +124,7 @@ class Candidates {
     }
   }
 
-  describe({phase, hasRecords, atStake, suspicion, deviation, isLarge, occurrences, ...ids}: Candidate): Context {
+  describe({phase, hasRecords, atStake, suspicion, deviation, isLarge, occurrences, ...ids}: Candidate): SiteContext {
     const [before, after, unsyncedSites] = [ids.before, ids.after, ids.unsynced].map(all =>
       all.map(id => this.#names[id]),
     )
@@ -171,13 +187,19 @@ function distinctBefore(sites: readonly NameId[], end: number): NameId[] {
   return distinct
 }
 
-/** Something that contexts can have in common. Its cost grows with the number of chosen ones that have it. */
+/**
+ * A property that contexts can share, such as their phase. Its cost grows with each chosen context that has the
+ * property.
+ */
 interface Feature {
   uses: number
   cost: number
 }
 
-/** Each next context is the one that differs most from those before it. Among equals, the earlier disks are smaller. */
+/**
+ * Orders contexts so that each differs most from the contexts before it. Among equal contexts, the earliest comes
+ * first, because its disk is the smallest.
+ */
 function ordered(candidates: readonly Candidate[]): Candidate[] {
   const known: Array<Map<unknown, Feature>> = []
   const featureOf = (value: unknown, position: number): Feature => {
@@ -207,8 +229,10 @@ function ordered(candidates: readonly Candidate[]): Candidate[] {
   return result
 }
 
-/** The third occurrence comes first: by then some of the writes before it are acknowledged. Then the last one. */
-function sampled(all: readonly Occurrence[]): Occurrence[] {
+/**
+ * The third operation comes first, because some writes have been acknowledged by then. The last operation comes second.
+ */
+function sampled(all: readonly NodeStep[]): NodeStep[] {
   const spread = Array.from({length: OCCURRENCES_MAX - 2}, (_, at) => (at * all.length) / (OCCURRENCES_MAX - 2))
   const positions = new Set([Math.min(2, all.length - 1), all.length - 1, ...spread.map(Math.floor)])
   return [...positions].map(at => all[at])

@@ -10,7 +10,7 @@ import {
   killAt,
   killBefore,
   killDuring,
-  type Occurrence,
+  type NodeStep,
   type Timeline,
 } from '../trace/timeline.ts'
 import type {Crash, PlanOptions} from './task.ts'
@@ -27,17 +27,20 @@ export function crashBeforeStop(timeline: Timeline, {powerLoss, fileSystem}: Pla
   }
 }
 
-export function powerLossAt(timeline: Timeline, at: Occurrence, variant: Variant): Crash {
+export function powerLossAt(timeline: Timeline, at: NodeStep, variant: Variant): Crash {
   return {kill: isTear(variant) ? killDuring(timeline, at) : momentAfter(timeline, at), variant}
 }
 
 /** Just before the node's next operation. */
-export function momentAfter(timeline: Timeline, at: Occurrence): CrashState {
+export function momentAfter(timeline: Timeline, at: NodeStep): CrashState {
   return killAfter(timeline, at, () => true)
 }
 
-/** The last moment at which a power loss can remove an operation that still matters. The most depends on it then. */
-export function lastMoment(timeline: Timeline, {node, step}: Occurrence, fileSystem: FileSystemModel): CrashState {
+/**
+ * Returns the last moment at which a power loss can remove this operation, while the operation's file is still in use.
+ * By that moment, the most writes depend on the operation.
+ */
+export function lastMoment(timeline: Timeline, {node, step}: NodeStep, fileSystem: FileSystemModel): CrashState {
   const {steps} = timeline.disk(node)
   const until = Math.min(persistedAt(step, fileSystem), steps.length)
   let path = step.operation.to || step.operation.path
@@ -51,7 +54,10 @@ export function lastMoment(timeline: Timeline, {node, step}: Occurrence, fileSys
   return end < steps.length ? killBefore(timeline, {node, step: steps[end]}) : endOf(timeline, node)
 }
 
-/** A power loss at this moment that loses `one` change, or all `others`. Other nodes lose the same at that site. */
+/**
+ * A power loss at this moment that loses only this change (`one`), or all unsynced changes except this one (`others`).
+ * If all nodes lose power, the other nodes lose the corresponding change at the same site.
+ */
 export function singleChange(
   kill: CrashState,
   loses: 'one' | 'others',
@@ -67,7 +73,7 @@ export function everythingLost(kill: CrashState, {fileSystem, powerLoss}: PlanOp
   return {kill, variant: {loses: 'everything', fileSystem}, onAllNodes: powerLoss === 'all-nodes'}
 }
 
-/** The kill, and the loss of everything if a pass needs that. */
+/** Returns the kill, and also a power loss that loses everything unsynced if the program promises to survive that. */
 export function crashesAt(kill: CrashState, options: PlanOptions): Crash[] {
   const needsPowerLoss = options.powerLoss !== undefined && !options.hasUnsyncedMetadata
   return needsPowerLoss ? [{kill}, everythingLost(kill, options)] : [{kill}]

@@ -1,5 +1,5 @@
-// Compares a run with an injected error with the run that it repeats. Most of its later operations are the same, and
-// have had their crashes there.
+// Compares a run that has an injected error with the same run without the error. Most later operations are the same in
+// both runs, and their crashes have been tried in the run without the error.
 
 import type {FileSystemModel} from '../../../base/contracts/power-loss.ts'
 import type {NodeId} from '../../../base/ids.ts'
@@ -7,27 +7,32 @@ import type {Step} from '../../../disk/power-loss/states/step.ts'
 import type {OperationKind} from '../../../disk/tracer/records.ts'
 import {isSync} from '../../../disk/tracer/sites.ts'
 import {suspicionOf} from '../diagnosis/causes.ts'
-import type {Occurrence, Timeline} from '../trace/timeline.ts'
+import type {NodeStep, Timeline} from '../trace/timeline.ts'
 import {UnsyncedSites} from './unsynced-sites.ts'
 
 /**
  * Why an operation of a run with an error needs crashes of its own.
  *
- * - `failed`: it has met the error.
- * - `new site`: the run without the error lacks its site, or this suspicious pattern at it.
- * - `new order`: it belongs to the handling of the error, and follows another operation than usual, or has other
- *   unsynced changes.
- * - `handling`: it belongs to the handling, and is like a usual operation.
- * - `new unsynced changes`: it comes later, and removes or renames a file while something is unsynced that usually is
- *   not. Other operations cannot make the loss of that worse than it is at the end of the run.
+ * - `failed`: the operation has met the error.
+ * - `new site`: the run without the error lacks the operation's site, or lacks this suspicious pattern at the site.
+ * - `new order`: the operation is part of the error's handling, and has an unusual predecessor or unsynced changes.
+ * - `handling`: the operation is part of the error's handling, and is like a usual operation.
+ * - `new unsynced changes`: the operation comes later, and removes or renames a file while a change is unsynced that is
+ * usually durable by then. After any other operation, losing that change does no more harm than at the run's end.
  */
 export type Deviation = 'failed' | 'new site' | 'new order' | 'handling' | 'new unsynced changes'
 
-/** The handling lasts for so many syncs: one may complete the cleanup, and the next one a further write. */
+/**
+ * The handling of an error lasts for this many syncs. The first sync may complete the cleanup, and the second a further
+ * write.
+ */
 const SYNCS_OF_HANDLING = 2
 const REMOVALS: readonly OperationKind[] = ['unlink', 'rmdir', 'rename', 'exchange', 'truncate']
 
-/** An operation with what surrounds it. The run without the error may or may not have had each of these names. */
+/**
+ * Keys for an operation and its surroundings. The operation deviates if the run without the error lacks one of the
+ * keys.
+ */
 interface Situation {
   site: string
   withPredecessor: string
@@ -39,7 +44,7 @@ const usualSituations = new WeakMap<Timeline, Set<string>>()
 /** Returns the deviating operations of the node that has met the error. `source`: the run without the error. */
 export function deviationsOf(
   run: Timeline,
-  failed: Occurrence,
+  failed: NodeStep,
   source: Timeline,
   fileSystem: FileSystemModel,
 ): Map<Step, Deviation> {
@@ -62,7 +67,7 @@ export function deviationsOf(
 }
 
 /** The handling also lasts until the program has acknowledged something again. */
-function endOfHandling(run: Timeline, {node, step}: Occurrence): number {
+function endOfHandling(run: Timeline, {node, step}: NodeStep): number {
   const later = run.disk(node).steps.slice(step.index + 1)
   const syncs = later.filter(({operation}) => !operation.error && (isSync(operation) || operation.isSynced))
   const acknowledgement = run.acknowledgements().find(({atMs}) => atMs > step.operation.endedMs)
@@ -80,7 +85,10 @@ function usualSituationsOf(source: Timeline, fileSystem: FileSystemModel): Set<s
   return usual
 }
 
-/** Changes before `firstIndex` are left out. A file that an error has left unsynced would make all later steps new. */
+/**
+ * Changes before `firstIndex` are left out. Otherwise, a file that the error has left unsynced would make all later
+ * steps deviate.
+ */
 function* situationsOf(
   timeline: Timeline,
   node: NodeId,

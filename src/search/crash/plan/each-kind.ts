@@ -1,31 +1,37 @@
-// The states of a long trace: those of the bound around one operation of each kind.
+// The states of a long trace. Each kind of crash state is tried at one operation of each kind, and not at every
+// operation.
 import type {FileSystemModel} from '../../../base/contracts/power-loss.ts'
 import {type Change, partCounts} from '../../../disk/power-loss/states/changes.ts'
 import {persistedAt} from '../../../disk/power-loss/states/loss.ts'
 import {isChange, isWrite, type Step} from '../../../disk/power-loss/states/step.ts'
 import {siteOf} from '../../../disk/tracer/sites.ts'
-import {killAfter, killDuring, type Occurrence, type Timeline} from '../trace/timeline.ts'
-import type {Context} from './contexts.ts'
+import {killAfter, killDuring, type NodeStep, type Timeline} from '../trace/timeline.ts'
+import type {SiteContext} from './contexts.ts'
 import {everythingLost, lastMoment, momentAfter, singleChange} from './crashes.ts'
 import {STATE_KINDS, type StateKind} from './every-state.ts'
 import type {Action, PlanOptions, Task, TaskGroup} from './task.ts'
 
-/** Which operations of a site count as different. One context with each result is required. Undefined: none is. */
-export type Distinction = ((context: Context) => unknown[]) | undefined
+/**
+ * Sorts the contexts of a site into classes. One context of each class is required. For example, `({isLarge}) =>
+ * [isLarge]` requires one small and one large write. Without a classifier, no context is required.
+ */
+export type ContextClassifier = ((context: SiteContext) => unknown[]) | undefined
 
-export interface Distinctions extends Record<StateKind, Distinction> {
-  /** Required changes are also the first and last part of a write, and are lost right after it too. */
+export interface Classifiers extends Record<StateKind, ContextClassifier> {
+  /**
+   * The first and the last part of a write are required too, and each change is also lost right after its operation.
+   */
   isThorough: boolean
 }
 
-/** What is tried at one operation, each under a name that it has in every trace. */
-export type Actions = (at: Occurrence, isThorough: boolean) => Array<[name: string, action: () => Action]>
+/** Returns the crashes or errors to try at one operation. Each has a name that is the same in every trace. */
+export type Actions = (at: NodeStep, isThorough: boolean) => Array<[name: string, action: () => Action]>
 
 export function eachKind(
   timeline: Timeline,
-  sites: readonly Context[][],
+  sites: readonly SiteContext[][],
   options: PlanOptions,
-  distinctions: Partial<Distinctions>,
+  classifiers: Partial<Classifiers>,
 ): TaskGroup[] {
   return (options.powerLoss ? STATE_KINDS : STATE_KINDS.slice(0, 1)).flatMap(kind =>
     sites.flatMap(contexts =>
@@ -34,8 +40,8 @@ export function eachKind(
         fault: kind === 'kill' ? kind : 'power-loss',
         model: options.fileSystem,
         actions: statesAround(timeline, kind, options),
-        distinction: distinctions[kind],
-        isThorough: distinctions.isThorough,
+        classifier: classifiers[kind],
+        isThorough: classifiers.isThorough,
       }),
     ),
   )
@@ -43,20 +49,20 @@ export function eachKind(
 
 interface GroupOptions extends Pick<TaskGroup, 'kind' | 'fault' | 'needsCluster'> {
   actions: Actions
-  distinction?: Distinction
+  classifier?: ContextClassifier
   isThorough?: boolean
   model?: FileSystemModel
-  /** The operations of a context that are tried, in order. Default: its sample. */
-  occurrencesOf?(context: Context): Occurrence[]
+  /** Returns the operations of a context that are tried, in order. By default, these are the context's sample. */
+  occurrencesOf?(context: SiteContext): NodeStep[]
 }
 
-/** A group for the site of these contexts, if it has a task there. */
-export function groupAt(timeline: Timeline, contexts: readonly Context[], options: GroupOptions): TaskGroup[] {
-  const {actions, distinction, isThorough = false, model, occurrencesOf = one => one.occurrences, ...group} = options
+/** Returns one group for the site of these contexts, or no group if there is nothing to try at the site. */
+export function groupAt(timeline: Timeline, contexts: readonly SiteContext[], options: GroupOptions): TaskGroup[] {
+  const {actions, classifier, isThorough = false, model, occurrencesOf = one => one.occurrences, ...group} = options
   const own = contexts.filter(one => actions(occurrencesOf(one)[0], false).length > 0)
   if (own.length === 0) return []
   const {step} = own[0].occurrences[0]
-  const tasksAt = (context: Context, at: Occurrence, id: unknown[], inFull: boolean): Task[] =>
+  const tasksAt = (context: SiteContext, at: NodeStep, id: unknown[], inFull: boolean): Task[] =>
     actions(at, inFull).map(([name, action]) => ({
       key: [group.kind, model, step.site, timeline.origin !== undefined, name, ...id].join('|'),
       action,
@@ -64,22 +70,26 @@ export function groupAt(timeline: Timeline, contexts: readonly Context[], option
       step: at.step,
     }))
   const required = new Map<string, Task>()
-  for (const context of distinction ? own : [])
-    for (const task of tasksAt(context, occurrencesOf(context)[0], distinction?.(context) ?? [], isThorough))
+  for (const context of classifier ? own : [])
+    for (const task of tasksAt(context, occurrencesOf(context)[0], classifier?.(context) ?? [], isThorough))
       if (!required.has(task.key)) required.set(task.key, task)
   function* optional(): Generator<Task> {
     const most = timeline.origin ? 1 : Math.max(...own.map(one => occurrencesOf(one).length))
     for (let nth = 0; nth < most; nth++)
       for (const context of own) {
         const at = occurrencesOf(context).at(nth)
-        // All scripts begin alike.
+        // All scripts begin with the same operations, so a task before the first acknowledgement is shared by all
+        // scripts.
         if (at) yield* tasksAt(context, at, [nth, context.key, context.hasRecords && timeline.script], true)
       }
   }
   return [{...group, site: siteOf(step.operation), timeline, required: [...required.values()], optional}]
 }
 
-/** A change is lost when the most depends on it, and kept when the least before it is durable. */
+/**
+ * A single change is lost as late as possible, when the most writes depend on it. A single change is kept as early as
+ * possible, when the fewest earlier changes are durable.
+ */
 function statesAround(timeline: Timeline, kind: StateKind, options: PlanOptions): Actions {
   const {fileSystem} = options
   return (at, isThorough) => {
@@ -101,7 +111,9 @@ function statesAround(timeline: Timeline, kind: StateKind, options: PlanOptions)
   }
 }
 
-/** The whole operation, and the middle part of each unit. */
+/**
+ * Returns the whole operation, and the middle one of its sectors or pages. `hasEnds` adds the first and the last one.
+ */
 function sampleOfChanges(step: Step, fileSystem: FileSystemModel, hasEnds: boolean): Array<[string, Change]> {
   const parts = partCounts(step, fileSystem).flatMap(([unit, count]) =>
     [...new Set([count >> 1, ...(hasEnds ? [0, count - 1] : [])])].map((index, nth): [string, Change] => [

@@ -1,20 +1,20 @@
-// A kill and a power loss for each pair of site and call path. One site can be several updates of a program, such as a
-// commit of writes and one of a compaction, and its contexts need not tell them apart.
+// A kill and a power loss for each pair of site and call path. Several updates of a program can share one site, such as
+// the commit of client writes and the commit of a compaction, and the site's contexts may not distinguish them.
 
 import {siteOf} from '../../../disk/tracer/sites.ts'
 import {pairOf} from '../trace/call-paths.ts'
-import {killAfter, type Occurrence, type Timeline} from '../trace/timeline.ts'
-import type {Context} from './contexts.ts'
+import {killAfter, type NodeStep, type Timeline} from '../trace/timeline.ts'
+import type {SiteContext} from './contexts.ts'
 import {everythingLost, momentAfter} from './crashes.ts'
 import type {PlanOptions, Task, TaskGroup} from './task.ts'
 
-/** Further pairs of one site in one trace are optional. */
+/** This many pairs of one site are required in one trace. Further pairs are optional. */
 const REQUIRED_MAX = 32
 
 /** `sites`: the contexts of each site. A recovery has no such group. */
 export function eachPair(
   timeline: Timeline,
-  sites: readonly Context[][],
+  sites: readonly SiteContext[][],
   options: PlanOptions,
   need: 'required' | 'optional',
 ): TaskGroup[] {
@@ -47,22 +47,25 @@ export function eachPair(
   })
 }
 
-/** By site and pair, in the order of their first occurrences. */
-function occurrencesOfPairs(timeline: Timeline): Map<string, Map<string, Occurrence[]>> {
-  const bySite = new Map<string, Map<string, Occurrence[]>>()
+/** Returns the operations by site and by pair, in the order in which each pair first occurs. */
+function occurrencesOfPairs(timeline: Timeline): Map<string, Map<string, NodeStep[]>> {
+  const bySite = new Map<string, Map<string, NodeStep[]>>()
   for (const node of timeline.disks.keys())
     for (const step of timeline.ownSteps(node)) {
       const pair = pairOf(step)
       if (pair === undefined) continue
-      const pairs = bySite.get(step.site) ?? new Map<string, Occurrence[]>()
+      const pairs = bySite.get(step.site) ?? new Map<string, NodeStep[]>()
       bySite.set(step.site, pairs)
       if (!pairs.get(pair)?.push({node, step})) pairs.set(pair, [{node, step}])
     }
   return bySite
 }
 
-/** That of a context, whose state may be checked anyway. Otherwise the third, as there. */
-function chosen(pair: string, all: readonly Occurrence[], contexts: readonly Context[]): Occurrence {
+/**
+ * Chooses the operation of a pair at which to crash. It prefers the operation that a context uses, because that state
+ * may be checked anyway. Otherwise it takes the third operation, as a context does.
+ */
+function chosen(pair: string, all: readonly NodeStep[], contexts: readonly SiteContext[]): NodeStep {
   const context = contexts.find(({occurrences}) => pairOf(occurrences[0].step) === pair)
   return context?.occurrences[0] ?? all[Math.min(2, all.length - 1)]
 }

@@ -1,30 +1,35 @@
-// The crashes that are tried during one of Raft's events, the most telling first.
+// The crashes that are tried during one of Raft's events, the most likely to fail first.
 import type {NodeId} from '../../../base/ids.ts'
 import {majorityOf} from '../../../base/majority.ts'
 import {isChange} from '../../../disk/power-loss/states/disk-history.ts'
 import type {Variant} from '../../../disk/power-loss/states/power-loss.ts'
 import type {TracedEvent} from '../trace/event.ts'
 import {withPowerLoss} from '../trace/state-losses.ts'
-import {killAfter, killAt, type Occurrence, type Timeline} from '../trace/timeline.ts'
+import {killAfter, killAt, type NodeStep, type Timeline} from '../trace/timeline.ts'
 import {crashBeforeStop, momentAfter, powerLossAt, singleChange} from './crashes.ts'
 import {isOnlyOnXfs} from './file-systems.ts'
 import {neighboursOf} from './regression.ts'
 import type {Crash, PlanOptions} from './task.ts'
 
 const OPERATIONS = {required: 6, max: 24}
-/** How often each replica starts first. The later rounds are for those that have not won yet. */
+/**
+ * How often each replica starts first. After the minimum, only the replicas that have not won an election get further
+ * rounds.
+ */
 const ROUNDS = {min: 3, max: 8}
 
 export interface EventCrash extends Crash {
   isRequired: boolean
-  /** It is a crash at an operation of one node, which that node can show alone. */
+  /** The crash is at an operation of one node, so a lone node can check the state. */
   isLocal?: true
 }
 
 /**
- * Required are the moments that the script has marked. Without any, they are the end of the script, the operations
- * nearest to the event, and one start with each replica first. Those that are required come first.
- * `firstLeaders`: the replicas that have led first after the crashes so far.
+ * Returns the crashes of an event, the required ones first. The moments that the script has marked are required. If the
+ * script has marked none, the required crashes are the end of the script, the operations nearest to the event, and one
+ * restart with each replica first.
+ *
+ * `firstLeaders` has the replicas that have become the first leader after one of the crashes so far.
  */
 export function* crashesDuring(
   timeline: Timeline,
@@ -59,11 +64,12 @@ export function* crashesDuring(
 function distinctOperations(
   timeline: Timeline,
   {node, fromMs, toMs = timeline.phases.at(-1)?.fromMs ?? Infinity, nearMs}: NonNullable<TracedEvent['operations']>,
-): Occurrence[] {
+): NodeStep[] {
   const steps = timeline.ownSteps(node).filter(({operation: {endedMs}}) => fromMs <= endedMs && endedMs <= toMs)
   const near = steps.find(({operation}) => operation.endedMs >= nearMs)?.index ?? 0
-  const distinct = new Map<string, Occurrence>()
-  // What precedes the event by more than a few operations is the node's start, which other scripts have too.
+  const distinct = new Map<string, NodeStep>()
+  // Operations long before the event belong to the node's start, which other scripts cover. So they count as further
+  // away.
   const distance = (index: number): number => (index < near ? 3 * (near - index) : index - near)
   for (const step of steps.sort((a, b) => distance(a.index) - distance(b.index))) {
     const key = [step.site, ...neighboursOf(timeline, {node, step})].join('|')
@@ -72,7 +78,10 @@ function distinctOperations(
   return [...distinct.values()].slice(0, OPERATIONS.max)
 }
 
-/** All replicas lose power, then the majority that restarts first, then its first node. The others are killed. */
+/**
+ * In the first round, all replicas lose power. In the second, only the majority that restarts first loses power, and in
+ * the third only the node that restarts first. The replicas that keep their power are killed.
+ */
 function* correlatedCrashes(
   timeline: Timeline,
   {replicas, fromMs}: NonNullable<TracedEvent['correlated']>,

@@ -1,11 +1,12 @@
-// The whole bound. At each crash point: nothing lost, everything lost, each unsynced change lost alone, and each kept
-// alone. A crash point follows each operation and each acknowledgement. In a run with an error, they begin there.
+// Every state within the search's bound. At each crash point, the states are: nothing lost, everything lost, each
+// unsynced change lost alone, and each unsynced change kept alone. A crash point follows each operation and each
+// acknowledgement. In a run with an error, the crash points begin at the error.
 import {createHash} from 'node:crypto'
 import {changesOf} from '../../../disk/power-loss/states/changes.ts'
 import {losableSteps} from '../../../disk/power-loss/states/loss.ts'
 import {isWrite, type Step} from '../../../disk/power-loss/states/step.ts'
 import {siteOf} from '../../../disk/tracer/sites.ts'
-import {type CrashState, cutOf, killAt, killDuring, type Occurrence, type Timeline} from '../trace/timeline.ts'
+import {type CrashState, cutOf, killAt, killDuring, type NodeStep, type Timeline} from '../trace/timeline.ts'
 import {everythingLost, singleChange} from './crashes.ts'
 import {shapeOf} from './shape.ts'
 import type {PlanOptions, Task, TaskGroup} from './task.ts'
@@ -13,9 +14,12 @@ import type {PlanOptions, Task, TaskGroup} from './task.ts'
 export const STATE_KINDS = ['kill', 'everything lost', 'one change lost', 'one change kept'] as const
 export type StateKind = (typeof STATE_KINDS)[number]
 
-/** It counts for the site of the operation before it, or else for the first one. */
-interface CrashPoint extends Occurrence {
-  /** Equal in traces that have had the same sites and acknowledgements so far. */
+/**
+ * A crash point belongs to the site of the preceding operation. Before the first operation, it belongs to that
+ * operation's site.
+ */
+interface CrashPoint extends NodeStep {
+  /** A key that is equal in traces which have had the same sites and acknowledgements so far. */
   key: string
   atMs: number
   /** A synchronous write can be incomplete only before it returns. */
@@ -41,7 +45,7 @@ export function everyState(timeline: Timeline, options: PlanOptions): TaskGroup[
   )
 }
 
-/** The same groups with all their tasks required. Undefined: there are more than `most`. */
+/** Returns the same groups with all their tasks required, or undefined if there are more than `most` tasks. */
 export function allRequired(all: readonly TaskGroup[], most: number): TaskGroup[] | undefined {
   let left = most
   const result: TaskGroup[] = []

@@ -7,7 +7,7 @@ import {isChange, isWrite, type Step} from '../../../disk/power-loss/states/step
 import {siteOf} from '../../../disk/tracer/sites.ts'
 import {pairOf} from '../trace/call-paths.ts'
 import {fileSystemsAllowing, followsLossOnXfs} from '../trace/state-losses.ts'
-import {killAt, type Occurrence, type Timeline} from '../trace/timeline.ts'
+import {killAt, type NodeStep, type Timeline} from '../trace/timeline.ts'
 import {everythingLost, lastMoment, singleChange} from './crashes.ts'
 import {allRequired, everyState} from './every-state.ts'
 import type {Planner} from './search-plan.ts'
@@ -15,9 +15,11 @@ import {type Crash, type PlanOptions, stateOf, type Task, type TaskGroup, type T
 
 export type FileSystemOptions = Pick<PlanOptions, 'fileSystem' | 'addsXfs'>
 
-/** A trace in which only XFS allows more states than this gets one of each kind. */
+/**
+ * If a trace has more than this many states that only XFS allows, one state of each kind is required instead of all.
+ */
 const STATES_MAX = 3_000
-/** So many operations of one kind are searched for a state that only XFS allows. */
+/** This many operations of each kind are searched for a state that only XFS allows. */
 const OCCURRENCES_MAX = 8
 
 /** `wanted`: the value of `--file-system`. A regression test also needs the file system of its own crash. */
@@ -27,12 +29,12 @@ export function fileSystemOptions(wanted: FileSystemModel | undefined, selector?
   return {fileSystem, addsXfs: fileSystem === 'ext4' && (wanted === undefined || own === 'xfs')}
 }
 
-/** A state counts if one of these allows it. */
+/** A state counts if one of these file systems allows it. */
 export function countedFileSystems({fileSystem, addsXfs}: FileSystemOptions): FileSystemModel[] {
   return addsXfs ? [fileSystem, 'xfs'] : [fileSystem]
 }
 
-/** Says whether XFS allows the state of this crash with all that has led to it, and ext4 does not. */
+/** Says whether XFS allows this crash state and any earlier crash that has led to the state, while ext4 does not. */
 export function isOnlyOnXfs(crash: Crash): boolean {
   const allowing = fileSystemsAllowing(stateOf(crash, () => false))
   return allowing.includes('xfs') && !allowing.includes('ext4')
@@ -57,7 +59,10 @@ export function addingXfs(planner: Planner): Planner {
   }
 }
 
-/** A second crash that leaves the same disk on both file systems is tried once, after a first crash on either. */
+/**
+ * A second crash that leaves the same disk on ext4 and on XFS is tried only once, whichever file system the first crash
+ * had.
+ */
 function sharingKeys({groups, extent}: TimelinePlan, recovery: Timeline): TimelinePlan {
   const differs = (step: Step): boolean => isFlushed(step) || persistedAt(step, 'ext4') !== persistedAt(step, 'xfs')
   const isAlike = ![...recovery.disks.keys()].some(node => losableIn(recovery, node).some(differs))
@@ -68,8 +73,8 @@ function sharingKeys({groups, extent}: TimelinePlan, recovery: Timeline): Timeli
   return {groups: groups.map(shared), extent}
 }
 
-/** The operations of the trace, and those that it has inherited unsynced. */
-function losableIn(timeline: Timeline, node: Occurrence['node']): Step[] {
+/** The operations of the trace, and the operations of an earlier run that were still unsynced when the trace began. */
+function losableIn(timeline: Timeline, node: NodeStep['node']): Step[] {
   const [disk, own] = [timeline.disk(node), timeline.ownSteps(node)]
   return own.length === 0 ? [] : [...disk.unsyncedAt(own[0].index), ...own]
 }
@@ -79,8 +84,8 @@ function isFlushed(step: Step): boolean {
   return isWrite(step) && step.flushedAt < step.durableAt
 }
 
-/** A change of which XFS can lose more than ext4, from the step `from` on. */
-interface LaterChange extends Occurrence {
+/** A change that ext4 has made durable by the step `from`, while XFS can still lose it. */
+interface LaterChange extends NodeStep {
   from: Step
 }
 
@@ -105,7 +110,9 @@ function everyStateOnlyOnXfs(timeline: Timeline, options: PlanOptions): TaskGrou
     }))
 }
 
-/** One group for each kind of change. A run with an error leaves out the kinds of the run without it. */
+/**
+ * One group for each kind of change. A run with an error leaves out the kinds that the run without the error has too.
+ */
 function eachKindOnlyOnXfs(
   timeline: Timeline,
   later: readonly LaterChange[],
@@ -140,8 +147,8 @@ function eachKindOnlyOnXfs(
 }
 
 /**
- * What follows while only XFS can lose the change. Undefined: nothing but syncs, so ext4 could have left the same disk
- * and responses a moment earlier.
+ * Says what the program does while only XFS can lose the change. Returns undefined if the program only syncs, because
+ * ext4 could then have left the same disk and responses a moment earlier.
  */
 function sequelOf(timeline: Timeline, {node, step, from}: LaterChange): 'response' | 'change' | undefined {
   const {steps} = timeline.disk(node)
@@ -154,7 +161,10 @@ function sequelOf(timeline: Timeline, {node, step, from}: LaterChange): 'respons
   return undefined
 }
 
-/** Those of the first change that has any. The third comes first, because by then some writes are acknowledged. */
+/**
+ * Returns the crashes of the first change that has a crash which only XFS allows. The third change is tried first,
+ * because some writes have been acknowledged by then.
+ */
 function firstTasksOf(
   timeline: Timeline,
   changes: readonly LaterChange[],
@@ -169,7 +179,10 @@ function firstTasksOf(
   return []
 }
 
-/** The change is lost when the most depends on it, and after the first response, which later work may make good. */
+/**
+ * Loses the change at two moments: as late as possible, when the most writes depend on the change, and after the first
+ * response, because later work may repair the loss.
+ */
 function crashesLosing(timeline: Timeline, change: LaterChange, options: PlanOptions): Array<[string, Crash]> {
   const {node, step, from} = change
   const late = lastMoment(timeline, change, 'xfs')

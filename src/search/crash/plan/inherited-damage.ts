@@ -1,5 +1,6 @@
-// A recovery may keep what a first fault has damaged, and acknowledge further writes behind it. That shows only at the
-// next crash. A clean close could repair it, so this crash follows the recovery's last acknowledgement directly.
+// A recovery may keep a record that a first fault has damaged, and acknowledge further writes behind the damage. That
+// bug shows only at the next crash. A clean close could repair the file, so the second crash directly follows the
+// recovery's last acknowledgement.
 
 import {PAGE_BYTES} from '../../../disk/power-loss/states/sparse-file.ts'
 import {grows, isChange, isWrite, type Step} from '../../../disk/power-loss/states/step.ts'
@@ -11,13 +12,13 @@ import type {PlanOptions, TaskGroup} from './task.ts'
 
 interface Damage {
   step: Step
-  /** It is equal for the states that have the same kind of damage. */
+  /** A key that is equal for the states that have the same kind of damage. */
   form: string
 }
 
 /**
- * The program has ended after a failed fsync, and is started again. It reads the pages from the cache, although they
- * will never reach the disk, so the second crash is a power loss.
+ * The program has ended after a failed fsync, and is started again. The program reads the failed pages from the cache,
+ * although those pages will never reach the disk. So the second crash is a power loss.
  */
 export function afterFailedFsync(recovery: Timeline, options: PlanOptions): TaskGroup[] {
   const damage = recovery.origin && failedPagesIn(recovery.origin)
@@ -25,7 +26,10 @@ export function afterFailedFsync(recovery: Timeline, options: PlanOptions): Task
   return [groupOf(recovery, damage, 'power-loss', options)]
 }
 
-/** The second crash is a kill. The check has shown the same if the recovery changes nothing when it ends. */
+/**
+ * The second crash is a kill. It is left out if the recovery changes no file after its last acknowledgement, because
+ * the ordinary check has then seen the same disk.
+ */
 export function afterIncompleteWrite(recovery: Timeline, options: PlanOptions): TaskGroup[] {
   const damage = recovery.origin && incompleteWriteIn(recovery.origin)
   if (!damage) return []
@@ -34,7 +38,7 @@ export function afterIncompleteWrite(recovery: Timeline, options: PlanOptions): 
   return changesLater ? [groupOf(recovery, damage, 'kill', options)] : []
 }
 
-/** Equal for recoveries that get the same crashes from this module. */
+/** Returns a key that is equal for recoveries which get the same crashes from this module. */
 export function inheritedDamageOf(recovery: Timeline): string {
   const {origin} = recovery
   if (!origin) return ''
@@ -62,8 +66,9 @@ function groupOf(recovery: Timeline, damage: Damage, fault: 'kill' | 'power-loss
 }
 
 /**
- * The trace of a reused adapter has no times of acknowledgements, but has its phases. The check of a command
- * acknowledges nothing, so there it is the end.
+ * Returns the kill at the recovery's last acknowledgement. The trace of a reused adapter has no times of
+ * acknowledgements, so the beginning of its closing phase is used. The check of a command acknowledges nothing, so its
+ * end is used.
  */
 function lastAcknowledgementOf(recovery: Timeline): CrashState {
   const {origin} = recovery
@@ -73,7 +78,9 @@ function lastAcknowledgementOf(recovery: Timeline): CrashState {
   return atMs === undefined ? end : killAt(recovery, end.node, atMs)
 }
 
-/** The next append writes the last page again, so it matters whether there are pages before that one. */
+/**
+ * The next append writes the last page again. So the kind of damage depends on whether earlier pages have failed too.
+ */
 function failedPagesIn(state: CrashState): Damage | undefined {
   const {timeline, node, losses} = state
   const failed = losses.has(node) ? [] : timeline.disk(node).failedWritesAt(cutOf(state, node))
@@ -83,7 +90,10 @@ function failedPagesIn(state: CrashState): Damage | undefined {
   return {step: failed[0], form: formOf(state, failed[0], ['failed fsync', fillsPage])}
 }
 
-/** A power loss has torn the write, a full disk has cut it short, or a kill has prevented its continuation. */
+/**
+ * Finds an incomplete write: a power loss has torn it, a full disk has cut it short, or a kill has prevented the next
+ * write.
+ */
 function incompleteWriteIn(state: CrashState): Damage | undefined {
   const {timeline, node, losses} = state
   const torn = lostSteps(state).find(({step, isTorn}) => isTorn && isWrite(step))

@@ -4,9 +4,9 @@ import {grows, type Step} from '../../../disk/power-loss/states/disk-history.ts'
 import type {FaultRule} from '../../../disk/tracer/control.ts'
 import type {FileOperation} from '../../../disk/tracer/records.ts'
 import {canMeetFault, isSync, pathMatcher, siteOf} from '../../../disk/tracer/sites.ts'
-import {endOf, type Injection, type Occurrence, type Timeline} from '../trace/timeline.ts'
-import type {Context} from './contexts.ts'
-import {type Actions, type Distinction, groupAt} from './each-kind.ts'
+import {endOf, type Injection, type NodeStep, type Timeline} from '../trace/timeline.ts'
+import type {SiteContext} from './contexts.ts'
+import {type Actions, type ContextClassifier, groupAt} from './each-kind.ts'
 import type {Crash, PlanOptions, TaskGroup} from './task.ts'
 
 const {EIO, ENOSPC} = constants.errno
@@ -15,7 +15,7 @@ const NEED_SPACE = ['create', 'mkdir', 'allocate', 'mknod', 'bind', 'setxattr']
 type Action = Pick<FaultRule, 'action' | 'value'>
 
 /** The errors that an operation can meet. */
-export function errorsAt(source: Timeline, at: Occurrence): Injection[] {
+export function errorsAt(source: Timeline, at: NodeStep): Injection[] {
   return errorsFor(at.step).map(action => ({...at, source, fault: 'error', rule: ruleFor(source, at, action)}))
 }
 
@@ -30,17 +30,21 @@ function errorsFor(step: Step): Action[] {
 }
 
 /** The errors at the site of these contexts. */
-export function errorGroups(timeline: Timeline, contexts: readonly Context[], distinction?: Distinction): TaskGroup[] {
+export function errorGroups(
+  timeline: Timeline,
+  contexts: readonly SiteContext[],
+  classifier?: ContextClassifier,
+): TaskGroup[] {
   const actions: Actions = at => errorsFor(at.step).map((_, nth) => [`${nth}`, () => errorsAt(timeline, at)[nth]])
   const group = {kind: 'error', fault: 'error', needsCluster: true, occurrencesOf: earliestOf} as const
-  return groupAt(timeline, contexts, {...group, actions, distinction})
+  return groupAt(timeline, contexts, {...group, actions, classifier})
 }
 
 /**
- * One required error at a site that writes or syncs. It follows an acknowledgement if the site has such an operation.
- * An append is cut short by a full disk, because what it leaves behind is the hardest to handle.
+ * Requires one error at a site that writes or syncs. If possible, the error hits an operation after the first
+ * acknowledgement. An append is cut short by a full disk, because a partial record is the hardest result to handle.
  */
-export function oneErrorAt(timeline: Timeline, contexts: readonly Context[]): TaskGroup[] {
+export function oneErrorAt(timeline: Timeline, contexts: readonly SiteContext[]): TaskGroup[] {
   const usable = contexts.filter(
     ({occurrences: [{step}]}) => isWriteOrSync(step.operation) && errorsFor(step).length > 0,
   )
@@ -50,7 +54,7 @@ export function oneErrorAt(timeline: Timeline, contexts: readonly Context[]): Ta
   const [at] = earliestOf({occurrences})
   const action = (): Injection => {
     const error = grows(at.step) ? ({action: 'fill-once'} as const) : ({action: 'fail', value: EIO} as const)
-    return {...at, source: timeline, fault: 'error', rule: ruleFor(timeline, at, error), needsOneRun: true}
+    return {...at, source: timeline, fault: 'error', rule: ruleFor(timeline, at, error), isOneHitEnough: true}
   }
   const required = [{key: `one error|${at.step.site}`, step: at.step, action}]
   return [{kind: 'error', site: siteOf(at.step.operation), fault: 'error', timeline, required, needsCluster: true}]
@@ -60,31 +64,31 @@ export function isWriteOrSync(operation: Pick<FileOperation, 'kind'>): boolean {
   return operation.kind === 'write' || isSync(operation)
 }
 
-/** The earliest occurrence needs the shortest run, and a new run is the most likely to have it. */
-export function earliestOf({occurrences}: Pick<Context, 'occurrences'>): Occurrence[] {
+/** The earliest operation of a context needs the shortest run, and a new run is the most likely to repeat it. */
+export function earliestOf({occurrences}: Pick<SiteContext, 'occurrences'>): NodeStep[] {
   return [occurrences.reduce((a, b) => (b.step.operation.endedMs < a.step.operation.endedMs ? b : a))]
 }
 
 /** Kills each node when it reaches the site. */
-export function killsAt(source: Timeline, at: Occurrence): Injection {
+export function killsAt(source: Timeline, at: NodeStep): Injection {
   const action = isSync(at.step.operation) ? 'kill-before' : 'kill-after'
   return {...at, source, fault: 'all-nodes', rule: ruleFor(source, at, {action})}
 }
 
-/** The rule for a run that has reached this moment of the source. */
+/** Returns the rule for a run that starts from the state which the original trace had at `fromMs`. */
 export function ruleSince(injection: Injection, fromMs: number): FaultRule {
   return injection.isOnAnyNode ? injection.rule : ruleFor(injection.source, injection, injection.rule, fromMs)
 }
 
 /** Selects the same occurrence of the step's site in a new run. */
-function ruleFor(timeline: Timeline, at: Occurrence, action: Action, fromMs = -Infinity): FaultRule {
+function ruleFor(timeline: Timeline, at: NodeStep, action: Action, fromMs = -Infinity): FaultRule {
   const {kind, file: pattern} = siteOf(at.step.operation)
   const skip = countedBefore(timeline, at, pattern).filter(({endedMs}) => endedMs > fromMs).length
   return {...action, kinds: [kind], pattern, skip, times: 1}
 }
 
 /** The earlier calls that a rule for this step counts, including those that have failed by themselves. */
-function countedBefore(timeline: Timeline, {node, step}: Occurrence, pattern: string): FileOperation[] {
+function countedBefore(timeline: Timeline, {node, step}: NodeStep, pattern: string): FileOperation[] {
   const matches = pathMatcher(pattern)
   const failed = timeline.disk(node).failedCalls.filter(({endedMs}) => endedMs <= step.operation.endedMs)
   return [...timeline.ownSteps(node, step.index).map(({operation}) => operation), ...failed]
@@ -92,15 +96,19 @@ function countedBefore(timeline: Timeline, {node, step}: Occurrence, pattern: st
     .filter(call => call.kind === step.operation.kind && matches(call))
 }
 
-/** Rules apply before a call is made, when a symbolic link is like any link, and O_TMPFILE has created no file. */
+/**
+ * Returns an operation as a fault rule sees it. Rules apply before a call is made. At that time, a symbolic link looks
+ * like any other link, and O_TMPFILE has not created a file.
+ */
 function asRulesSee(operation: FileOperation): FileOperation[] {
   if (!canMeetFault(operation) || (operation.kind === 'create' && operation.isUnnamed)) return []
   return [operation.kind === 'symlink' ? {...operation, kind: 'link', to: ''} : operation]
 }
 
 /**
- * Whether the error of a replay has hit another call than the planned one, because the number of calls that fail by
- * themselves differs between runs. The call that it hits is not made, so only what precedes it can show that.
+ * Says whether the error of a replay has hit another call than the planned call. That can happen because the number of
+ * calls that fail by themselves differs between runs. The call that is hit is never made, so only the calls before the
+ * error can show the difference.
  */
 export function hasHitOtherCall(replay: Timeline, injection: Injection): boolean {
   const {source, node, rule} = injection
@@ -114,8 +122,10 @@ export function hasHitOtherCall(replay: Timeline, injection: Injection): boolean
   return failures(planned) > 0 && nameChangesBefore(replay, hit) < nameChangesBefore(source, injection)
 }
 
-/** Those at or below the paths of the step, which decide whether its call can succeed. */
-function nameChangesBefore(timeline: Timeline, {node, step}: Occurrence): number {
+/**
+ * Counts the earlier changes of names at or below the step's paths. They decide whether the step's call can succeed.
+ */
+function nameChangesBefore(timeline: Timeline, {node, step}: NodeStep): number {
   const own = [step.operation.path, step.operation.to].filter(Boolean)
   const isConcerned = (path: string): boolean => own.some(one => path === one || path.startsWith(`${one}/`))
   return timeline

@@ -3,7 +3,10 @@ import {isChange, type Step} from '../../../disk/power-loss/states/step.ts'
 import type {Timeline} from '../trace/timeline.ts'
 import type {TaskGroup} from './task.ts'
 
-/** So many tasks of each group are marked. Further ones mostly repeat them, and would delay the other sites. */
+/**
+ * This many tasks of each group are marked. Further tasks mostly repeat the marked ones, and would delay the other
+ * sites.
+ */
 const MARKED_MAX = 6
 
 export function markLikelyFailures(timeline: Timeline, groups: readonly TaskGroup[]): TaskGroup[] {

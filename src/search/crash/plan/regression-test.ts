@@ -7,7 +7,9 @@ import type {SearchPlan} from './search-plan.ts'
 import {otherRequiredScripts, selectedSites} from './selected-sites.ts'
 import {type PlannedSubject, type PlanRequest, wholeSearch} from './whole-search.ts'
 
-/** Harm without a crash at an operation may depend on a race, so its test is repeated so many times. */
+/**
+ * Harm that needs no crash at an operation may depend on a race, so its regression test is repeated this many times.
+ */
 const REPEATS = {cleanRestarts: 6, events: 3}
 
 /** `first`: the trace of the finding's script. */
@@ -69,7 +71,10 @@ export function regressionTest(
   }
 }
 
-/** A test of a second crash needs other tasks in any case, because they lead to the recoveries. */
+/**
+ * A test of a second crash always needs the tasks near the bug, because their states lead to the recoveries that are
+ * crashed.
+ */
 function keptAfterWiderSearch(selector: CrashSelector): RegressionOptions['keeps'] {
   return selector.finding?.after?.fault ? 'those near the bug' : 'none'
 }

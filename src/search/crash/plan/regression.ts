@@ -6,7 +6,7 @@ import type {FileSystemModel} from '../../../base/contracts/power-loss.ts'
 import {WORKLOAD_NAMES} from '../../../base/contracts/workload-names.ts'
 import {isTear, nameOfSite, TEARS, type Variant} from '../../../disk/power-loss/states/power-loss.ts'
 import {filesOf, matchesSite, siteName, siteOf} from '../../../disk/tracer/sites.ts'
-import {firstCrashOf, killAfter, MAIN_SCRIPT, type Occurrence, type Timeline} from '../trace/timeline.ts'
+import {firstCrashOf, killAfter, MAIN_SCRIPT, type NodeStep, type Timeline} from '../trace/timeline.ts'
 import {lastMoment, powerLossAt} from './crashes.ts'
 import {errorsAt, killsAt} from './injections.ts'
 import type {Planner} from './search-plan.ts'
@@ -32,7 +32,7 @@ function isDuring(phase: string, selected: string | undefined): boolean {
 }
 
 /** The operations of a timeline at the selected site. */
-export function occurrencesOf(timeline: Timeline, selector: CrashSelector): Occurrence[] {
+export function occurrencesOf(timeline: Timeline, selector: CrashSelector): NodeStep[] {
   return allOf(timeline).filter(({step}) => matchesSite(selector, siteOf(step.operation)))
 }
 
@@ -42,7 +42,7 @@ export function lacksOperationOf(timeline: Timeline, selector: CrashSelector): b
   return finding !== undefined && !finding.after && occurrencesOf(timeline, selector).length === 0
 }
 
-function allOf(timeline: Timeline): Occurrence[] {
+function allOf(timeline: Timeline): NodeStep[] {
   return [...timeline.disks.keys()].flatMap(node => timeline.ownSteps(node).map(step => ({node, step})))
 }
 
@@ -105,7 +105,7 @@ export function isEvidenceFor({file, finding}: CrashSelector, {timeline, site}: 
 }
 
 function sitesOnFile(timeline: Timeline, file: string | undefined): Set<string> {
-  const concerns = ({step}: Occurrence): boolean => file !== undefined && filesOf(step.operation).includes(file)
+  const concerns = ({step}: NodeStep): boolean => file !== undefined && filesOf(step.operation).includes(file)
   return new Set(allOf(timeline).flatMap(one => (concerns(one) ? one.step.site : [])))
 }
 
@@ -113,8 +113,8 @@ function sameCrash(timeline: Timeline, selector: CrashSelector, options: Regress
   const {fault = 'kill', finding} = selector
   const selected = occurrencesOf(timeline, selector)
   if (selected.length === 0) return []
-  const at = (site: string): Occurrence[] => allOf(timeline).filter(({step}) => nameOfSite(step) === site)
-  const group = (name: string, all: Occurrence[], actions: (one: Occurrence) => Action[]): TaskGroup[] => {
+  const at = (site: string): NodeStep[] => allOf(timeline).filter(({step}) => nameOfSite(step) === site)
+  const group = (name: string, all: NodeStep[], actions: (one: NodeStep) => Action[]): TaskGroup[] => {
     const kind = `the same ${name}`
     const site = siteOf(selected[0].step.operation)
     // Each first crash has a recovery of its own.
@@ -159,9 +159,9 @@ function variantsOf(finding: ExpectedFinding | undefined, fileSystem: FileSystem
 }
 
 /** Those with the same neighbours and phase come first, but each other kind of occurrence follows soon. */
-function mostSimilar(timeline: Timeline, all: Occurrence[], {during, finding}: CrashSelector): Occurrence[] {
+function mostSimilar(timeline: Timeline, all: NodeStep[], {during, finding}: CrashSelector): NodeStep[] {
   const firstRecordMs = timeline.acknowledgements()[0]?.atMs ?? 0
-  const groups = new Map<string, {distance: number; members: Occurrence[]}>()
+  const groups = new Map<string, {distance: number; members: NodeStep[]}>()
   for (const one of all) {
     const between = neighboursOf(timeline, one)
     const phase = timeline.phaseOf(one.step)
@@ -188,7 +188,7 @@ function spread<T>(items: readonly T[]): T[] {
   return [...positions].map(at => items[at])
 }
 
-export function neighboursOf(timeline: Timeline, {node, step}: Occurrence): [string, string] {
+export function neighboursOf(timeline: Timeline, {node, step}: NodeStep): [string, string] {
   const {steps} = timeline.disk(node)
   const siteAt = (index: number): string => (steps[index] ? nameOfSite(steps[index]) : '')
   return [siteAt(step.index - 1), siteAt(step.index + 1)]

@@ -4,7 +4,7 @@ import type {TestedBug} from '../../../base/contracts/crash-search.ts'
 import type {Priority} from '../scheduling/schedule.ts'
 import type {EventScript, TraceScript} from '../trace/script.ts'
 import type {Timeline} from '../trace/timeline.ts'
-import type {Context} from './contexts.ts'
+import type {SiteContext} from './contexts.ts'
 import type {PlanOptions, TaskGroup, TimelinePlan} from './task.ts'
 
 export interface SearchPlan {
@@ -21,20 +21,20 @@ export interface WorkPolicy {
   scripts: readonly TraceScript[]
   events: readonly EventScript[]
   /** Returns the tasks of one trace. */
-  tasksOf(timeline: Timeline, contexts: readonly Context[][]): TimelinePlan
+  tasksOf(timeline: Timeline, contexts: readonly SiteContext[][]): TimelinePlan
   /** Returns the tasks of a run with an injected error. All of them belong to the item of that error. */
   tasksAfterError(timeline: Timeline): TimelinePlan
   /** Returns those contexts of one site at which tasks are planned. */
-  contextsToTry(timeline: Timeline, ofSite: Context[]): Context[]
+  contextsToTry(timeline: Timeline, ofSite: SiteContext[]): SiteContext[]
   /** Returns the place of a group's required tasks in the order of the work. */
   priorityOf(group: TaskGroup, isOnLoneNode: boolean): Priority
-  /** The optional work that is done. `untried` is the pairs, and the faults that a site has not had yet. */
+  /** The optional work that is done. `untried` means the call paths and the faults that a site has not had yet. */
   optional: 'all' | 'untried' | 'none'
   /** How often the restart after the clean stop of the first trace is checked. */
   cleanRestarts: number
   /**
-   * Present if the first trace may be that of one of Raft's events. The event then needs so many runs, and every crash
-   * in them is required.
+   * Present if the first trace may be the trace of one of Raft's events. Returns how many runs the event needs. Every
+   * crash in those runs is required.
    */
   runsOfFirstEvent?(timeline: Timeline): number
   /**
@@ -53,9 +53,9 @@ export interface WorkPolicy {
 export interface EvidencePolicy {
   /** Says whether a pass in this group is such a state. */
   counts(group: TaskGroup): boolean
-  /** Says whether the search needs one, given what its traces have had. */
+  /** Says whether the search needs such a state, given what its traces contain. */
   isNeeded(traced: {hasEvents: boolean; hasSites: boolean}): boolean
-  /** The explanation for the user if there is none. */
+  /** The explanation for the user if the search has no such state. */
   whyAbsent?: string
 }
 
@@ -67,11 +67,11 @@ export interface CheckPolicy {
    * handler follows only one of the required errors that lead there.
    */
   samples: boolean
-  /** At most so many states of one sensitivity check go to the whole program. */
+  /** At most this many states of one sensitivity check go to the whole program. */
   sensitivityStatesMax: number
   /**
-   * Many recoveries have the same second crash. It goes to the first of them that is traced, or to the one from the
-   * earliest crash, which is the same in every run.
+   * Many recoveries have the same second crash, which is tried in only one of them: in the recovery that is traced
+   * first, or in the recovery from the earliest crash. The latter is the same in every run.
    */
   secondCrashGoesTo: 'first traced' | 'earliest crash'
 }
@@ -82,12 +82,12 @@ export interface WorkerPolicy {
   perCpu: number
   /** No more workers are started, whatever `--jobs` says. */
   most?: number
-  /** There is only one worker, unless the time limit is as long as so many traces or there are events to trace. */
+  /** There is only one worker, unless the time limit allows this many traces, or there are events to trace. */
   tracesInLimitMin: number
   /** The other workers wait for the first check, which must not fail because the program cannot run twice at once. */
   waitsForFirstCheck: boolean
   /**
-   * The scripts that a worker traces for itself in order to share their states, while it has other work. A worker
+   * The scripts that a worker traces again, although it has other work, so that it can share their states. A worker
    * without work traces any script that has enough required work left.
    */
   sharedScripts: 'first' | 'all'
@@ -113,7 +113,7 @@ export interface FailurePolicy {
 /** The part of a plan that depends on the kind of subject. Its tasks depend only on the trace and the flags. */
 export interface Planner {
   /** `contexts`: those of each site. */
-  plan(timeline: Timeline, contexts: readonly Context[][], options: PlanOptions): TimelinePlan
+  plan(timeline: Timeline, contexts: readonly SiteContext[][], options: PlanOptions): TimelinePlan
   priorityOf: WorkPolicy['priorityOf']
   /** The optional work that is done if the user has set no time limit. */
   optional: WorkPolicy['optional']

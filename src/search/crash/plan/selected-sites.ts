@@ -3,7 +3,7 @@ import type {CrashSelector} from '../../../base/contracts/crash-search.ts'
 import {matchesSite, siteName} from '../../../disk/tracer/sites.ts'
 import {isOptional, type TraceScript} from '../subject.ts'
 import {firstCrashOf, MAIN_SCRIPT, type Timeline} from '../trace/timeline.ts'
-import type {Context} from './contexts.ts'
+import type {SiteContext} from './contexts.ts'
 import {scriptsFor} from './regression.ts'
 import type {SearchPlan} from './search-plan.ts'
 import type {Cell, TaskGroup} from './task.ts'
@@ -54,7 +54,7 @@ function isRecovery(timeline: Timeline): boolean {
   return firstCrashOf({timeline}) !== undefined
 }
 
-function inPhase(contexts: Context[], phase: string | undefined): Context[] {
+function inPhase(contexts: SiteContext[], phase: string | undefined): SiteContext[] {
   const own = contexts.filter(one => one.phase === phase)
   return own.length > 0 ? own : contexts
 }

@@ -10,13 +10,13 @@ import type {Timeline} from '../trace/timeline.ts'
 import {inheritedDamageOf} from './inherited-damage.ts'
 import {recordsAtStake} from './records-at-stake.ts'
 
-/** A plan tries the first, the middle and the last part of a write, so more parts than these add no task. */
+/** A plan tries the first, the middle and the last part of a write, so further parts add no task. */
 const PARTS_MAX = 3
 
 /**
- * The result has everything about a recovery on which the keys of its required tasks depend: its operations, the
- * unsynced changes that it begins with, when each becomes durable, the records at stake, and the damage that it
- * inherits. Their data and exact sizes may differ.
+ * Returns a digest of everything on which the keys of a recovery's required tasks depend: the operations, the unsynced
+ * changes at the beginning, when each change becomes durable, the records at stake, and the inherited damage. Two
+ * recoveries with the same digest may differ in their data and in the exact sizes of their writes.
  */
 export function shapeOf(recovery: Timeline, fileSystem: FileSystemModel): string {
   const followsError = recovery.origin?.timeline.injected !== undefined

@@ -11,9 +11,12 @@ import {keeping, type LostStep, withPowerLoss} from '../trace/state-losses.ts'
 import type {CrashState, Injection, Timeline} from '../trace/timeline.ts'
 
 export interface PromisedDurability {
-  /** Absent: the program promises nothing after a power loss. `one-node`: it acknowledges before its fsync. */
+  /**
+   * The power losses that the program promises to survive. A program that acknowledges before its fsync survives only
+   * that of `one-node`. Absent if the program promises nothing after a power loss.
+   */
   powerLoss?: 'one-node' | 'all-nodes'
-  /** It does not fsync its metadata either, so a pass needs no power loss. */
+  /** The program does not fsync its metadata either, so a pass needs no power loss. */
   hasUnsyncedMetadata?: boolean
   replicas: number
 }
@@ -26,16 +29,19 @@ export interface PlanOptions extends PromisedDurability {
   addsXfs?: boolean
 }
 
-/** A kill, and how it becomes a power loss. The survivors are chosen when it is run, around the bugs known by then. */
+/**
+ * A kill, and the variant that turns it into a power loss. The lost operations are chosen when the task runs, so that
+ * the bugs which are known by then can be avoided.
+ */
 export interface Crash {
-  /** Without a variant, it is checked as it is. */
+  /** Without a variant, this state is checked as it is. */
   kill: CrashState
   variant?: Variant
   /** All nodes lose power, and not only the one whose site is tested. */
   onAllNodes?: boolean
   /** How many writes follow the recovery, if more than usual. */
   writes?: number
-  /** It follows all the work of a script, so it shows any loss that lasts. */
+  /** The crash follows all the work of a script, so it shows any lasting loss. */
   isAtEnd?: true
   /** These nodes start in this order, and elect a leader before the others start. */
   startsFirst?: readonly NodeId[]
@@ -44,14 +50,14 @@ export interface Crash {
 export type Action = Crash | Injection
 
 export interface Task {
-  /** The same for equal tasks of different traces. */
+  /** A key that is the same for equal tasks of different traces. */
   key: string
-  /** It is made when it is due, because that can take time in proportion to the trace. */
+  /** Builds the crash or the error only when the task runs, because that can take time in proportion to the trace. */
   action(): Action
   suspicion?: Culprit
-  /** The operation that it is planned at. */
+  /** The operation at which the task is planned. */
   step?: Step
-  /** It is among those that fail most often, so it precedes the other required tasks. */
+  /** The task is among those that fail most often, so it precedes the other required tasks. */
   isLikelyToFail?: boolean
 }
 
@@ -67,19 +73,22 @@ export interface TaskGroup extends Cell {
   timeline: Timeline
   /** The tasks that a pass needs. */
   required: readonly Task[]
-  /** Those that follow as time allows. */
+  /** The tasks that follow as time allows. */
   optional?(): Iterable<Task>
-  /** It precedes all other groups, and no flag lets its first task stay open. */
+  /** The group precedes all other groups, and no flag lets the group's first task stay open. */
   isEssential?: boolean
-  /** In a regression test: its first task is the crash that has failed. */
+  /** In a regression test: the group's first task is the crash that has failed. */
   isOwnCrash?: boolean
-  /** In a regression test: it is part of the answer to whether that crash still does harm. */
+  /** In a regression test: the group helps to decide whether the finding's own crash still does harm. */
   isOfFirstStep?: boolean
-  /** A lone node cannot show its harm, which needs other nodes or a running client. */
+  /** A lone node cannot show the harm of these states, because that needs other nodes or a running client. */
   needsCluster?: boolean
-  /** Its states need a weaker file system than that of the run, so they can give only a warning. */
+  /** The group's states need a weaker file system than that of the run, so they can give only a warning. */
   isWarning?: boolean
-  /** It has one task for each call path of its site. The optional ones precede those of other groups. */
+  /**
+   * The group has one task for each call path of its site. Its optional tasks precede the optional tasks of other
+   * groups.
+   */
   isOfPairs?: true
   /**
    * In a run with an error: the kind of call that has failed. Many errors of one kind lead to the same handler, so a
@@ -91,7 +100,7 @@ export interface TaskGroup extends Cell {
 /** What a check belongs to. */
 export interface Purpose {
   group?: TaskGroup
-  /** That of its item in the ledger. Absent: it is optional. */
+  /** The key of the check's item in the ledger. Absent if the check is optional. */
   key?: string
   /** A pass in a reused process is enough. */
   reusesProcess?: boolean
@@ -104,7 +113,8 @@ export interface TimelinePlan {
 }
 
 /**
- * The operations that are known to do harm survive. A power loss that can remove nothing leaves the state of the kill.
+ * Builds the state of a crash. An operation whose loss is known to do harm survives. If a power loss can remove
+ * nothing, the result is the state of the kill.
  */
 export function stateOf({kill, variant, onAllNodes}: Crash, isKnownToHarm: (lost: LostStep) => boolean): CrashState {
   if (!variant) return keeping(kill, isKnownToHarm)

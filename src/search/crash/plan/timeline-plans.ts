@@ -3,7 +3,7 @@ import {utf8} from '../../../base/bytes.ts'
 import {crc32} from '../../../base/crc32.ts'
 import {siteName} from '../../../disk/tracer/sites.ts'
 import {firstCrashOf, type Timeline} from '../trace/timeline.ts'
-import {CONTEXTS_MAX, type Context, contextsOf} from './contexts.ts'
+import {CONTEXTS_MAX, contextsOf, type SiteContext} from './contexts.ts'
 import type {WorkPolicy} from './search-plan.ts'
 import type {TaskGroup, TimelinePlan} from './task.ts'
 import type {PlanRequest} from './whole-search.ts'
@@ -11,7 +11,7 @@ import type {PlanRequest} from './whole-search.ts'
 export interface Planned extends TimelinePlan {
   /** The groups that belong to other shards. */
   ofOthers: TaskGroup[]
-  contexts: Context[][]
+  contexts: SiteContext[][]
 }
 
 export class TimelinePlans {
@@ -32,7 +32,7 @@ export class TimelinePlans {
     return planned
   }
 
-  /** Would second crashes in this recovery be unlike those that are planned? */
+  /** Says whether second crashes in this recovery would differ from the second crashes that are already planned. */
   hasNewContexts(recovery: Timeline): boolean {
     const {groups, contexts} = this.of(recovery)
     return (
@@ -53,8 +53,8 @@ export class TimelinePlans {
 
   #make(timeline: Timeline): Planned {
     const {shard, fileSystem} = this.#request
-    // Suspicious operations come first, and then the rare ones, which are the less tested.
-    const isUsual = (all: Context[]): number => Number(!all.some(one => one.suspicion))
+    // Suspicious operations come first, and then rare operations, which the program's own tests cover less.
+    const isUsual = (all: SiteContext[]): number => Number(!all.some(one => one.suspicion))
     const contexts = [...contextsOf(timeline, fileSystem).values()]
       .map(ofSite => this.#work.contextsToTry(timeline, ofSite))
       .sort((a, b) => isUsual(a) - isUsual(b) || occurrencesIn(a) - occurrencesIn(b))
@@ -66,10 +66,10 @@ export class TimelinePlans {
   }
 }
 
-function siteOfContexts([{occurrences}]: readonly Context[]): string {
+function siteOfContexts([{occurrences}]: readonly SiteContext[]): string {
   return occurrences[0].step.site
 }
 
-function occurrencesIn(contexts: readonly Context[]): number {
+function occurrencesIn(contexts: readonly SiteContext[]): number {
   return contexts.reduce((sum, {occurrences}) => sum + occurrences.length, 0)
 }

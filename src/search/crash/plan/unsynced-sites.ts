@@ -5,7 +5,7 @@ import type {Step} from '../../../disk/power-loss/states/step.ts'
 
 const LATEST_MAX = 6
 
-/** `Name` stands for a site. */
+/** `Name` is the type by which the caller identifies a site. */
 export class UnsyncedSites<Name> {
   readonly #fileSystem: FileSystemModel
   readonly #nameOf: (step: Step) => Name
@@ -18,7 +18,7 @@ export class UnsyncedSites<Name> {
     this.#nameOf = nameOf
   }
 
-  /** The most recent ones, the latest first. */
+  /** The sites with the most recent unsynced changes, the latest first. */
   get latest(): Name[] {
     return this.#latestLast.slice(-LATEST_MAX).reverse()
   }

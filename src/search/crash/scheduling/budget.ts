@@ -3,11 +3,14 @@ import type {WorkPolicy} from '../plan/search-plan.ts'
 
 /** Without a limit from the user, required work may take this long. */
 const DEFAULT_LIMIT_MS = 90 * 60_000
-/** Without one, untried pairs and faults get this share of the time of the required work, or the minimum. */
+/**
+ * Without a limit from the user, the optional tasks for call paths and faults that a site has not had yet get this
+ * share of the time of the required work, or at least the minimum.
+ */
 const UNTRIED = {share: 0.2, minMs: 60_000}
-/** A diagnosis may exceed the time limit by this share of it. */
+/** A diagnosis may exceed the time limit by this share of the limit. */
 const OVERTIME_SHARE = 0.25
-/** The run that finds the source lines of a finding may end so much later than a diagnosis. */
+/** The run that finds the source lines of a finding may end this much later than a diagnosis. */
 const STACKS_OVERTIME_MS = 10_000
 
 /** The time for the shrinking of one finding, and of all findings of a search together. */
@@ -54,10 +57,10 @@ interface BudgetOptions {
 export class Budget {
   readonly traces: Timings
   readonly checks: Timings
-  /** The times of the required crash states that went to a lone node first, and those of the others. */
+  /** The times of the required crash states that went to a lone node first. `states` has those of the other states. */
   readonly screens: Timings
   readonly states: Timings
-  /** The times of the required errors, each with its run and all the checks that follow it. */
+  /** The times of the required errors. Each time includes the run with the error and all checks of that run. */
   readonly errors: Timings
   /** The searches for the smallest example of a finding. */
   readonly examples: Timings
@@ -68,7 +71,7 @@ export class Budget {
   readonly #now: () => number
   readonly #beganMs: number
 
-  /** `spentMs`: what the first trace has taken. */
+  /** `spentMs` is the time that the first trace has taken. */
   constructor({forMs, optional}: BudgetOptions, spentMs: number, now: () => number) {
     this.limitMs = forMs ?? DEFAULT_LIMIT_MS
     this.#optional = optional
@@ -87,7 +90,11 @@ export class Budget {
     return this.#now() - this.#beganMs
   }
 
-  /** Is a check or a trace likely to end in time? Most scripts are far shorter than the first, and can be given up. */
+  /**
+   * Says whether a further check, or a trace with a check, is likely to end in time. A required trace is expected to be
+   * as quick as the quickest so far, because most scripts are far shorter than the first one, and a trace can be
+   * abandoned.
+   */
   allows(work: 'required' | 'untried' | 'optional', {traces = false, elapsedMs = this.elapsedMs} = {}): boolean {
     const traceMs = work === 'required' ? this.traces.leastMs : this.traces.averageMs
     const endMs = elapsedMs + this.checks.averageMs + (traces ? traceMs : 0)
@@ -98,7 +105,7 @@ export class Budget {
     return endMs <= doneMs + Math.max(UNTRIED.share * doneMs, UNTRIED.minMs)
   }
 
-  /** A trace that is still running is given up. */
+  /** Once this returns true, a trace that is still running is abandoned. */
   readonly isOver = (): boolean => this.elapsedMs > this.limitMs
 
   get canDiagnose(): boolean {

@@ -1,4 +1,4 @@
-// Measures whether the processes of a search leave CPU time unused, or have far too little of it.
+// Measures whether the processes of a search leave CPU time unused, or get far too little CPU time.
 import {timeoutClock} from '../../../base/io/node/timeout-clock.ts'
 
 export type CpuLoad = 'idle' | 'busy' | 'overloaded'
@@ -7,12 +7,12 @@ const INTERVAL_MS = 4_000
 /** The CPUs are idle if less than this share of their time was used or waited for. */
 const IDLE_SHARE = 0.65
 /**
- * They are overloaded if the processes have waited for a CPU for more than this share of the time. Nodes then miss
- * their heartbeats, and spend the little time that they get on elections, so that more workers do less work.
+ * The CPUs are overloaded if the processes have waited for a CPU for more than this share of the time. Nodes then miss
+ * their heartbeats, and spend their CPU time on elections, so that more workers do less work.
  */
 const OVERLOADED_SHARE = 0.75
 
-/** Calls `onLoad` after each interval. Returns a function that ends this. */
+/** Calls `onLoad` after each interval. Returns a function that ends the measurements. */
 export function watchCpuLoad(cpus: number, onLoad: (load: CpuLoad) => void): () => void {
   let last = sample()
   const timer = setInterval(() => {

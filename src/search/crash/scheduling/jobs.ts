@@ -1,4 +1,4 @@
-// The work that one worker can do. Data directories hold ports and paths, so it can use only its own traces.
+// The jobs that one worker can do. A data directory holds ports and paths, so a worker can use only its own traces.
 import type {Ending} from '../../../base/contracts/work.ts'
 import type {TaskGroup} from '../plan/task.ts'
 import type {SearchState} from '../search-state.ts'
@@ -6,19 +6,23 @@ import type {Timeline} from '../trace/timeline.ts'
 import {type Candidate, choose, isRequired} from './schedule.ts'
 
 export interface Job {
-  /** Only one worker runs the jobs with one key. The key of a required job is that of its item in the ledger. */
+  /** Of the jobs with the same key, only one runs. A required job has the key of its item in the ledger. */
   key: string
-  /** Returns undefined if the job has no item, or has given it back for another attempt. */
+  /** Returns undefined if the job has no item in the ledger, or has released its item for another attempt. */
   run(): Promise<Ending | undefined>
 }
 
 export interface JobSource extends Candidate {
   jobs: Iterator<Job>
   /**
-   * Where a worker claims these jobs. Those in the ledger close their items. Those that no other worker has are claimed
-   * `nowhere`, and they also ignore the time limit, because their source has considered it.
+   * How a worker makes sure that no other worker runs the same job.
+   *
+   * - `ledger`: the job is required. The worker claims the job's item in the ledger, and the result closes the item.
+   * - `pool`: the job is optional. The worker claims the job's key in the worker pool.
+   * - `none`: only this worker has the job, as with the diagnosis of a failure in its own trace. Such a job also
+   * ignores the time limit, because the code that has created the job has checked the limit.
    */
-  claimed: 'in the ledger' | 'in the pool' | 'nowhere'
+  claimedIn: 'ledger' | 'pool' | 'none'
   /** These jobs trace a script, which takes longer than a check. */
   traces?: boolean
   group?: TaskGroup
@@ -31,10 +35,13 @@ export interface ClaimedJob {
   job: Job
 }
 
-/** By default, required jobs are claimed in the ledger, and the others in the pool. */
-export type NewJobs = Omit<JobSource, 'jobs' | 'claimed'> & {jobs: Iterable<Job>; claimed?: JobSource['claimed']}
+/** By default, required jobs are claimed in the ledger, and optional jobs in the pool. */
+export type NewJobs = Omit<JobSource, 'jobs' | 'claimedIn'> & {jobs: Iterable<Job>; claimedIn?: JobSource['claimedIn']}
 
-/** The sources that the scheduler cannot tell apart. They take turns. */
+/**
+ * Sources with the same priority, activity and categories. The scheduler chooses a slot, and the slot's sources take
+ * turns.
+ */
 interface Slot extends Candidate {
   sources: JobSource[]
 }
@@ -42,7 +49,7 @@ interface Slot extends Candidate {
 export class Jobs {
   readonly #search: SearchState
   readonly #slots = new Map<string, Slot>()
-  /** The number of sources that each recovery has. */
+  /** For each traced recovery, the number of sources that still have jobs for it. */
   readonly #recoveries = new Map<Timeline, number>()
 
   constructor(search: SearchState) {
@@ -55,10 +62,11 @@ export class Jobs {
   }
 
   add(added: NewJobs): void {
-    const {priority, activity, isNew, claimed = isRequired(priority) ? 'in the ledger' : 'in the pool'} = added
-    // The turns of one activity, and those of optional work, say nothing about the others.
+    const {priority, activity, isNew, claimedIn = isRequired(priority) ? 'ledger' : 'pool'} = added
+    // The scheduler prefers categories that have had few turns. Turns are counted separately for each activity, and for
+    // optional work. For example, ten screens of a site do not delay the first full check of that site.
     const categories = added.categories.map(name => `${activity} ${priority === 'optional'} ${name}`)
-    const source = {...added, categories, claimed, jobs: added.jobs[Symbol.iterator]()}
+    const source = {...added, categories, claimedIn, jobs: added.jobs[Symbol.iterator]()}
     const key = [priority, activity, isNew, ...categories].join('|')
     const slot = this.#slots.get(key) ?? {priority, activity, categories, isNew, sources: []}
     this.#slots.set(key, slot)
@@ -66,7 +74,7 @@ export class Jobs {
     this.#count(source, 1)
   }
 
-  /** Claims the next job. The `extra` sources are offered only this time. */
+  /** Claims the next job. The `extra` sources are considered in this call, and are not stored. */
   next(extra: readonly JobSource[] = []): ClaimedJob | undefined {
     const {ledger, pool} = this.#search
     const canRun = this.#canRun()
@@ -88,7 +96,7 @@ export class Jobs {
     return undefined
   }
 
-  /** Claims another job of the same source, because the last one had nothing new to check. */
+  /** Claims another job of the same source. The worker calls this when the previous job had no new state to check. */
   nextOf(source: JobSource): Job | undefined {
     return source.group && this.#canRun()(source) ? this.#claim(source) : undefined
   }
@@ -100,28 +108,28 @@ export class Jobs {
     else this.#recoveries.delete(group.timeline)
   }
 
-  /** Returns a test that is valid until the next job has run. */
+  /** Returns a function that says whether a source can run now. Its answers are valid until the next job has run. */
   #canRun(): (source: JobSource) => boolean {
     const {budget, knownBugs} = this.#search
     const awaitsDiagnosis = knownBugs.awaitsDiagnosis()
     const {elapsedMs} = budget
-    return ({priority, claimed, traces, group, isReady, isNew}) => {
-      if (claimed === 'nowhere') return true
+    return ({priority, claimedIn, traces, group, isReady, isNew}) => {
+      if (claimedIn === 'none') return true
       const optional = isNew ? 'untried' : 'optional'
       if (!budget.allows(priority === 'optional' ? optional : 'required', {traces, elapsedMs})) return false
       return (isReady?.() ?? true) && !(group && awaitsDiagnosis(group))
     }
   }
 
-  #claim({jobs, activity, group, claimed}: JobSource): Job | undefined {
+  #claim({jobs, activity, group, claimedIn}: JobSource): Job | undefined {
     const {ledger, knownBugs, pool} = this.#search
     const isGivenUp = group !== undefined && knownBugs.hasGivenUp(group)
-    if (isGivenUp && claimed !== 'in the ledger') return undefined
+    if (isGivenUp && claimedIn !== 'ledger') return undefined
     for (let next = jobs.next(); !next.done; next = jobs.next()) {
       const job = next.value
-      if (claimed === 'nowhere') return job
-      if (claimed === 'in the pool' && pool.claim(`${activity} ${job.key}`)) return job
-      if (claimed === 'in the ledger' && ledger.claim(job.key)) {
+      if (claimedIn === 'none') return job
+      if (claimedIn === 'pool' && pool.claim(`${activity} ${job.key}`)) return job
+      if (claimedIn === 'ledger' && ledger.claim(job.key)) {
         if (!isGivenUp) return job
         ledger.end(job.key, {result: 'open', reason: 'after a failure'})
       }

@@ -1,4 +1,4 @@
-// The required work of one search. Planning enters each item as open, and only a check's verdict closes it.
+// The required work of one search. Planning enters each item as open, and only a check's verdict closes the item.
 
 import type {Ending, WorkItem} from '../../../base/contracts/work.ts'
 import {invariant} from '../../../base/invariant.ts'
@@ -8,7 +8,7 @@ export type Requirement = Pick<WorkItem, 'kind' | 'name' | 'isEssential'>
 interface Entry extends Requirement {
   status: 'waiting' | 'running' | 'ended'
   ending: Ending
-  /** The key is equal for the entries that are listed together. It was made for this ending. */
+  /** Entries with the same `key` are listed as one item. The key is computed again when the entry's ending changes. */
   listed?: {key: string; ending: Ending}
 }
 
@@ -26,7 +26,7 @@ export function eventKey(script: string): string {
   return `event ${script}`
 }
 
-/** An item goes from waiting to running to ended. Any other step is a bug in chronik, and throws. */
+/** An item goes from waiting to running to ended. Any other transition is a bug in chronik, and throws. */
 export class Ledger {
   readonly #entries = new Map<string, Entry>()
   #pending = 0
@@ -89,12 +89,15 @@ export class Ledger {
     this.#pending++
   }
 
-  /** Enters an item that needs no work: it is left to another shard, does not apply, or has had no verdict. */
+  /**
+   * Enters an item that has ended without a job, because it belongs to another shard, does not apply, or has had no
+   * verdict.
+   */
   note(key: string, requirement: Requirement, ending: Ending): void {
     if (!this.#entries.has(key)) this.#entries.set(key, {...requirement, status: 'ended', ending})
   }
 
-  /** Returns false if another worker has the item, or if it has ended. */
+  /** Returns false if another worker has claimed the item, or if the item has ended. */
   claim(key: string): boolean {
     const entry = this.#entryOf(key)
     if (entry.status !== 'waiting') return false
@@ -102,7 +105,7 @@ export class Ledger {
     return true
   }
 
-  /** Gives a claimed item back, with what it ends as unless another attempt follows. */
+  /** Lets a claimed item wait for another attempt. If no attempt follows, the item ends with this `ending`. */
   release(key: string, ending: Ending & {result: 'open'}): void {
     const entry = this.#entryOf(key)
     invariant(entry.status === 'running', 'only a running item is given back', {key, status: entry.status})
@@ -120,7 +123,10 @@ export class Ledger {
     entry.ending = ending
   }
 
-  /** Makes an item wait again, because the checks that have closed it cannot be trusted. An open item stays open. */
+  /**
+   * Makes an item wait again, because the checks that have closed the item cannot be trusted. An item that has ended as
+   * open stays open.
+   */
   reopen(key: string): void {
     const entry = this.#entryOf(key)
     invariant(entry.status === 'ended', 'only an item that has ended is reopened', {key, status: entry.status})

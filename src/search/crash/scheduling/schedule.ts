@@ -1,13 +1,19 @@
-// Chooses the next piece of work: required before optional, and breadth first. It is a pure function, and what it
-// chooses changes the order of the required work, never its extent.
+// Chooses the next piece of work: required before optional, and breadth first. The choice is a pure function. It
+// changes the order of the required work, but never which work is required.
 
-/** The kinds of activity. They get equal shares of the workers and of the time. */
+/** The kinds of activity. Each kind gets an equal share of the workers and of the time. */
 export type Activity = 'diagnosis' | 'trace' | 'event' | 'screen' | 'check' | 'sensitivity'
 
 /**
- * In order. `broad`: a new script or event, or a state on a lone node. `later`: required, but a single change on the
- * whole cluster, a second crash, or passed in the run that this one continues. `control`: it shows whether a pass could
- * have been a failure, and has as much time as the required work.
+ * The priorities, the highest first.
+ *
+ * - `first`: essential states, and the diagnosis of a new symptom.
+ * - `broad`: a new script or event, or a state on a lone node.
+ * - `required`: the other required work.
+ * - `later`: required work that is slow or seldom fails: a single change on the whole cluster, a second crash, or a
+ * task that has passed in the run which this search continues.
+ * - `control`: a check of whether the test would have noticed a loss. It has the time limit of the required work.
+ * - `optional`: work that a pass does not need.
  */
 const PRIORITIES = ['first', 'broad', 'required', 'later', 'control', 'optional'] as const
 export type Priority = (typeof PRIORITIES)[number]
@@ -17,7 +23,7 @@ export function isRequired(priority: Priority): boolean {
   return priority !== 'control' && priority !== 'optional'
 }
 
-/** This work gives the search its breadth, so a worker does not make way for another one while it has some. */
+/** Urgent work gives the search its breadth. A worker that has such work does not let a waiting worker go first. */
 export function isUrgent(priority: Priority): boolean {
   return PRIORITIES.indexOf(priority) < PRIORITIES.indexOf('later')
 }
@@ -30,7 +36,7 @@ export interface Candidate {
    * comes first.
    */
   categories: readonly string[]
-  /** It tries what nothing has tried yet, so it precedes the other work of its activity. */
+  /** The work tries a call path or a fault for the first time, so it precedes the other work of its activity. */
   isNew?: boolean
 }
 
@@ -43,7 +49,8 @@ export interface Progress {
 }
 
 /**
- * Among equal candidates, the first is chosen. Optional work waits for all required work, which needs the processors.
+ * Among equal candidates, the first is chosen. Optional work waits until all required work has ended, because the
+ * required work needs the CPUs.
  */
 export function choose<T extends Candidate>(candidates: Iterable<T>, progress: Progress): T | undefined {
   const {isRequiredPending, running, spentMs, turns} = progress

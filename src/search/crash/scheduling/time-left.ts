@@ -2,9 +2,11 @@
 import type {Budget, Timings} from './budget.ts'
 import type {Ledger} from './ledger.ts'
 
-/** The number of checks that follow the trace of an event or a workload, besides those of new sites. */
+/** The number of checks that follow the trace of an event or a workload, without the checks of new sites. */
 const CHECKS_PER_TRACE = 4
-/** Errors come last. Until one has been timed, each counts as so many checks, which include its run. */
+/**
+ * Errors are injected last. Until an error has been timed, each is estimated as this many checks, including its run.
+ */
 const CHECKS_PER_ERROR = 5
 
 export class TimeLeft {
@@ -27,7 +29,7 @@ export class TimeLeft {
     this.#keysOfScripts.set(script, requiredKeys)
   }
 
-  /** `timings` has the times of the tasks that are like this one. */
+  /** `timings` has the measured times of the tasks of the same kind, from which this task's time is estimated. */
   addTask(key: string, timings: Timings): void {
     this.#timings.set(key, timings)
   }
@@ -38,7 +40,9 @@ export class TimeLeft {
     return waiting.reduce((ms, key) => ms + this.#ofTask(key), 0)
   }
 
-  /** Says whether so much of a script is left that a further worker helps, although it must trace it first. */
+  /**
+   * Says whether a script has enough work left for a further worker, which must first make its own trace of the script.
+   */
   isWorthTracing(script: string): boolean {
     return this.ofScript(script) > 2 * this.#budget.traces.averageMs
   }

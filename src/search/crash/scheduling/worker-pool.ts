@@ -24,7 +24,7 @@ export class WorkerPool {
     return Math.min(this.size, this.admission.concurrency)
   }
 
-  /** Some worker has no job, so a further one would have none either. */
+  /** Some worker has no job, so a further worker would have no job either. */
   get hasIdleWorker(): boolean {
     return this.#waiting.length > 0
   }
@@ -43,7 +43,7 @@ export class WorkerPool {
     this.#wake()
   }
 
-  /** Claims a job that has no item in the ledger. Returns false if another worker has claimed it. */
+  /** Claims a job that has no item in the ledger. Returns false if another worker has claimed the job. */
   claim(key: string): boolean {
     if (this.#claimed.has(key)) return false
     this.#claimed.add(key)
@@ -55,7 +55,7 @@ export class WorkerPool {
     this.#running[activity]++
   }
 
-  /** The turn may have given jobs to the workers that wait. */
+  /** Wakes the waiting workers, because the turn may have created jobs for them. */
   endTurn(activity: Activity, tookMs: number): void {
     this.#running[activity]--
     this.#spentMs[activity] += tookMs

@@ -26,9 +26,9 @@ export class Worker {
   readonly #states: StateJobs
   readonly #events: EventCheck
   readonly #sensitivity: SensitivityCheck
-  /** This worker's trace of each script. It is undefined if the script could not be traced. */
+  /** This worker's trace of each script. The value is undefined if the script could not be traced. */
   readonly #timelines = new Map<string, Timeline | undefined>()
-  /** Suspects for which the time has run out. */
+  /** Failures whose diagnosis has run out of time. */
   readonly #abandoned = new Set<Suspect>()
   /** The required jobs that a reused process may have helped to close. */
   readonly #doneWithReuse: Array<{source: JobSource; job: Job}> = []
@@ -63,7 +63,10 @@ export class Worker {
     }
   }
 
-  /** Takes the first trace of the search, and checks the restart after it. `onPlanned`: other workers can start. */
+  /**
+   * Takes over the first trace of the search, and checks the restart after that trace. `onPlanned` is called as soon as
+   * other workers can start.
+   */
   async begin(timeline: Timeline, onPlanned?: () => void): Promise<void> {
     if (timeline.event) this.#events.addSelected(timeline)
     if (timeline.event?.failed) return
@@ -111,7 +114,7 @@ export class Worker {
     return this.#screen?.showsWrites === true && (await this.#screen.resultOf(state)) === 'pass'
   }
 
-  /** A turn lasts until one job of its source has run the program. */
+  /** Performs one turn: it runs jobs of this source until a job has started the program. */
   async #perform(source: JobSource, first: Job): Promise<void> {
     const {budget, ledger, pool, results} = this.#search
     const beganMs = budget.elapsedMs
@@ -134,7 +137,7 @@ export class Worker {
     const {ledger, shared} = this.#search
     const mayReuse = this.#subject.stopReusedProcesses && source.group && shared.reuse.isTrusted
     const ending = await job.run()
-    if (!ending || source.claimed !== 'in the ledger') return
+    if (!ending || source.claimedIn !== 'ledger') return
     ledger.end(job.key, ending)
     if (!mayReuse) return
     this.#doneWithReuse.push({source, job})
@@ -165,7 +168,7 @@ export class Worker {
     return {result: 'open', reason: detail === undefined ? 'out of time' : 'inexact trace', detail}
   }
 
-  /** Only the first trace of a required script adds required work. Another one can help with it. */
+  /** Only the first trace of a required script adds required work. A further trace lets its worker share that work. */
   async #timelineOf(script: string, isRequired: boolean): Promise<Timeline | undefined> {
     const {budget, ledger, traces} = this.#search
     if (this.#timelines.has(script) && !isRequired) return this.#timelines.get(script)
@@ -201,7 +204,8 @@ export class Worker {
     await this.#states.add(timeline, isRequired)
     if (!plan.work.coversProgram) return
     if (isRequired) this.#sensitivity.add(timeline, script === MAIN_SCRIPT)
-    // Harm that lasts is the same after every later crash, so only the workload's own check shows it.
+    // If the script itself has lost data, every later crash shows the same loss. So the end of the script gets a check
+    // of its own, with the workload's checker.
     const key = `end of ${script}`
     const isEssential = script === MAIN_SCRIPT || undefined
     if (isRequired) ledger.require(key, {kind: 'state', name: `the end of the script ${script}`, isEssential})
@@ -215,7 +219,10 @@ export class Worker {
     })
   }
 
-  /** A trace of its own lets this worker share the states of a script, if enough of them are left. */
+  /**
+   * Offers to trace a script that another worker has traced, so that both can check its states. That is worthwhile only
+   * if enough states are left.
+   */
   #traceToShare(): JobSource[] {
     const {budget, ledger, plan, timeLeft} = this.#search
     const {firstScript} = plan.work
@@ -228,7 +235,10 @@ export class Worker {
     return [ownJob(isRequired ? 'later' : 'optional', 'trace', () => this.#timelineOf(script, false))]
   }
 
-  /** Otherwise this worker would be idle while another one does all the work of a script alone. */
+  /**
+   * Offers to trace the script with the most work left. This worker would otherwise be idle while another worker checks
+   * all states of that script.
+   */
   #traceToHelp(): JobSource[] {
     const {budget, timeLeft} = this.#search
     const [script] = [...timeLeft.scripts]
@@ -238,7 +248,9 @@ export class Worker {
     return [ownJob('later', 'trace', () => this.#timelineOf(script, false))]
   }
 
-  /** A new symptom comes first, and then the state that has lost the least. */
+  /**
+   * Offers the next diagnosis. A failure with a new symptom comes first, and then the state that has lost the least.
+   */
   #diagnosis(): JobSource[] {
     const {findings, pool, budget} = this.#search
     if (!budget.canDiagnose) return []
@@ -258,10 +270,10 @@ export class Worker {
   }
 }
 
-/** Returns the source of one job that no other worker can do, and that has no item in the ledger. */
+/** Returns a source with a single job, which no other worker can do, and which has no item in the ledger. */
 function ownJob(priority: Priority, activity: Activity, work: () => Promise<unknown>): JobSource {
   const run = async (): Promise<undefined> => {
     await work()
   }
-  return {priority, activity, categories: [], claimed: 'nowhere', jobs: [{key: activity, run}].values()}
+  return {priority, activity, categories: [], claimedIn: 'none', jobs: [{key: activity, run}].values()}
 }

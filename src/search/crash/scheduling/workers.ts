@@ -1,5 +1,6 @@
-// Starts the workers of a search: some for each CPU, and more while they mostly wait for the program's timeouts.
-// If their later work needs more CPU time, fewer of them are busy at once.
+// Starts the workers of a search. It begins with a number for each CPU, and adds workers while the CPUs are idle, for
+// example because the workers wait for the program's timeouts. If the CPUs are overloaded later, fewer workers may be
+// busy at once.
 import {freemem} from 'node:os'
 import {cpusAllowed} from '../../../base/io/node/cpus-allowed.ts'
 import type {FirstTrace} from '../first-trace.ts'
@@ -8,9 +9,9 @@ import type {Subject} from '../subject.ts'
 import {type CpuLoad, watchCpuLoad} from './cpu-load.ts'
 import {Worker} from './worker.ts'
 
-/** The memory that a further worker needs to find free. */
+/** A further worker is started only if this much memory is free. */
 const WORKER_BYTES = 2 ** 31
-/** Each worker has a supervisor and traces of its own, and more would take chronik's memory beyond 1 GB. */
+/** Each worker has a supervisor and traces of its own. More workers would take chronik's memory beyond 1 GB. */
 const WORKERS_MAX = 6
 
 /** Does the work of a search. `jobs`: the number of workers that the user has asked for. */
@@ -50,7 +51,7 @@ export async function checkAndDiagnose(
   }
   const startFirst = async (): Promise<void> => {
     const worker = new Worker(first.subject, search)
-    // The others wait for this worker's jobs, also before it takes any.
+    // Joining now makes the other workers wait for the jobs that this worker is about to plan.
     pool.join()
     try {
       const {waitsForFirstCheck} = plan.workers
@@ -71,7 +72,7 @@ export async function checkAndDiagnose(
   throw errors[0]
 }
 
-/** Returns the number of workers at the beginning, and the number to which idle CPUs may raise it. */
+/** Returns the number of workers at the beginning, and the highest number of workers while the CPUs are idle. */
 function workerCount(search: SearchState, traceMs: number, jobs: number | undefined): {first: number; most: number} {
   const {perCpu, most = Infinity, tracesInLimitMin} = search.plan.workers
   if (jobs !== undefined) return {first: jobs, most: Math.min(jobs, most)}

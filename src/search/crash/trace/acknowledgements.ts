@@ -2,7 +2,7 @@
 import type {NodeId} from '../../../base/ids.ts'
 import {majorityOf} from '../../../base/majority.ts'
 import {type DiskHistory, isChange, type Step} from '../../../disk/power-loss/states/disk-history.ts'
-import type {Occurrence, Timeline} from './timeline.ts'
+import type {NodeStep, Timeline} from './timeline.ts'
 
 const known = new WeakMap<DiskHistory, Map<string, Step>>()
 
@@ -31,7 +31,7 @@ export function logSiteOf(timeline: Timeline, node: NodeId): string | undefined 
 }
 
 /** An acknowledgement that came before a majority had the value, with the write that completed that majority. */
-export interface EarlyAcknowledgement extends Occurrence {
+export interface EarlyAcknowledgement extends NodeStep {
   atMs: number
   before: 'written' | 'synced'
 }

@@ -10,10 +10,10 @@ import {
   restrictLoss,
   type Variant,
 } from '../../../disk/power-loss/states/power-loss.ts'
-import {type CrashState, cutOf, type Occurrence, type Timeline} from './timeline.ts'
+import {type CrashState, cutOf, type NodeStep, type Timeline} from './timeline.ts'
 
 /** An operation that does not survive whole. */
-export interface LostStep extends Occurrence {
+export interface LostStep extends NodeStep {
   /** Some of its bytes survive, or the length that it gave its file. */
   isTorn: boolean
 }

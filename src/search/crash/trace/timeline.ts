@@ -29,7 +29,7 @@ export interface SentRequest {
 }
 
 /** One operation of one node. */
-export interface Occurrence {
+export interface NodeStep {
   node: NodeId
   step: Step
 }
@@ -44,7 +44,7 @@ export interface Phase {
 }
 
 /** A fault for a new run, at the operation that corresponds to one of an earlier run. */
-export interface Injection extends Occurrence {
+export interface Injection extends NodeStep {
   source: Timeline
   /** `error` is injected on one node. */
   fault: 'error' | 'all-nodes'
@@ -52,8 +52,8 @@ export interface Injection extends Occurrence {
   rule: FaultRule
   /** A saved state of the source, from which the run continues its script. Default: it repeats all of the source. */
   from?: CrashState
-  /** One run that meets the error is enough, from whichever start, at whichever operation of the site. */
-  needsOneRun?: true
+  /** Any run in which the error hits an operation of the site is enough. The run need not hit this very operation. */
+  isOneHitEnough?: true
   /** Earlier operations between the same sites get the same error, so its handling needs fewer crashes. */
   isRepetition?: boolean
   /** The rule is set on all nodes, because the node that reaches the site differs between runs. */
@@ -126,7 +126,7 @@ export abstract class Timeline {
   }
 
   /** The operation that has met the injected error. */
-  get failedStep(): Occurrence | undefined {
+  get failedStep(): NodeStep | undefined {
     if (this.injected?.fault !== 'error') return undefined
     const {node} = this.injected
     const step = this.ownSteps(node).find(({operation}) => operation.isInjected)
@@ -173,7 +173,7 @@ export interface CrashState<T extends Timeline = Timeline> {
   /** What the losses were derived from. */
   variant?: Variant
   /** For a kill: writes to unobserved files that the trace shows later, and that count as made already. */
-  mappedWrites?: readonly Occurrence[]
+  mappedWrites?: readonly NodeStep[]
   /** Every file is empty. No crash does that; it shows whether a check notices a loss. */
   isEmptied?: true
 }
@@ -227,7 +227,7 @@ export function killAt(timeline: Timeline, node: NodeId, wantedMs: number): Cras
 export const MOMENT_MS = 1e-5
 
 /** The last moment before a step completes. */
-export function killBefore(timeline: Timeline, {node, step}: Occurrence): CrashState {
+export function killBefore(timeline: Timeline, {node, step}: NodeStep): CrashState {
   return killAt(timeline, node, step.operation.endedMs - MOMENT_MS)
 }
 
@@ -235,7 +235,7 @@ export function killBefore(timeline: Timeline, {node, step}: Occurrence): CrashS
  * The last moment before a later step of the node completes, because by then the most writes are acknowledged. Syncs
  * make no difference to a kill, so by default it is the next change.
  */
-export function killAfter(timeline: Timeline, {node, step}: Occurrence, isNext = isChange): CrashState {
+export function killAfter(timeline: Timeline, {node, step}: NodeStep, isNext = isChange): CrashState {
   const {steps} = timeline.disk(node)
   let next = step.index + 1
   // The writes that are found by one comparison of the mapped files all have the same time.
@@ -246,7 +246,7 @@ export function killAfter(timeline: Timeline, {node, step}: Occurrence, isNext =
 }
 
 /** A kill while a write is in progress, with all of its bytes. A variant then makes the write incomplete. */
-export function killDuring(timeline: Timeline, {node, step}: Occurrence): CrashState {
+export function killDuring(timeline: Timeline, {node, step}: NodeStep): CrashState {
   const state = killBefore(timeline, {node, step})
   const cut = step.operation.isMapped ? timeline.disk(node).cutAt(step.operation.endedMs) : step.index + 1
   return {...state, step, cuts: new Map(state.cuts).set(node, cut)}
