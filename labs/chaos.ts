@@ -2,7 +2,7 @@
 // cluster must recover soon after the last fault.
 import {type ClusterState, DISK_CHECKS, HISTORY_CHECKS, lab} from 'chronik/lab'
 
-const FAULTS = ['kill', 'stop', 'pause', 'restart', 'partition', 'link', 'clock', 'disk'] as const
+const FAULTS = ['kill', 'stop', 'pause', 'restart', 'partition', 'link', 'clock', 'disk', 'crash-point'] as const
 const FAULTS_DRAWN = 15
 /** The time between two faults, as a share of the failover timeout: 2 s with the embedded broker. */
 const PACE = 0.4
@@ -21,6 +21,7 @@ export default lab(
     typicalMs: 40_000,
     continueOnFailure: true,
     withinMs: 600_000,
+    cluster: {testsDiskFaults: 'if-possible'},
     proves:
       'Random faults under load cause no lost, duplicated, reordered or phantom records, and the cluster recovers soon after the last one.',
   },

@@ -19,7 +19,6 @@ import type {GroupName, NodeId} from '../base/ids.ts'
 import {CRASH_POINTS, type CrashPoint} from '../base/io/crash-points.ts'
 import {timeoutClock} from '../base/io/node/timeout-clock.ts'
 import {SeededRandom} from '../base/random.ts'
-import {sameJson} from '../base/same-json.ts'
 import {lastingDamage} from '../checks/damage.ts'
 import type {DiskReading} from '../checks/evidence.ts'
 import {replicasOf} from '../checks/replicas.ts'
@@ -28,7 +27,6 @@ import {timeoutOf} from '../cluster/faults/action-timeout.ts'
 import type {Action} from '../cluster/faults/catalogue.ts'
 import {isFilePoint} from '../cluster/faults/file-point.ts'
 import type {RequestFault} from '../cluster/faults/kinds/request.ts'
-import {CHAOS_FAULTS} from '../cluster/faults/nemesis.ts'
 import type {SupervisorClient} from '../cluster/supervisor/client.ts'
 import {contractOf} from '../engines/index.ts'
 import type {Codecs} from '../protocol/kafka/codecs.ts'
@@ -412,11 +410,9 @@ export class LabCluster implements Cluster {
   }
 
   nemesis(spec: NemesisSpec): Promise<NemesisResult> {
-    // Released seeds of the default list draw no disk faults on an external broker.
-    const cannot = sameJson(spec.faults, CHAOS_FAULTS) ? contractOf(this.#snapshot).cannot : this.cannot
     return nemesis(spec, this.#seed.toString(16), {
       nodes: this.nodes.map(n => n.id),
-      cannot: {links: this.whyNot('peers'), ...cannot},
+      cannot: {links: this.whyNot('peers'), ...this.cannot},
       now: this.#book.now,
       pause: ms => after(ms, this.#signal),
       over: () => this.#signal.aborted,

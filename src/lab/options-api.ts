@@ -52,5 +52,10 @@ export interface LabOptions {
      * kills, unless their action has `powerLoss`.
      */
     testsFsync?: boolean
+    /**
+     * Intercepts the file operations of an external broker, for disk faults and crash points. Kills stay plain kills.
+     * With `if-possible`, the lab runs without those faults where that cannot be done.
+     */
+    testsDiskFaults?: boolean | 'if-possible'
   }
 }

@@ -1,4 +1,4 @@
-// Decides whether the kills of a run are power losses.
+// Decides whether a run has lossy disks, and whether its kills are power losses.
 
 import type {ClusterSnapshot} from '../base/contracts/supervisor-protocol.ts'
 import {ChronikError} from '../base/errors.ts'
@@ -25,19 +25,23 @@ interface Started<Up> {
 /** Starts the cluster with the disks that the lab asks for. */
 export async function withDisks<Up>(
   request: Request,
-  {cluster: {disk, powerLossOptional, testsFsync} = {}}: Pick<Lab['about'], 'cluster'>,
+  {cluster: {disk, powerLossOptional, testsFsync, testsDiskFaults} = {}}: Pick<Lab['about'], 'cluster'>,
   start: (isLossy: boolean) => Promise<Up>,
 ): Promise<Started<Up>> {
   if (request.powerLoss || (disk && !powerLossOptional)) return {up: await start(true), powerLoss: true}
   const when = powerLossOptional || (testsFsync && 'if-promised')
   let whyNot = when ? (request.whyNoPowerLoss ?? whyNoPowerLoss(request, when)) : undefined
-  if ((disk || testsFsync) && whyNot === undefined)
+  const testsPowerLoss = (disk || testsFsync) && whyNot === undefined
+  // The embedded broker injects its own disk faults, and a named cluster has the disks that it was created with.
+  const needsInterception = testsDiskFaults && !request.cluster && contractOf(request).cannot.disk !== undefined
+  const mustIntercept = needsInterception && testsDiskFaults === true
+  if (testsPowerLoss || mustIntercept || (needsInterception && request.whyNoPowerLoss === undefined))
     try {
-      return {up: await start(true), powerLoss: disk !== undefined}
+      return {up: await start(true), powerLoss: disk !== undefined && whyNot === undefined, whyNot}
     } catch (error) {
-      if (!(error instanceof ChronikError)) throw error
+      if (!(error instanceof ChronikError) || mustIntercept) throw error
       // A program may need what the tracer refuses, such as io_uring. If it is broken, its second start fails too.
-      const failsIfTracked = when === 'if-promised' && error.code === 'CHRONIK_NODE_FAILED'
+      const failsIfTracked = (when === 'if-promised' || !testsPowerLoss) && error.code === 'CHRONIK_NODE_FAILED'
       if (!failsIfTracked && error.code !== 'CHRONIK_NOT_APPLICABLE') throw error
       whyNot = failsIfTracked ? 'the program does not start while its writes are tracked' : error.message
     }

@@ -50,3 +50,28 @@ it.each(['CHRONIK_NOT_APPLICABLE', 'CHRONIK_NODE_FAILED'])('such a lab runs on p
   })
   await expect(withDisks({powerLoss: true}, TESTS_FSYNC, startPlain)).rejects.toMatchObject({code})
 })
+
+const TESTS_DISK_FAULTS = {cluster: {testsDiskFaults: 'if-possible'}} as const
+
+it.each([
+  [{}, false],
+  [{engine: 'kafka'}, true],
+  [{engine: 'nats'}, true],
+  [{engine: 'nats', whyNoPowerLoss: 'cannot trace'}, false],
+] as const)('a lab that tests disk faults on %j gets lossy disks: %s, and plain kills', async (request, isLossy) => {
+  expect(await withDisks(request, TESTS_DISK_FAULTS, start)).toMatchObject({up: isLossy, powerLoss: false})
+})
+
+it.each([
+  'CHRONIK_NOT_APPLICABLE',
+  'CHRONIK_NODE_FAILED',
+])('only `if-possible` goes on with plain disks after %s', async code => {
+  const startPlain = async (isLossy: boolean) => {
+    if (isLossy) throw new ChronikError(code, EXIT.labState, 'no')
+    return 'plain'
+  }
+  expect(await withDisks({engine: 'nats'}, TESTS_DISK_FAULTS, startPlain)).toMatchObject({up: 'plain'})
+  await expect(withDisks({engine: 'nats'}, {cluster: {testsDiskFaults: true}}, startPlain)).rejects.toMatchObject({
+    code,
+  })
+})

@@ -82,7 +82,7 @@ export default class Explore extends BaseCommand {
     const {seed = drawSeed()} = flags
     if (flags.for === 0) throw new UsageError('--for must be longer than 0s.')
     const subject = await this.#subject(flags)
-    const space = searchSpace(subject, flags.faults ?? 'default', {isCounted: flags.runs !== undefined})
+    const space = searchSpace(subject, flags.faults ?? 'default')
     const workloads = flags.workloads === undefined ? undefined : parseWorkloads(flags.workloads, space)
     const shard = parseShard(flags.shard ?? '1/1')
     const jobs = flags.jobs ? {min: flags.jobs, max: flags.jobs} : jobsOf(contractOf(subject))

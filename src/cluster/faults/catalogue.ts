@@ -18,11 +18,12 @@ export type FaultName = Extract<Entry, {draw: unknown}>['name']
 
 export type Fault = FaultType<Action | {do: 'wipe' | 'corrupt'}, FaultName>
 
-/** `explore` draws from the fault types in this order, which is part of its released seeds. Others come last. */
-const DRAW_ORDER: readonly FaultName[] = [
+/** Help texts and the dashboard's menu list the fault types in this order. Others come last. */
+const LISTED_ORDER: readonly FaultName[] = [
   'kill',
   'stop',
   'pause',
+  'restart',
   'partition',
   'link',
   'clock',
@@ -33,7 +34,7 @@ const DRAW_ORDER: readonly FaultName[] = [
   'wipe',
   'corrupt',
 ]
-const rank = ({name}: {name: string}): number => [...DRAW_ORDER, name].indexOf(name)
+const rank = ({name}: {name: string}): number => [...LISTED_ORDER, name].indexOf(name)
 
 const ENTRIES: readonly Entry[] = Object.values(kinds).sort((a, b) => (a.name < b.name ? -1 : 1))
 

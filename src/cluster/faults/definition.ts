@@ -72,7 +72,6 @@ export interface FaultType<A extends AnyAction = AnyAction, Name extends string 
   simulated?: readonly string[]
   /** Whether `explore` draws it by default, because the engine promises to survive it. Absent: only on request. */
   isPromised?(engine: DurabilityTraits): boolean
-  /** The order of the random draws is part of every released seed. */
   draw(context: DrawContext): Untargeted<A>
 }
 

@@ -47,7 +47,7 @@ export interface InjectedFault {
   lines: string[]
 }
 
-/** What `verify chaos` and `verify app` draw by default. The order is part of their released seeds. */
+/** What `verify chaos` and `verify app` draw by default: the faults that every broker must survive. */
 export const CHAOS_FAULTS: readonly FaultName[] = [
   'kill',
   'stop',
@@ -57,6 +57,7 @@ export const CHAOS_FAULTS: readonly FaultName[] = [
   'link',
   'clock',
   'disk',
+  'crash-point',
 ]
 
 /** All faults that lose no data. */

@@ -10,19 +10,18 @@ import {
 } from '../../cluster/faults/catalogue.ts'
 import type {ScheduleStep} from '../../lab/schedule/model.ts'
 
-/**
- * The faults in a `--faults` list. `default` stands for those that the engine supports by itself and promises to
- * survive. Those that need intercepted file operations are drawn only on request, which keeps the released seeds.
- */
+/** The faults in a `--faults` list. `default` stands for all that apply to the engine and that it promises to survive. */
 export function chooseFaults(
   list: string,
   {fsyncs, fsyncsVotes, lacks}: {fsyncs: boolean; fsyncsVotes: boolean; lacks: Lacks},
 ): FaultName[] {
+  // A run gets lossy disks if its faults need them.
+  const lacksOfRun = withDisksOf({disk: 'lossy'}, lacks)
   const promised = FAULTS.filter(f => f.isPromised?.({fsyncsRecords: fsyncs, fsyncsVotes, isReplicated: !lacks.peers}))
-  const defaults = promised.map(fault => fault.name).filter(name => whyUnsupported(name, lacks) === undefined)
+  const defaults = promised.map(fault => fault.name).filter(name => whyUnsupported(name, lacksOfRun) === undefined)
   const chosen = parseFaults(list, defaults)
   for (const name of chosen) {
-    const reason = whyUnsupported(name, withDisksOf({disk: 'lossy'}, lacks))
+    const reason = whyUnsupported(name, lacksOfRun)
     if (reason !== undefined) throw new UsageError(`The fault ${name} is not available: ${reason}.`)
   }
   return FAULT_NAMES.filter(name => chosen.includes(name))

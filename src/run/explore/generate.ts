@@ -37,7 +37,7 @@ export function drawTestCase(space: SearchSpace, random: Random, rounds = 1): Te
   const further = Array.from({length: rounds - 1}, () => drawRound(swarm, random))
   const incidents = [first, ...further, last].flat()
   const isIntercepted = !space.has('disk') && faults.some(kind => faultNamed(kind).needs?.includes('disk'))
-  return {cluster: {controllers, settings, disk: isIntercepted ? 'lossy' : undefined}, load, incidents}
+  return {cluster: {controllers, settings, testsDiskFaults: isIntercepted || undefined}, load, incidents}
 }
 
 /** Rapid faults add requests of their own, so the load is light. A store is used through its `kv` workload. */

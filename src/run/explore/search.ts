@@ -188,7 +188,7 @@ export class Search {
     // The step of one schedule may miss its moment. The counts of the triggers show what all of them have hit.
     const limits = (first.report.limits ?? []).filter(({id}) => id !== 'missed-moment')
     this.#limits = distinctLimits([...(this.#limits ?? []), ...limits])
-    if (first.report.interrupted || this.#withdrawsPowerLoss(testCase, first)) return
+    if (first.report.interrupted || this.#withdrawsLossyDisks(testCase, first)) return
     const result = await this.#confirmed(testCase, await this.#decided(testCase, first))
     this.coverage.add(testCase, first, result)
     if (result.symptoms.length === 0) return
@@ -271,16 +271,17 @@ export class Search {
   }
 
   /** Whether a program's unsynced writes can be tracked is known only when it is started. */
-  #withdrawsPowerLoss(testCase: TestCase, {report: {error}, steps}: RunResult): boolean {
+  #withdrawsLossyDisks(testCase: TestCase, {report: {error}, steps}: RunResult): boolean {
     if (
       error?.code !== 'CHRONIK_NOT_APPLICABLE' ||
       steps.length > 0 ||
-      !(losesPower(testCase) || testCase.cluster.disk)
+      !(losesPower(testCase) || testCase.cluster.testsDiskFaults)
     )
       return false
     const faults = this.#space.faults.filter(kind => !needsLossyDisks(kind, this.#space.has))
     if (faults.length === 0) return false
-    if (faults.length < this.#space.faults.length) this.#o.warn(`Continuing without power loss. ${error.message}`)
+    const withdrawn = this.#space.faults.filter(kind => !faults.includes(kind))
+    if (withdrawn.length > 0) this.#o.warn(`Continuing without ${withdrawn.join(', ')}. ${error.message}`)
     this.#space = {...this.#space, faults}
     return true
   }

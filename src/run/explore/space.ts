@@ -1,5 +1,5 @@
 import {type Lacks, lacksOfEngine, lacksOfSize, type Need, unmetNeed} from '../../base/contracts/capabilities.ts'
-import {RAPID_FAULTS_NEED} from '../../base/contracts/rapid-faults.ts'
+import {hasShortTimeouts, RAPID_FAULTS_NEED} from '../../base/contracts/rapid-faults.ts'
 import {UsageError} from '../../base/errors.ts'
 import type {FaultName} from '../../cluster/faults/catalogue.ts'
 import {contractOf, maxNodesOf} from '../../engines/index.ts'
@@ -21,7 +21,7 @@ export interface SearchSpace {
   /** The layout is open: the engine has separate controllers, and the user has not chosen. */
   mayAddController: boolean
   hasControllers: boolean
-  /** An external broker: network faults take seconds to confirm, and every further workload slows its restarts. */
+  /** The engine declares a long failover, so network faults and further workloads cost it many seconds each. */
   isSlow: boolean
   /** Its runs mostly wait for the broker's timeouts. */
   isLightweight: boolean
@@ -36,11 +36,8 @@ export function enabledFaults({faults, hasRapidRuns}: SearchSpace): readonly str
   return hasRapidRuns ? [...faults, RAPID] : faults
 }
 
-/**
- * `faults` is the value of `--faults`. `isCounted`: the search is limited by `--runs`. Its default then has no rapid
- * runs, so that a seed gives the same runs as in earlier releases.
- */
-export function searchSpace(subject: Subject, faults: string, {isCounted = false} = {}): SearchSpace {
+/** `faults` is the value of `--faults`. */
+export function searchSpace(subject: Subject, faults: string): SearchSpace {
   const contract = contractOf(subject)
   const {rules} = contract
   const nodes = subject.options.nodes ?? Math.min(3, maxNodesOf(subject))
@@ -56,14 +53,14 @@ export function searchSpace(subject: Subject, faults: string, {isCounted = false
   const promise = {fsyncs, fsyncsVotes: !rules.createsBeforeFsync, lacks}
   return {
     faults: isRapidNamed && others === '' ? [] : chooseFaults(others, promise),
-    hasRapidRuns: isRapidNamed || (names.includes('default') && !isCounted && !noRapid),
+    hasRapidRuns: isRapidNamed || (names.includes('default') && !noRapid),
     replicas: Math.min(nodes, Number(subject.settings?.['default.replication.factor'] ?? 3)),
     failoverMs: rules.leaderWithinMs,
     fsyncs,
     hasIsr: rules.acksFromIsr === true,
     mayAddController:
       contract.separateControllers === true && subject.options.controllers === undefined && nodes < maxNodesOf(subject),
-    isSlow: !contract.bundled,
+    isSlow: !hasShortTimeouts(rules.leaderWithinMs),
     isLightweight: contract.lightweight === true,
     hasControllers: Boolean(subject.options.controllers),
     has: need => unmetNeed(lacks, [need]) === undefined,

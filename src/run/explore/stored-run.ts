@@ -30,7 +30,7 @@ function fromPlan({replay}: Plan): TestCase | undefined {
   if (!replay) return undefined
   const {actions, cluster, load} = replay
   return {
-    cluster: {settings: cluster?.settings, disk: cluster?.disk},
+    cluster: {settings: cluster?.settings, disk: cluster?.disk, testsDiskFaults: cluster?.testsDiskFaults},
     load,
     incidents: recordedIncidents(actions, Number.POSITIVE_INFINITY),
   }

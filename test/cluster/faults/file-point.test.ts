@@ -38,11 +38,11 @@ it('quotes points and patterns in commands', () => {
   )
 })
 
-it('explore draws file points and disk faults for an external broker on request, on lossy disks', () => {
+it('explore draws file points and disk faults for an external broker, and has its file operations intercepted', () => {
   const space = searchSpace({engine: 'kafka', options: {}, who: {name: 'test', pid: 1}}, 'disk,crash-point')
   const cases = Array.from({length: 20}, (_, run) => drawTestCase(space, new SeededRandom(run)))
-  expect(cases.map(c => [labOptions('t', c).cluster?.disk, scheduleError(c)])).toEqual(
-    cases.map(() => ['lossy', undefined]),
+  expect(cases.map(c => [labOptions('t', c).cluster?.testsDiskFaults, scheduleError(c)])).toEqual(
+    cases.map(() => [true, undefined]),
   )
   const steps = cases.flatMap(c => c.incidents.flat())
   const points = steps.flatMap(step => (step.do === 'kill' && step.at ? parseFilePoint(step.at) : []))

@@ -71,6 +71,11 @@ describe('generated schedules', () => {
     expect(searchSpace(synced, 'default').faults).toContain('power-loss-many')
   })
 
+  it.each(['embedded', 'kafka', 'etcd', 'nats'])('include disk faults, crash points and restarts on %s', engine => {
+    const {faults} = searchSpace({who: WHO, options: {}, engine}, 'default')
+    expect(faults).toEqual(expect.arrayContaining(['disk', 'crash-point', 'restart']))
+  })
+
   it("keep the user's layout", () => {
     const layouts = (controllers?: number): Set<unknown> =>
       new Set(drawn({engine: 'kafka', controllers}).map(t => t.cluster.controllers))

@@ -19,7 +19,7 @@ beforeEach(() => {
 
 async function searched(runner: Runner, options: Partial<SearchOptions> = {}): Promise<Search> {
   const search = new Search(runner, {
-    space: searchSpace({who: WHO, options: {}}, 'default', {isCounted: true}),
+    space: {...searchSpace({who: WHO, options: {}}, 'default'), hasRapidRuns: false},
     seed: '1',
     forMs: Number.POSITIVE_INFINITY,
     allowsPartial: true,
@@ -236,7 +236,7 @@ describe('search', () => {
     const runner = new FakeRunner(testCase => ({...reportWith([]), ...(losesPower(testCase) && {error})}))
     const warnings: string[] = []
     const {coverage} = await searched(runner, {warn: text => warnings.push(text)})
-    expect([coverage.runs.passed, warnings]).toEqual([29, ['Continuing without power loss. static program']])
+    expect([coverage.runs.passed, warnings]).toEqual([29, ['Continuing without power-loss, power-loss-many. static program']])
   })
 
   it('an interruption keeps the finding and starts no further run', async () => {
