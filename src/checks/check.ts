@@ -69,8 +69,6 @@ function judgeIfOffered(c: Check, evidence: Evidence, about: About): Judgement {
 }
 
 function judgeSafely(c: Check, evidence: Evidence, about: About): Judgement {
-  if (about.lacking?.[c.name] !== undefined)
-    return withNeeds(unknown({expected: c.title, seen: 'no evidence'}), about, [c.name])
   const missing = c.evidence.filter(kind => evidence[kind].length === 0)
   if (missing.length > 0) {
     const parts = {

@@ -54,7 +54,7 @@ export interface FaultRecord {
   doneAtMs?: number
   /** Processes that it ended. */
   ended?: string[]
-  /** Of a power loss. Absent in runs of releases that did not record it. */
+  /** What a power loss has removed. Absent: the fault may have removed anything, as a wipe does. */
   removed?: Removed[]
   /**
    * Of the power loss of a crash state, for every node, also those that were only killed: the trace proves that its
@@ -378,7 +378,7 @@ export interface About extends Layout {
   lacks?: Lacks
   /**
    * Present for attached clusters: what would supply evidence that is missing, by kind of evidence or by `told` (what a
-   * recovery found). Checks without their evidence are unknown. Older runs also list the ids of undecidable checks.
+   * recovery found). Checks without their evidence are unknown.
    */
   lacking?: Partial<Record<string, string>>
 }

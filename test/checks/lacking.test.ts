@@ -2,12 +2,11 @@ import {describe, expect, it} from 'vitest'
 import {runCheck} from '../../src/checks/check.ts'
 import {CHECKS} from '../../src/checks/definitions/index.ts'
 import type {EvidenceSet} from '../../src/checks/evidence.ts'
-import {about, change, evidence, exit, group, reading, start} from './evidence.ts'
+import {about, evidence, exit, group, reading, start} from './evidence.ts'
 
 // Of a cluster that the lab did not start less is seen: what could not be seen accuses nobody, and says what it would
 // need.
 const lacking = {
-  'term-monotonic': 'their own word',
   disks: 'files (cluster attach --node-dir N=PATH)',
   told: 'a log (cluster attach --node-log N=PATH)',
 }
@@ -19,15 +18,6 @@ function judged(id: string, parts: Partial<EvidenceSet>, attached = true) {
 }
 
 describe('checks of a cluster that the lab did not start', () => {
-  it('what it can never show makes a check unknown, whatever else is there', () => {
-    const changes = [change(1, {term: 5}), change(1, {term: 4, atMs: 2_000})]
-    expect(judged('term-monotonic', {changes}, false).result).toBe('fail')
-    expect(judged('term-monotonic', {changes})).toMatchObject({
-      result: 'unknown',
-      because: 'it would need their own word',
-    })
-  })
-
   it('evidence that is missing is named with what would give it', () => {
     const parts = {starts: [start(1)], readings: [reading(1)]}
     expect(judged('hard-state-recovered', parts).because).toContain(

@@ -117,7 +117,7 @@ export class Copies {
   /** What a fault may have done to a node's copy of something that was committed by this time. */
   #copyAfter(fault: FaultRecord, node: NodeId, committedMs: number): 'removed' | 'not written yet' | 'kept' {
     if (!this.#destroys(fault)) return 'kept'
-    // A wipe, or a power loss in a run from before removals were recorded.
+    // Without a list of what it has removed, a fault may have removed everything.
     if (!fault.removed) return 'removed'
     const writtenMs =
       this.#timeline.wroteCopyBy(node, committedMs, fault, f => isDamage(f) || this.#destroys(f)) + WRITE_LAG_MS

@@ -12,6 +12,7 @@ import {
 import type {ClockPoint} from './clock-track.ts'
 import {EqualParts} from './equal-parts.ts'
 import {decompressedMembers, gzipMember} from './gzip-members.ts'
+import {migrateLine} from './migration.ts'
 import {readHistoryFile} from './read-history.ts'
 import {keepShared, listsIn, type Piece, SharedList} from './shared-list.ts'
 import {addLines, linesIn, piecesOf} from './text-files.ts'
@@ -180,8 +181,8 @@ function fromPieces(disk: DiskReading, pieces: ReadonlyArray<Piece<unknown>> | u
 }
 
 /**
- * Undefined if the run left none: it was killed, or is from an earlier version. Throws on an invalid file. Without
- * `lists`, copies omit their client records and checksums, which are most of a long run's evidence.
+ * Undefined if the run left none, as when it was killed. Throws on an invalid file. Without `lists`, copies omit their
+ * client records and checksums, which are most of a long run's evidence.
  */
 export function readEvidence(dir: string, o: {history?: boolean; lists?: boolean} = {}): StoredEvidence | undefined {
   const {history = true, lists = true} = o
@@ -191,16 +192,11 @@ export function readEvidence(dir: string, o: {history?: boolean; lists?: boolean
   const stored: StoredEvidence = {evidence: emptyEvidence(), judged: [], clock}
   const pieces: Array<Piece<unknown>> = []
   const parts = new EqualParts()
-  for (const line of linesIn(decompressedMembers(path), path)) {
-    if (line === '' || (!lists && line.startsWith(PIECE))) continue
-    const value = JSON.parse(line) as Record<string, unknown>
-    if (value.evidence === 1) {
-      // Earlier versions stored only the wall-clock time at 0 on the lab's clock.
-      if (value.wallAtZeroMs !== undefined) clock.push([0, Number(value.wallAtZeroMs)])
-    } else if (value.clock) clock.push(value.clock as ClockPoint)
-    else if (value.judged) stored.judged.push(upgraded(value.judged as Judged))
+  const take = (value: Record<string, unknown>): void => {
+    if (value.clock) clock.push(value.clock as ClockPoint)
+    else if (value.judged) stored.judged.push(value.judged as Judged)
     else if (value.piece) pieces.push({name: '', items: value.piece as unknown[]})
-    else {
+    else if (value.evidence !== 1) {
       const kind = KINDS.find(k => value[k] !== undefined)
       if (!kind) throw new Error(`${path}: unknown line type`)
       if (kind === 'readings') parts.share(value.readings as NodeReading)
@@ -209,17 +205,13 @@ export function readEvidence(dir: string, o: {history?: boolean; lists?: boolean
       elements[typeof value.at === 'number' ? value.at : elements.length] = value[kind]
     }
   }
+  for (const line of linesIn(decompressedMembers(path), path)) {
+    if (line === '' || (!lists && line.startsWith(PIECE))) continue
+    for (const value of migrateLine(JSON.parse(line))) take(value)
+  }
   stored.evidence.events = readEvents(dir)
   if (history) stored.evidence.history = readHistory(dir)
   return stored
-}
-
-/** Runs of 87b1907f and earlier have the promise of an engine that does not fsync in `mayLose`. */
-function upgraded(judged: Judged): Judged {
-  const {mayLose, ...about} = judged.about as About & {mayLose?: {setting: string; inSyncMin: number}}
-  if (!mayLose) return judged
-  const promise = {inSyncMin: mayLose.inSyncMin, unsynced: {setting: mayLose.setting, exceptTopics: []}}
-  return {...judged, about: {...about, promise}}
 }
 
 function readHistory(dir: string): Operation[] {

@@ -84,11 +84,6 @@ describe('stored evidence', () => {
     }
   })
 
-  it('a run of an earlier version told its clock by one number', () => {
-    writeFileSync(join(dir, EVIDENCE_FILE), gzipSync('{"evidence":1,"wallAtZeroMs":1700000000000}\n'))
-    expect(readEvidence(dir)?.clock).toEqual([[0, 1_700_000_000_000]])
-  })
-
   it('a run that left none has none; foreign bytes are refused', () => {
     expect(readEvidence(dir)).toBeUndefined()
     writeFileSync(join(dir, EVIDENCE_FILE), 'no gzip')

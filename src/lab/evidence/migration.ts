@@ -1,0 +1,24 @@
+// Converts the lines of the evidence file of any release to today's. No other code knows what earlier releases wrote.
+// It adds no evidence: a check whose evidence a run lacks stays without a verdict.
+import type {About} from '../../checks/evidence.ts'
+import type {Judged} from './stored-evidence.ts'
+
+/** A parsed line, such as `{judged: …}`. */
+type Line = Record<string, unknown>
+
+/** Returns the lines that stand for this one today. */
+export function migrateLine(line: Line): Line[] {
+  // 0.1.0 stored only the wall-clock time at 0 on the lab's clock, in the first line.
+  if (line.wallAtZeroMs !== undefined) return [{clock: [0, Number(line.wallAtZeroMs)]}]
+  if (!line.judged) return [line]
+  const judged = line.judged as Judged
+  // 0.1.0 listed the checks that an attached cluster could not decide. Without their record, their verdicts stay.
+  if (judged.about.lacking?.[judged.check] !== undefined) return []
+  return [{judged: {...judged, about: migrateAbout(judged.about)}}]
+}
+
+/** Early runs have the promise of an engine that does not fsync in `mayLose`. */
+function migrateAbout({mayLose, ...about}: About & {mayLose?: {setting: string; inSyncMin: number}}): About {
+  if (!mayLose) return about
+  return {...about, promise: {inSyncMin: mayLose.inSyncMin, unsynced: {setting: mayLose.setting, exceptTopics: []}}}
+}

@@ -1,0 +1,32 @@
+import {readdirSync} from 'node:fs'
+import {join} from 'node:path'
+import {expect, it} from 'vitest'
+import {migrateLine} from '../../../src/lab/evidence/migration.ts'
+import {readEvidence} from '../../../src/lab/evidence/stored-evidence.ts'
+import {verdictsOf} from '../../../src/report/report.ts'
+import {readReport} from '../../../src/run/runs.ts'
+import {released, unpack} from '../../helpers/released.ts'
+import {tempDir} from '../../helpers/temp-dir.ts'
+
+it.each(readdirSync(released))('the evidence of %s has a clock, and a record for each check', async release => {
+  const root = tempDir()
+  await unpack(join(released, release, 'run-recovery.tgz'), root)
+  const dir = join(root, readdirSync(root)[0])
+  const {clock = [], judged = []} = readEvidence(dir, {history: false, lists: false}) ?? {}
+  const {startedAt = '', steps = []} = readReport(dir) ?? {}
+  expect(Math.abs(clock[0][1] - Date.parse(startedAt))).toBeLessThan(60_000)
+  const checked = verdictsOf({steps}).filter(({check}) => check !== 'E' && check !== 'lab-assertion')
+  expect(judged.map(({number}) => number)).toEqual(expect.arrayContaining(checked.map(({number}) => number)))
+})
+
+it('a check that an attached cluster could not decide is not judged again', () => {
+  const about = {lacking: {L2: "each node's own word"}}
+  expect(migrateLine({judged: {number: '1.1', check: 'L2', about}})).toEqual([])
+  expect(migrateLine({judged: {number: '1.2', check: 'L1', about}})).toHaveLength(1)
+})
+
+it('the promise of an engine that does not fsync is kept', () => {
+  const about = {mayLose: {setting: 'flush.messages=1', inSyncMin: 2}}
+  const promise = {inSyncMin: 2, unsynced: {setting: 'flush.messages=1', exceptTopics: []}}
+  expect(migrateLine({judged: {number: '1.1', about}})).toEqual([{judged: {number: '1.1', about: {promise}}}])
+})
