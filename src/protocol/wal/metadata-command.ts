@@ -14,19 +14,17 @@ export const CONTEXT_COMPACTION = Uint8Array.of(4)
 /** The resource types, other than topics, that have configurations. */
 export type Configurable = 'broker' | 'group'
 
+interface Placing {
+  /** The command is rejected if one of its `replicas` has left the cluster. Otherwise those replicas are left out. */
+  unlessLeft: boolean
+}
+
 /**
  * A command of the metadata group: UTF-8 JSON, keys in the order below, no spaces. The proposer recognizes its command
  * by `id` (16 random hex digits). Every decision (ids, assignments, id blocks) is in the command, so that all nodes
  * that apply it get the same result.
  */
-export type MetadataCommand = {
-  id: string
-  /**
-   * The command is rejected if one of its `replicas` has left the cluster. Absent in commands of earlier versions,
-   * which must replay as before.
-   */
-  unlessLeft?: true
-} & (
+export type MetadataCommand = {id: string} & (
   | {do: 'register-broker'; node: NodeId; directoryId: string; host: string; port: number}
   /**
    * Admits a node with this directory as a voter of this group, and as a replica of partitions that lack one. A retired
@@ -41,21 +39,20 @@ export type MetadataCommand = {
   | {do: 'retire-broker'; node: NodeId; returns: boolean; directoryId?: string}
   /**
    * `alike`: also checks for names that differ only in case, or in `.` and `_`. `led`: the first replica of each
-   * partition starts as its leader, without an election. Both are absent in commands of earlier versions, which must
-   * replay as before.
+   * partition starts as its leader, without an election.
    */
-  | {
+  | (Placing & {
       do: 'create-topic'
       topic: string
       topicId: string
       replicas: NodeId[][]
       configs: Record<string, string>
-      alike?: true
-      led?: true
-    }
+      alike: boolean
+      led: boolean
+    })
   | {do: 'delete-topic'; topic: string; topicId: string}
   /** Only when the topic has `from` partitions, so that a repeated command adds nothing. */
-  | {do: 'add-partitions'; topic: string; topicId: string; from: number; replicas: NodeId[][]}
+  | (Placing & {do: 'add-partitions'; topic: string; topicId: string; from: number; replicas: NodeId[][]})
   /** Only when the topic's configurations are still `was`, so that no other change is undone. */
   | {
       do: 'configure-topic'
@@ -67,7 +64,7 @@ export type MetadataCommand = {
   /** The same for a group, for a broker by its number, or for all brokers by the empty name. */
   | {do: 'configure'; of: Configurable; name: string; was: Record<string, string>; configs: Record<string, string>}
   /** Reassigns a partition, but only if its replicas are still `was`. */
-  | {do: 'reassign'; topic: string; topicId: string; partition: number; was: NodeId[]; replicas: NodeId[]}
+  | (Placing & {do: 'reassign'; topic: string; topicId: string; partition: number; was: NodeId[]; replicas: NodeId[]})
   /** The members of the partition's Raft group now match its assignment. */
   | {do: 'end-reassignment'; topic: string; topicId: string; partition: number; replicas: NodeId[]}
   | {do: 'producer-ids'; node: NodeId; count: number}
@@ -132,6 +129,13 @@ const HAS_REQUIRED_FIELDS: Record<MetadataCommand['do'], (c: Fields) => boolean>
     ),
 }
 
+/** The flags that commands have gained. They are off in an entry that lacks them, so that it replays as it always has. */
+const LATER_FLAGS: Partial<Record<MetadataCommand['do'], Record<string, false>>> = {
+  'create-topic': {alike: false, led: false, unlessLeft: false},
+  'add-partitions': {unlessLeft: false},
+  reassign: {unlessLeft: false},
+}
+
 /** Undefined when the bytes are not a complete command. */
 export function decodeMetadataCommand(bytes: Uint8Array): MetadataCommand | undefined {
   try {
@@ -139,7 +143,7 @@ export function decodeMetadataCommand(bytes: Uint8Array): MetadataCommand | unde
     if (typeof value !== 'object' || value === null || !text(value.id) || !text(value.do)) return undefined
     const kind = value.do as MetadataCommand['do']
     return Object.hasOwn(HAS_REQUIRED_FIELDS, kind) && HAS_REQUIRED_FIELDS[kind](value)
-      ? (value as unknown as MetadataCommand)
+      ? ({...LATER_FLAGS[kind], ...value} as unknown as MetadataCommand)
       : undefined
   } catch {
     return undefined

@@ -3,6 +3,7 @@ import {appendFileSync, cpSync, mkdirSync, readFileSync, writeFileSync} from 'no
 import {join} from 'node:path'
 import {afterAll, beforeAll, describe, expect, it} from 'vitest'
 import {encodeMetadataCommand} from '../../../src/protocol/wal/metadata-command.ts'
+import {FLAGS_OFF} from '../../broker/server/metadata/flags-off.ts'
 import {listing, SegmentBuilder} from '../../engines/wal/fixtures.ts'
 import {Home, outcome, projectRoot} from '../../helpers/chronik.ts'
 
@@ -27,6 +28,7 @@ function segment(vote: number): SegmentBuilder {
   const data = encodeMetadataCommand({
     id: '0123456789abcdef',
     do: 'create-topic',
+    ...FLAGS_OFF,
     topic: 'orders',
     topicId: 'x',
     replicas: [[1], [2], [1]],

@@ -274,8 +274,8 @@ export class MetadataImage {
   }
 
   /** The proposer may not have known that a node is leaving. A partition on such nodes only would never be served. */
-  #oneHasLeft({unlessLeft}: MetadataCommand, replicas: readonly NodeId[]): boolean {
-    return unlessLeft === true && replicas.some(node => this.retired.has(node))
+  #oneHasLeft({unlessLeft}: {unlessLeft: boolean}, replicas: readonly NodeId[]): boolean {
+    return unlessLeft && replicas.some(node => this.retired.has(node))
   }
 
   /** For commands without `unlessLeft`. */

@@ -15,6 +15,7 @@ import {
   encodeMetadataCommand,
   type MetadataCommand,
 } from '../../../../src/protocol/wal/metadata-command.ts'
+import {FLAGS_OFF} from '../metadata/flags-off.ts'
 
 const state = (voters: number[], more: Partial<ConfState> = {}): ConfState => ({...NO_CONF_STATE, voters, ...more})
 const never = (): boolean => false
@@ -83,7 +84,15 @@ describe('metadata: members', () => {
     return image
   }
   const withTopic = (image: MetadataImage): MetadataImage => {
-    image.apply({id: 'a', do: 'create-topic', topic: 't', topicId: 'i', replicas: [[2, 3, 1]], configs: {}})
+    image.apply({
+      id: 'a',
+      do: 'create-topic',
+      ...FLAGS_OFF,
+      topic: 't',
+      topicId: 'i',
+      replicas: [[2, 3, 1]],
+      configs: {},
+    })
     return image
   }
 
@@ -125,7 +134,15 @@ describe('metadata: members', () => {
 
   it('metadata: what only a node that returns has goes to another one, and stays there', () => {
     const image = registered(1, 2, 3)
-    image.apply({id: 'a', do: 'create-topic', topic: 't', topicId: 'i', replicas: [[2], [2, 3]], configs: {}})
+    image.apply({
+      id: 'a',
+      do: 'create-topic',
+      ...FLAGS_OFF,
+      topic: 't',
+      topicId: 'i',
+      replicas: [[2], [2, 3]],
+      configs: {},
+    })
     image.apply({id: 'a', do: 'retire-broker', node: 2, returns: true})
     expect(image.topics.get('t')?.replicas).toEqual([[1], [3]])
     image.apply({id: 'a', do: 'admit-broker', node: 2, directoryId: 'new'})
@@ -168,7 +185,15 @@ describe('metadata: members', () => {
       ['z', [1, 2, 4]],
       ['a', [1, 2, 3]],
     ] as const)
-      image.apply({id: 'a', do: 'create-topic', topic, topicId: topic, replicas: [[...replicas]], configs: {}})
+      image.apply({
+        id: 'a',
+        do: 'create-topic',
+        ...FLAGS_OFF,
+        topic,
+        topicId: topic,
+        replicas: [[...replicas]],
+        configs: {},
+      })
     const copy = new MetadataImage([1, 2, 3])
     copy.restore(image.canonical())
     for (const one of [image, copy]) one.apply({id: 'a', do: 'retire-broker', node: 1, returns: false})
@@ -186,6 +211,7 @@ describe('metadata: members', () => {
           image.apply({
             id: 'a',
             do: 'create-topic',
+            ...FLAGS_OFF,
             topic,
             topicId: topic,
             replicas: Array.from({length: 4}, draw),

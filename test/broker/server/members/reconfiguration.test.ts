@@ -5,10 +5,19 @@ import {MetadataImage} from '../../../../src/broker/server/metadata/image.ts'
 import {type ConfChangeV2, NO_CONF_STATE} from '../../../../src/protocol/wal/eraftpb.ts'
 import {FakeClock} from '../../../helpers/fake-clock.ts'
 import {Cores} from '../../../helpers/raft-cores.ts'
+import {FLAGS_OFF} from '../metadata/flags-off.ts'
 
 it('reconfiguration: a leader that is to go hands over once a term; finding nobody to take over does not count', () => {
   const image = new MetadataImage([1, 2, 3])
-  image.apply({id: 'a', do: 'create-topic', topic: 'orders', topicId: 'i', replicas: [[2, 3]], configs: {}})
+  image.apply({
+    id: 'a',
+    do: 'create-topic',
+    ...FLAGS_OFF,
+    topic: 'orders',
+    topicId: 'i',
+    replicas: [[2, 3]],
+    configs: {},
+  })
   const answering = new Set<number>()
   const done: string[] = []
   const group = {
@@ -33,7 +42,15 @@ it('reconfiguration: a leader that is to go hands over once a term; finding nobo
 
 it('reconfiguration: a joint configuration is left after a failed transfer, although nothing more is written', async () => {
   const image = new MetadataImage([1, 2, 3])
-  image.apply({id: 'a', do: 'create-topic', topic: 'orders', topicId: 'i', replicas: [[1, 2]], configs: {}})
+  image.apply({
+    id: 'a',
+    do: 'create-topic',
+    ...FLAGS_OFF,
+    topic: 'orders',
+    topicId: 'i',
+    replicas: [[1, 2]],
+    configs: {},
+  })
   const cores = new Cores([1, 2, 3])
   const {raft} = cores.elect(1)
   const group = {

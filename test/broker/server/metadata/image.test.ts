@@ -1,8 +1,12 @@
 import {expect, it} from 'vitest'
+import {utf8} from '../../../../src/base/bytes.ts'
 import {MetadataImage} from '../../../../src/broker/server/metadata/image.ts'
+import {decodeMetadataCommand} from '../../../../src/protocol/wal/metadata-command.ts'
+import {FLAGS_OFF} from './flags-off.ts'
 
-const create = (topic: string, alike?: true) => ({
+const create = (topic: string, alike = false) => ({
   do: 'create-topic' as const,
+  ...FLAGS_OFF,
   id: topic,
   topic,
   topicId: topic.padEnd(32, '0'),
@@ -30,7 +34,15 @@ it('metadata: only the later of two topics that differ in case has a folder apar
   expect(again.hash()).toBe(image.hash())
 })
 
-const NEW = {do: 'create-topic' as const, id: '0', topic: 't', topicId: 'i', replicas: [[1, 2, 3]], configs: {a: '1'}}
+const NEW = {
+  do: 'create-topic' as const,
+  ...FLAGS_OFF,
+  id: '0',
+  topic: 't',
+  topicId: 'i',
+  replicas: [[1, 2, 3]],
+  configs: {a: '1'},
+}
 const T = {id: '1', topic: 't', topicId: 'i'}
 
 function withTopic(): MetadataImage {
@@ -49,7 +61,7 @@ function snapped(image: MetadataImage): MetadataImage {
 
 it('metadata: partitions are added once, however often the command is applied', () => {
   const image = withTopic()
-  const add = {...T, do: 'add-partitions' as const, from: 1, replicas: [[2, 3, 1]]}
+  const add = {...T, do: 'add-partitions' as const, unlessLeft: false, from: 1, replicas: [[2, 3, 1]]}
   expect(image.apply(add).done).toBe(true)
   expect(image.apply(add)).toEqual({done: false, why: 'changed'})
   expect(image.apply({...add, topicId: 'other'})).toEqual({done: false, why: 'missing'})
@@ -70,7 +82,14 @@ it('metadata: configurations change only from what their proposer knew', () => {
 
 it('metadata: a reassignment remembers the first replicas until it ends', () => {
   const image = withTopic()
-  const to = (was: number[], replicas: number[]) => ({...T, do: 'reassign' as const, partition: 0, was, replicas})
+  const to = (was: number[], replicas: number[]) => ({
+    ...T,
+    do: 'reassign' as const,
+    unlessLeft: false,
+    partition: 0,
+    was,
+    replicas,
+  })
   const end = (replicas: number[]) => ({...T, do: 'end-reassignment' as const, partition: 0, replicas})
   expect(image.apply(to([1, 2, 3], [1, 2, 4])).done).toBe(true)
   expect(image.apply(to([1, 2, 3], [1, 2, 5]))).toEqual({done: false, why: 'changed'})
@@ -86,7 +105,7 @@ it('metadata: a node that returns gets back the replicas that a partition has by
   const image = withTopic()
   for (const node of [1, 2, 3, 4])
     image.apply({id: 'a', do: 'register-broker', node, directoryId: `d${node}`, host: 'h', port: node})
-  image.apply({...T, do: 'reassign', partition: 0, was: [1, 2, 3], replicas: [1, 2, 3, 4]})
+  image.apply({...T, do: 'reassign', unlessLeft: false, partition: 0, was: [1, 2, 3], replicas: [1, 2, 3, 4]})
   image.apply({id: 'b', do: 'retire-broker', node: 4, returns: true})
   expect(image.topics.get('t')?.replicas).toEqual([[1, 2, 3]])
   image.apply({id: 'c', do: 'admit-broker', node: 4, directoryId: 'new'})
@@ -132,4 +151,16 @@ it('metadata: no replica is given to a node that has left since it was chosen; e
   expect(image.apply({...of, do: 'reassign', partition: 0, was: [2], replicas: [1]})).toEqual(refused)
   expect(image.apply({...of, do: 'add-partitions', from: 1, replicas: [[2]]}).done).toBe(true)
   expect(image.apply(create('late')).done).toBe(true)
+})
+
+it('an entry without the later flags is applied without their checks', () => {
+  const image = new MetadataImage()
+  for (const node of [1, 2]) image.apply({id: 'a', do: 'admit-broker', node, directoryId: `disk ${node}`})
+  image.apply({...create('a_b'), replicas: [[2]]})
+  image.apply({id: 'b', do: 'retire-broker', node: 1, returns: false})
+  const entry = '{"id":"c","do":"create-topic","topic":"a.b","topicId":"i","replicas":[[1,2]],"configs":{}}'
+  const command = decodeMetadataCommand(utf8(entry))
+  expect(command).toMatchObject(FLAGS_OFF)
+  const topic = {name: 'a.b', id: 'i', replicas: [[2]], configs: {}}
+  expect(command && image.apply(command)).toEqual({done: true, topic})
 })

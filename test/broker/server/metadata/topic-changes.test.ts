@@ -8,9 +8,18 @@ import type {MetadataMachine} from '../../../../src/broker/server/metadata/machi
 import {TopicChanges} from '../../../../src/broker/server/metadata/topic-changes.ts'
 import {KafkaError} from '../../../../src/protocol/kafka/errors.ts'
 import {drained} from '../../../helpers/memory-disk.ts'
+import {FLAGS_OFF} from './flags-off.ts'
 
 function createTopic(image: MetadataImage): void {
-  image.apply({do: 'create-topic', id: '1', topic: 'orders', topicId: 'a'.repeat(32), replicas: [[1]], configs: {}})
+  image.apply({
+    do: 'create-topic',
+    ...FLAGS_OFF,
+    id: '1',
+    topic: 'orders',
+    topicId: 'a'.repeat(32),
+    replicas: [[1]],
+    configs: {},
+  })
 }
 
 const ORDERS: Record<string, (changes: TopicChanges) => Promise<unknown>> = {

@@ -6,6 +6,7 @@ import {ImageView} from '../../../../src/broker/server/metadata/view.ts'
 import type {PartitionReplica} from '../../../../src/broker/server/partition/partition.ts'
 import {Leaders} from '../../../../src/broker/server/peers/leaders.ts'
 import {FakeClock} from '../../../helpers/fake-clock.ts'
+import {FLAGS_OFF} from './flags-off.ts'
 
 const TOPIC_ID = 'f'.repeat(32)
 
@@ -16,7 +17,15 @@ it.each([
   ['knows the leader of a later term', {leader: 3, epoch: 6}, {leader: 3, epoch: 6}],
 ])('view: node 2 says that it leads in term 5, the replica here %s: clients are told the newest', (_, here, shown) => {
   const image = new MetadataImage([1, 2, 3])
-  image.apply({id: 'a', do: 'create-topic', topic: 'orders', topicId: TOPIC_ID, replicas: [[1, 2, 3]], configs: {}})
+  image.apply({
+    id: 'a',
+    do: 'create-topic',
+    ...FLAGS_OFF,
+    topic: 'orders',
+    topicId: TOPIC_ID,
+    replicas: [[1, 2, 3]],
+    configs: {},
+  })
   const leaders = new Leaders(
     () => 0,
     () => 150,

@@ -6,6 +6,7 @@ import type {PartitionReplica} from '../../../../src/broker/server/partition/par
 import {Retention} from '../../../../src/broker/server/partition/retention.ts'
 import type {RetentionPolicy} from '../../../../src/broker/server/partition/retention-rule.ts'
 import {FakeClock} from '../../../helpers/fake-clock.ts'
+import {FLAGS_OFF} from '../metadata/flags-off.ts'
 
 const EVERY = DEFAULT_SETTINGS['log.retention.check.interval.ms']
 
@@ -39,7 +40,7 @@ describe('retention', () => {
     caughtUp = vi.fn(async () => true)
     image = new MetadataImage()
     const create = (topic: string, configs: Record<string, string>): void => {
-      image.apply({id: '', do: 'create-topic', topic, topicId: topic, replicas: [[1]], configs})
+      image.apply({id: '', do: 'create-topic', ...FLAGS_OFF, topic, topicId: topic, replicas: [[1]], configs})
     }
     create('plain', {})
     create('own', {'retention.ms': '5', 'retention.bytes': '7'})

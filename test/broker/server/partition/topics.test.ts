@@ -16,6 +16,7 @@ import type {MetadataCommand} from '../../../../src/protocol/wal/metadata-comman
 import {caseBlind} from '../../../helpers/case-blind-disk.ts'
 import {drained, failure, ManualClock, MemoryDisk} from '../../../helpers/memory-disk.ts'
 import {IDLE_HOST} from '../../../helpers/partition-host.ts'
+import {FLAGS_OFF} from '../metadata/flags-off.ts'
 
 /** The topics of node 1 over a disk in memory; nobody else answers. */
 async function topicsOn(disk: Disk) {
@@ -48,6 +49,7 @@ async function topicsOn(disk: Disk) {
   const create = (topic: string): void => {
     image.apply({
       do: 'create-topic',
+      ...FLAGS_OFF,
       id: topic,
       topic,
       topicId: topic.repeat(4),
@@ -172,7 +174,15 @@ describe('topics', () => {
     await settled(clock)
     const id = image.topics.get('orders')?.id ?? ''
     image.apply({do: 'delete-topic', id: 'x', topic: 'orders', topicId: id})
-    image.apply({do: 'create-topic', id: 'y', topic: 'orders', topicId: 'new', replicas: [[1]], configs: {}})
+    image.apply({
+      do: 'create-topic',
+      ...FLAGS_OFF,
+      id: 'y',
+      topic: 'orders',
+      topicId: 'new',
+      replicas: [[1]],
+      configs: {},
+    })
     topics.reconcile()
     await settled(clock)
     expect([...topics.replicas()].map(r => `${r.topic}/${r.partition} ${r.topicId}`)).toEqual(['orders/0 new'])
@@ -189,6 +199,7 @@ describe('topics', () => {
     expect(topics.replica('orders', 0)).toBeUndefined()
     image.apply({
       do: 'create-topic',
+      ...FLAGS_OFF,
       id: 'c',
       topic: 'orders',
       topicId: 'f'.repeat(32),
@@ -209,7 +220,15 @@ describe('topics', () => {
 
   it('topics: a creation that was proposed twice makes none that was deleted in between', () => {
     const image = new MetadataImage()
-    const create = {do: 'create-topic', id: 'c', topic: 'orders', topicId: 'f'.repeat(32), replicas: [[1]], configs: {}}
+    const create = {
+      do: 'create-topic',
+      ...FLAGS_OFF,
+      id: 'c',
+      topic: 'orders',
+      topicId: 'f'.repeat(32),
+      replicas: [[1]],
+      configs: {},
+    }
     expect(image.apply(create as MetadataCommand).done).toBe(true)
     expect(image.apply({do: 'delete-topic', id: 'd', topic: 'orders', topicId: 'f'.repeat(32)}).done).toBe(true)
     const again = new MetadataImage()
@@ -231,6 +250,7 @@ describe('topics', () => {
     expect(isThere(), 'unknown is not deleted').toBe(true)
     image.apply({
       do: 'create-topic',
+      ...FLAGS_OFF,
       id: 'y',
       topic: 'orders',
       topicId: 'orders'.repeat(4),
@@ -247,7 +267,15 @@ describe('topics', () => {
   it('topics: one that was deleted and made anew while this node was away begins anew, too: what was listed of the old one is forgotten', async () => {
     const {topics, groups, image, clock} = await topicsOn(await lived())
     image.deleted.add('orders'.repeat(4))
-    image.apply({do: 'create-topic', id: 'y', topic: 'orders', topicId: 'new', replicas: [[1], [1]], configs: {}})
+    image.apply({
+      do: 'create-topic',
+      ...FLAGS_OFF,
+      id: 'y',
+      topic: 'orders',
+      topicId: 'new',
+      replicas: [[1], [1]],
+      configs: {},
+    })
     topics.reconcile()
     await settled(clock)
     expect(groups.refused).toEqual([])
@@ -319,7 +347,15 @@ describe('topics', () => {
     )
     expect(groups.refused).toHaveLength(3)
     image.apply({do: 'delete-topic', id: 'x', topic: 'orders', topicId: 'orders'.repeat(4)})
-    image.apply({do: 'create-topic', id: 'y', topic: 'orders', topicId: 'new', replicas: [[1], [1], [1]], configs: {}})
+    image.apply({
+      do: 'create-topic',
+      ...FLAGS_OFF,
+      id: 'y',
+      topic: 'orders',
+      topicId: 'new',
+      replicas: [[1], [1], [1]],
+      configs: {},
+    })
     topics.reconcile()
     await settled(clock)
     expect([groups.refused, [...topics.replicas()].map(r => r.topicId)]).toEqual([[], ['new', 'new', 'new']])
@@ -338,7 +374,15 @@ describe('topics', () => {
     topics.reconcile()
     await settled(clock)
     expect(groups.refused).toEqual([])
-    image.apply({do: 'create-topic', id: 'y', topic: 'orders', topicId: 'new', replicas: [[1], [1], [1]], configs: {}})
+    image.apply({
+      do: 'create-topic',
+      ...FLAGS_OFF,
+      id: 'y',
+      topic: 'orders',
+      topicId: 'new',
+      replicas: [[1], [1], [1]],
+      configs: {},
+    })
     topics.reconcile()
     await settled(clock)
     expect(groups.refused).toEqual([])
@@ -392,7 +436,16 @@ describe('topics', () => {
   /** Two topics whose names differ in case alone, on a disk that ignores case. */
   const twins = {orders: 'a1'.repeat(16), Orders: 'b2'.repeat(16)}
   const make = ({image, topics}: Awaited<ReturnType<typeof topicsOn>>, topic: keyof typeof twins) => {
-    image.apply({do: 'create-topic', id: '1', topic, topicId: twins[topic], replicas: [[1]], configs: {}, alike: true})
+    image.apply({
+      do: 'create-topic',
+      ...FLAGS_OFF,
+      id: '1',
+      topic,
+      topicId: twins[topic],
+      replicas: [[1]],
+      configs: {},
+      alike: true,
+    })
     topics.reconcile()
   }
 
@@ -444,7 +497,7 @@ describe('topics', () => {
     const disk = new MemoryDisk()
     const node = await topicsOn(disk)
     const [topic, topicId] = ['t'.repeat(249), 'c3'.repeat(16)]
-    node.image.apply({do: 'create-topic', id: '1', topic, topicId, replicas: [[1]], configs: {}})
+    node.image.apply({do: 'create-topic', ...FLAGS_OFF, id: '1', topic, topicId, replicas: [[1]], configs: {}})
     node.topics.reconcile()
     await settled(node.clock)
     node.image.apply({do: 'delete-topic', id: '2', topic, topicId})
