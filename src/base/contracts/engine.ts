@@ -235,8 +235,11 @@ export interface EngineOptions extends KafkaOptions {
   binary?: string
   /** The broker's own settings, from `--set` and `--config`. */
   properties?: Record<string, string>
-  /** The names given with `--set`, the path given with `--config`, and the engine's notes on them. */
-  origin?: {set: string[]; file?: string; notes: string[]} & Partial<FileOrigin>
+  /**
+   * The names given with `--set`, the path given with `--config`, and the engine's notes on them. `isLiteral`: only
+   * what that file states applies, and no release, size or replication factor is inferred from it.
+   */
+  origin?: {set: string[]; file?: string; notes: string[]; isLiteral?: true} & Partial<FileOrigin>
   /** From `verify upgrade --to`: what an upgraded node runs instead. */
   upgrade?: Pick<EngineOptions, 'release' | 'binary' | 'kafkaHome'>
   /** attached: where its nodes are, and what may be done to them. */

@@ -67,9 +67,9 @@ export interface NodeSettings {
   links: 'relay' | 'direct'
   /**
    * ACLs on a cluster without `--security acl`. `kept`: they are stored, but deny nothing. `enforced`: they apply to
-   * the resources that they name, and all others are open. Absent in clusters of earlier versions.
+   * the resources that they name, and all others are open.
    */
-  acls?: 'off' | 'kept' | 'enforced'
+  acls: 'off' | 'kept' | 'enforced'
   /** The limits of one group commit: entries, bytes and time (docs/internals/formats.md). */
   'wal.profile': 'low' | 'medium' | 'high' | 'ultra'
   'segment.bytes': number
@@ -87,8 +87,8 @@ export interface NodeSettings {
   'auto.create.topics.enable': boolean
   'replica.lag.time.max.ms': number
   'message.max.bytes': number
-  /** The lifetime of a SASL session; 0: that of its connection. Absent in clusters of earlier versions. */
-  'connections.max.reauth.ms'?: number
+  /** The lifetime of a SASL session; 0: that of its connection. */
+  'connections.max.reauth.ms': number
 }
 
 export const DEFAULT_SETTINGS: NodeSettings = {

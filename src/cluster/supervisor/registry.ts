@@ -9,6 +9,7 @@ import {timeoutClock} from '../../base/io/node/timeout-clock.ts'
 import {shellWord} from '../../base/shell-word.ts'
 import {SupervisorClient} from './client.ts'
 import {isOfFolder, type OfFolder} from './files/folder-id.ts'
+import {migrateStateFile} from './files/migration.ts'
 import {type ClusterSpec, readSpec} from './files/spec.ts'
 import {isAlive} from './processes/process-id.ts'
 
@@ -86,7 +87,7 @@ export function readSupervisor(dir: string): SupervisorRecord | undefined {
   try {
     const record = JSON.parse(readFileSync(join(dir, 'supervisor.json'), 'utf8')) as SupervisorRecord
     const whole = typeof record?.pid === 'number' && typeof record.socket === 'string'
-    return whole && isOfFolder(dir, record) ? record : undefined
+    return whole && isOfFolder(dir, migrateStateFile(dir, record)) ? record : undefined
   } catch {
     return undefined
   }

@@ -62,7 +62,7 @@ export function readDeployment(request: FileRequest): FileConfiguration {
     if (reader.engine !== request.engine) throw new FileProblem(`it needs --engine ${reader.engine}.`)
     const configuration = configurationOf(reader, source, request)
     const {origin, properties = {}} = request.stored ?? {}
-    return origin?.file && !origin.summary ? asCreated(configuration, properties, source) : configuration
+    return origin?.isLiteral ? literally(configuration, properties, source) : configuration
   } catch (error) {
     if (!(error instanceof FileProblem)) throw error
     throw new UsageError(oneLine(`${source.path}${reader ? ` (${reader.format})` : ''}: ${error.message}`))
@@ -102,8 +102,8 @@ function configurationOf(reader: Reader, source: Source, request: FileRequest): 
   }
 }
 
-/** Earlier versions inferred no release, size or replication factor from a file. Their clusters keep that. */
-function asCreated(read: FileConfiguration, stored: Settings, {text}: Source): FileConfiguration {
+/** The configuration without the release, the size and the replication factor that the file only implies. */
+function literally(read: FileConfiguration, stored: Settings, {text}: Source): FileConfiguration {
   const stated = parseProperties(text)
   const settings = Object.fromEntries([
     ...Object.entries(stored).filter(([name]) => stated.has(name)),

@@ -8,20 +8,20 @@ import {cacheDir, isOlder} from '../api.ts'
 
 /** The version that `engine install kafka` fetches. */
 export const KAFKA_VERSION = '4.4.0'
-/** The default of chronik 0.2 and earlier, whose clusters do not store it. */
-const FORMER_DEFAULT = '4.3.1'
+/** A new cluster runs this release if it is installed, and that one is not. */
+const SECOND_CHOICE = '4.3.1'
 
 export interface StoredOptions extends EngineOptions {
   /** What runs if no release or location is given. A cluster stores it, so a later default does not upgrade it. */
   defaultRelease?: string
 }
 
-/** The options of a new cluster. It runs the former default where only that one is installed. */
+/** The options of a new cluster. */
 export function kafkaDefaults(env: Readonly<Record<string, string | undefined>>): StoredOptions {
   return {
     kafkaHome: env.KAFKA_HOME,
     jvmOptions: env.CHRONIK_KAFKA_JVM_OPTS?.match(/\S+/g) ?? undefined,
-    defaultRelease: [KAFKA_VERSION, FORMER_DEFAULT].find(release => jarsIn(installedHome(release))) ?? KAFKA_VERSION,
+    defaultRelease: [KAFKA_VERSION, SECOND_CHOICE].find(release => jarsIn(installedHome(release))) ?? KAFKA_VERSION,
   }
 }
 
@@ -37,7 +37,7 @@ export function installedReleases(): string[] {
 }
 
 /** Recent patch releases, for series of which none is installed. */
-const PATCH_RELEASES = ['3.5.2', '3.6.2', '3.7.2', '3.8.1', '3.9.1', '4.0.1', '4.1.1', FORMER_DEFAULT, KAFKA_VERSION]
+const PATCH_RELEASES = ['3.5.2', '3.6.2', '3.7.2', '3.8.1', '3.9.1', '4.0.1', '4.1.1', SECOND_CHOICE, KAFKA_VERSION]
 
 /** Completes `3` or `3.9` to a release, preferably an installed one. */
 export function releaseInSeries(series: string): string {
@@ -89,7 +89,7 @@ export interface KafkaInstall {
 
 /** Finds Kafka by the command line, KAFKA_HOME, or chronik's cache. Throws, with advice, if something is missing. */
 export function findKafka(options: StoredOptions): KafkaInstall {
-  const {release, defaultRelease = FORMER_DEFAULT} = options
+  const {release, defaultRelease = KAFKA_VERSION} = options
   if (release) checkSupported(release)
   const java = findJava()
   if (!java)
@@ -101,7 +101,8 @@ export function findKafka(options: StoredOptions): KafkaInstall {
     )
   const home = options.kafkaHome ?? ((!release && process.env.KAFKA_HOME) || installedHome(release ?? defaultRelease))
   const jars = jarsIn(home)
-  const wanted = release ?? (home === installedHome(FORMER_DEFAULT) ? FORMER_DEFAULT : undefined)
+  const needsOtherDefault = defaultRelease !== KAFKA_VERSION && home === installedHome(defaultRelease)
+  const wanted = release ?? (needsOtherDefault ? defaultRelease : undefined)
   if (!jars && wanted)
     throw new ChronikError('CHRONIK_NO_KAFKA', EXIT.environment, `Kafka ${wanted} is not installed.`, {
       next: `chronik engine install kafka@${wanted}`,

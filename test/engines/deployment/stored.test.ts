@@ -8,9 +8,9 @@ const properties = {
   'num.partitions': '1',
   'replica.lag.time.max.ms': '30000',
 }
-const stored = {properties, origin: {set: [], file: 'server.properties', notes: []}}
+const stored = {properties, origin: {set: [], file: 'server.properties', notes: [], isLiteral: true as const}}
 
-it('the file of a cluster from an earlier version still gives the stored options', () => {
+it('a file that a cluster takes literally gives the stored options', () => {
   const {settings, layout, release} = read(FILE, {stored})
   expect({settings, layout, release}).toEqual({settings: properties, layout: {}, release: undefined})
   expect(read(FILE).settings).not.toEqual(properties)

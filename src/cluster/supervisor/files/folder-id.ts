@@ -1,10 +1,8 @@
-import {readFileSync, statSync} from 'node:fs'
-import {basename, dirname, join} from 'node:path'
-import {isSocketFolder} from './folder.ts'
+import {statSync} from 'node:fs'
 
-/** The directory for which a state file was written. Absent in files of earlier versions. */
+/** The directory for which a state file was written. */
 export interface OfFolder {
-  folder?: string
+  folder: string
 }
 
 /** An id that differs between a directory and its copies, and survives a move. */
@@ -18,21 +16,7 @@ export function folderId(dir: string): string {
  * it lists belong to the original, and the copy must ignore them.
  */
 export function isOfFolder(dir: string, {folder}: OfFolder): boolean {
-  return folder === undefined ? !hasSocketsElsewhere(dir) : folder === idOrNone(dir)
-}
-
-/**
- * For files without a directory id: a supervisor's sockets are in its own directory, or in a dedicated socket
- * directory.
- */
-function hasSocketsElsewhere(dir: string): boolean {
-  try {
-    const {socket} = JSON.parse(readFileSync(join(dir, 'supervisor.json'), 'utf8')) as {socket: string}
-    const of = dirname(socket)
-    return !isSocketFolder(basename(of)) && folderId(of) !== folderId(dir)
-  } catch {
-    return false
-  }
+  return folder === idOrNone(dir)
 }
 
 function idOrNone(dir: string): string | undefined {

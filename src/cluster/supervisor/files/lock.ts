@@ -4,6 +4,7 @@ import {basename, dirname, join} from 'node:path'
 import {systemCode} from '../../../base/errors.ts'
 import {isAlive, type ProcessId, startTimeOf} from '../processes/process-id.ts'
 import {folderId, isOfFolder, type OfFolder} from './folder-id.ts'
+import {migrateStateFile} from './migration.ts'
 
 const TAKEOVER_MS = 2_000
 
@@ -19,8 +20,6 @@ type Owner = ProcessId & OfFolder
 export function takeLock(dir: string): ProcessId | undefined {
   const path = join(dir, 'lock')
   const own: Owner = {pid: process.pid, startTime: startTimeOf(process.pid) ?? '', folder: folderId(dir)}
-  const holds = (owner: Owner | undefined): owner is Owner =>
-    owner !== undefined && isOfFolder(dir, owner) && isAlive(owner)
   const mine = `${path}.${process.pid}`
   writeFileSync(mine, JSON.stringify(own), {mode: 0o600})
   try {
@@ -30,8 +29,8 @@ export function takeLock(dir: string): ProcessId | undefined {
       const dead = textOf(path)
       if (dead === undefined) continue
       const owner = ownerIn(dead)
-      if (holds(owner)) return owner
-      const {next, turn} = nextAfter(path, dead, mine, holds)
+      if (holds(dir, owner)) return owner
+      const {next, turn} = nextAfter(path, dead, mine)
       if (turn !== undefined && replaced(path, dead, mine, turn)) return undefined
       // A takeover in progress needs only microseconds.
       if (performance.now() > deadline) return next ?? {pid: 0, startTime: ''}
@@ -42,12 +41,7 @@ export function takeLock(dir: string): ProcessId | undefined {
 }
 
 /** Who may replace a dead owner's lock: the first live process in the chain of turns. `turn`: this process. */
-function nextAfter(
-  path: string,
-  dead: string,
-  mine: string,
-  holds: (owner: Owner | undefined) => owner is Owner,
-): {next?: Owner; turn?: string} {
+function nextAfter(path: string, dead: string, mine: string): {next?: Owner; turn?: string} {
   for (let before = dead; ; ) {
     const turn = turnAfter(path, before)
     if (linked(mine, turn)) return {turn}
@@ -55,7 +49,7 @@ function nextAfter(
     // The chain has changed meanwhile.
     if (text === undefined) return {}
     const next = ownerIn(text)
-    if (holds(next)) return {next}
+    if (holds(dirname(path), next)) return {next}
     before = text
   }
 }
@@ -109,7 +103,11 @@ function ownerIn(text: string): Owner | undefined {
 /** The owner of the lock, if that process is alive. */
 export function lockHolder(dir: string): ProcessId | undefined {
   const owner = ownerIn(textOf(join(dir, 'lock')) ?? '')
-  return owner && isOfFolder(dir, owner) && isAlive(owner) ? owner : undefined
+  return holds(dir, owner) ? owner : undefined
+}
+
+function holds(dir: string, owner: Owner | undefined): owner is Owner {
+  return !!owner && isOfFolder(dir, migrateStateFile(dir, owner)) && isAlive(owner)
 }
 
 export function freeLock(dir: string): void {

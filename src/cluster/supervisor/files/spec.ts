@@ -6,6 +6,7 @@ import {DEFAULT_SETTINGS, type NodeSettings} from '../../../base/contracts/node-
 import type {ClusterSecurity} from '../../../base/contracts/security.ts'
 import {ChronikError, EXIT} from '../../../base/errors.ts'
 import type {GroupName, NodeId} from '../../../base/ids.ts'
+import {migrateSpec} from './migration.ts'
 import {invalidField} from './spec-schema.ts'
 
 const BYTES_MAX = 1_000_000
@@ -111,7 +112,7 @@ function readAt(path: string): ClusterSpec | undefined {
   if (twice !== undefined) throw refuse(path, `gives port ${twice} twice`)
   const unknown = Object.keys(spec.settings ?? {}).find(key => !Object.hasOwn(DEFAULT_SETTINGS, key))
   if (unknown) throw refuse(path, `has an unknown setting "${unknown}"`)
-  return {...spec, settings: {...DEFAULT_SETTINGS, ...spec.settings}}
+  return migrateSpec(spec)
 }
 
 function refuse(path: string, why: string): ChronikError {

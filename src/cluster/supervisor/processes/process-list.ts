@@ -3,6 +3,7 @@ import {join} from 'node:path'
 import type {NodeId} from '../../../base/ids.ts'
 import {timeoutClock} from '../../../base/io/node/timeout-clock.ts'
 import {folderId, isOfFolder, type OfFolder} from '../files/folder-id.ts'
+import {migrateStateFile} from '../files/migration.ts'
 import {isAlive, type ProcessId, signalProcess} from './process-id.ts'
 
 /** An entry of `processes.json`. Without a pid, the process was about to start. */
@@ -66,7 +67,9 @@ export function listedProcesses(dir: string): ListedProcess[] {
   try {
     const list = JSON.parse(readFileSync(listPath(dir), 'utf8')) as Array<ListedProcess & OfFolder>
     if (!Array.isArray(list)) return []
-    return list.filter(p => Number.isInteger(p?.node) && isOfFolder(dir, p)).map(({folder: _, ...p}) => p)
+    return list
+      .filter(p => Number.isInteger(p?.node) && isOfFolder(dir, migrateStateFile(dir, p)))
+      .map(({folder: _, ...p}) => p)
   } catch {
     return []
   }

@@ -1,0 +1,44 @@
+// Converts the files of a cluster's directory, of any release, to today's types. No other code knows what earlier
+// releases wrote there. The logs and snapshots of the embedded broker are converted by their decoders.
+import {readFileSync} from 'node:fs'
+import {basename, dirname, join} from 'node:path'
+import type {EngineOptions} from '../../../base/contracts/engine.ts'
+import {DEFAULT_SETTINGS} from '../../../base/contracts/node-config.ts'
+import {isSocketFolder} from './folder.ts'
+import {folderId, type OfFolder} from './folder-id.ts'
+import type {ClusterSpec} from './spec.ts'
+
+/** Converts `cluster.json`. A setting that was added later has its default, which changes nothing. */
+export function migrateSpec(stored: ClusterSpec): ClusterSpec {
+  const spec = {...stored, settings: {...DEFAULT_SETTINGS, ...stored.settings}}
+  return stored.engine === 'kafka' ? {...spec, engineOptions: migrateKafkaOptions(stored.engineOptions ?? {})} : spec
+}
+
+function migrateKafkaOptions(stored: EngineOptions): EngineOptions {
+  const {origin} = stored
+  // Up to 0.2.0, a cluster did not store the default release, which was this one.
+  const options = {defaultRelease: '4.3.1', ...stored}
+  // Those releases also inferred nothing from the file of `--config`, and so stored no summary of it.
+  return origin?.file && !origin.summary ? {...options, origin: {...origin, isLiteral: true}} : options
+}
+
+/**
+ * Converts `supervisor.json`, the lock, or an entry of `processes.json`, which at first did not name their directory.
+ * They are then of this one, unless the supervisor has its socket in another.
+ */
+export function migrateStateFile<State extends OfFolder>(dir: string, stored: State): State {
+  return stored.folder === undefined
+    ? {...stored, folder: hasSocketsElsewhere(dir) ? 'another' : folderId(dir)}
+    : stored
+}
+
+/** A supervisor's sockets are in its own directory, or in a dedicated socket directory. */
+function hasSocketsElsewhere(dir: string): boolean {
+  try {
+    const {socket} = JSON.parse(readFileSync(join(dir, 'supervisor.json'), 'utf8')) as {socket: string}
+    const of = dirname(socket)
+    return !isSocketFolder(basename(of)) && folderId(of) !== folderId(dir)
+  } catch {
+    return false
+  }
+}
