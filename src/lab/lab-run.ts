@@ -21,7 +21,6 @@ import {historyVerdict} from './history-verdict.ts'
 import {ALWAYS_HOLD, DISKS_HOLD, RAFT_INVARIANTS, RESTARTS_HOLD} from './implied-checks.ts'
 import type {KillTraces} from './kill-traces.ts'
 import {LoadNotStarted} from './load.ts'
-import {emptyMark, fromOf} from './marks.ts'
 import {isMistakeOfLab} from './mistake-of-lab.ts'
 import {namedCheck} from './named-check.ts'
 import type {OpenStep} from './open-step.ts'
@@ -563,4 +562,28 @@ export class LabRun extends StepRecorder implements LabContext {
     super.finish(step, powerLosses.length > 0 ? {powerLosses} : {})
     this.#stepOver?.({passed: this.finishedSteps.at(-1)?.result === 'pass'})
   }
+}
+
+/** Checks look at the faults, copies, restarts and windows of their step, and at everything else of the whole run. */
+function fromOf(mark: Mark): Judged['from'] {
+  const {disks, faults, starts, windows, metadata, replicas} = mark
+  return {
+    disks,
+    faults,
+    starts,
+    windows,
+    metadata,
+    replicas,
+    topicOrders: 0,
+    calls: 0,
+    readings: 0,
+    changes: 0,
+    events: 0,
+    exits: 0,
+  }
+}
+
+function emptyMark(mark: Mark): Mark {
+  for (const key of Object.keys(mark) as Array<keyof Mark>) mark[key] = 0
+  return mark
 }

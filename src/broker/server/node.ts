@@ -17,9 +17,9 @@ import {SERVER_LIMITS, type ServerLimits} from './kafka/limits.ts'
 import {type KafkaServer, startKafkaServer} from './kafka/server.ts'
 import {Reconfiguration} from './members/reconfiguration.ts'
 import {RemovalDetector} from './members/removal-detector.ts'
-import {changeMembers} from './members/requests.ts'
 import {createInitialUsers} from './metadata/first-users.ts'
 import type {MetadataImage} from './metadata/image.ts'
+import type {NewCommand} from './metadata/machine.ts'
 import {MetadataMachine} from './metadata/machine.ts'
 import {openMetadata} from './metadata/open.ts'
 import {register} from './metadata/registration.ts'
@@ -403,4 +403,34 @@ function connectionLimits(io: Io, openFilesMax: number | undefined): Partial<Ser
 
 function hexOf(io: Io, words: number): string {
   return Array.from({length: words}, () => io.random.u32().toString(16).padStart(8, '0')).join('')
+}
+
+/** How long the metadata may take to accept a change of the members. */
+const WITHIN_MS = 10_000
+
+/** Executes the lab's membership requests from the control socket. Rejects if the metadata does not accept them. */
+async function changeMembers(
+  request: MembersRequest,
+  node: {config: NodeConfig; groups: Groups; machine: MetadataMachine; peers: Peers},
+): Promise<unknown> {
+  const {config, groups, machine, peers} = node
+  if (request.call === 'peers') {
+    config.peers = request.peers
+    peers.changed()
+    groups.peers(config.peers.map(p => p.node))
+    return {}
+  }
+  if (request.call === 'hand-over') {
+    await groups.handOver()
+    return {}
+  }
+  const command: NewCommand =
+    request.call === 'admit'
+      ? {do: 'admit-broker', node: request.node, directoryId: request.directoryId}
+      : {do: 'retire-broker', node: request.node, returns: request.returns, directoryId: request.directoryId}
+  const applied = await machine.propose(command, WITHIN_MS)
+  if (applied?.done) return {}
+  const why = applied ? `refused (${applied.why})` : 'the metadata group did not commit it in time'
+  const reason = applied ? 'refused' : 'not committed'
+  throw new ChronikError('CHRONIK_MEMBERS', EXIT.labState, `${request.call} n${request.node}: ${why}.`, {reason})
 }

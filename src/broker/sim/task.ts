@@ -5,11 +5,11 @@ import type {Plant} from '../plants/plant.ts'
 import type {BrokerParts} from '../server/parts.ts'
 import {scenarioNamed} from './aimed-scenarios.ts'
 import {finalCaseNamed} from './at-rest.ts'
+import type {Step} from './event-loop.ts'
 import {generate} from './generate.ts'
 import type {Violation} from './invariants/truth.ts'
 import {runSchedule} from './run.ts'
 import type {Schedule} from './schedule.ts'
-import {traceLine} from './trace.ts'
 
 /** One run, as plain data for a worker. */
 export interface Task {
@@ -112,4 +112,15 @@ function knownPlant(word: string): Plant {
   const plant = plantOf(word)
   if (!plant) throw new Error(`no planted bug ${word}`)
   return plant
+}
+
+/**
+ * One line per event, in columns: simulated time in seconds, number of the event, owner, what happens, to what, and a
+ * number (bytes or ms).
+ */
+function traceLine(step: Step): string {
+  const at = (step.at / 1_000_000).toFixed(6).padStart(10)
+  const about = step.about === '' ? '' : ` ${step.about}`
+  const figure = step.figure === 0 ? '' : ` ${step.figure}`
+  return `${at} ${String(step.order).padStart(8)} ${(step.owner?.name ?? '').padEnd(7)} ${step.kind.padEnd(12)}${about}${figure}`.trimEnd()
 }

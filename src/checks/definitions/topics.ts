@@ -1,7 +1,9 @@
 import {brokersOf} from '../../base/contracts/layout.ts'
+import type {NodeId} from '../../base/ids.ts'
 import {distinct, some} from '../../base/lists.ts'
 import {count} from '../../base/plural.ts'
 import {defineCheck, nothingToCheck} from '../check.ts'
+import type {MetadataReading} from '../evidence.ts'
 import {
   disagreements,
   eachOnce,
@@ -12,7 +14,6 @@ import {
 } from '../topic-orders.ts'
 import {fail, type Judgement, pass, unknown} from '../verdict.ts'
 import {nodeWords} from '../words.ts'
-import {newestMetadata} from './newest-metadata.ts'
 
 export const sameTopics = defineCheck({
   name: 'same-topics',
@@ -77,4 +78,21 @@ function failed(wrong: readonly WrongTopic[], words: {expected: string; because?
     nodes: distinct(wrong.map(w => w.node)),
     lines: wrong.slice(0, 5).map(w => ({label: 'node', text: w.text})),
   })
+}
+
+/**
+ * The topic metadata of all nodes from the last round of requests. The result is unknown if a node did not respond in
+ * that round, because its older response is not comparable.
+ */
+function newestMetadata(
+  metadata: readonly MetadataReading[],
+  nodes: readonly NodeId[],
+  expected: string,
+): {newest: Map<NodeId, MetadataReading>} | {missing: Judgement} {
+  const askedAtMs = metadata.at(-1)?.askedAtMs
+  const newest = new Map(metadata.filter(m => m.askedAtMs === askedAtMs).map(m => [m.node, m]))
+  const missing = nodes.filter(n => !newest.has(n))
+  if (missing.length === 0) return {newest}
+  const seen = `no response from ${nodeWords(missing)}`
+  return {missing: unknown({expected, seen, because: 'this check needs a response from every node', nodes: missing})}
 }

@@ -1,3 +1,4 @@
+import {dirname} from 'node:path'
 import type {Requester, Selector} from '../../base/contracts/action.ts'
 import {type Lacks, type Need, withDisksOf} from '../../base/contracts/capabilities.ts'
 import type {ActionOutcome, Fact} from '../../base/contracts/fact.ts'
@@ -19,6 +20,7 @@ import type {Action} from '../faults/catalogue.ts'
 import {actionArguments, definitionOf} from '../faults/catalogue.ts'
 import {findLeader} from '../faults/leader.ts'
 import {accounted} from './accounted.ts'
+import {AttachedHandle} from './attached/attached-handle.ts'
 import {withSeparateControllers} from './attached/controllers.ts'
 import {shutdownOrder} from './brokers.ts'
 import {buildSnapshot, describeNodes} from './cluster-snapshot.ts'
@@ -27,14 +29,14 @@ import {InsideFaults} from './faults/inside.ts'
 import {type Fault, FaultList} from './faults/list.ts'
 import {NetworkFaults} from './faults/network.ts'
 import {nameEmptyDisk} from './files/node-folder.ts'
+import {nodeConfigs} from './files/plan.ts'
 import type {ClusterSpec} from './files/spec.ts'
 import type {Journal} from './journal.ts'
 import {leaderByMetadata, replicasByMetadata, reportsOf} from './leaders.ts'
 import type {Links} from './links/links.ts'
 import {Losses} from './losses.ts'
-import {followSpec} from './members/follow-spec.ts'
-import {handleOf} from './processes/handles.ts'
-import type {NodeHandle} from './processes/node-handle.ts'
+import type {NodeEvents, NodeHandle} from './processes/node-handle.ts'
+import {ProcessHandle} from './processes/process-handle.ts'
 import {ProcessList} from './processes/process-list.ts'
 import {diedStarting} from './processes/started.ts'
 import {needsLeader, select} from './select.ts'
@@ -436,4 +438,40 @@ export class Controller implements Cluster {
     const snapshot = buildSnapshot(this, this.metadataGroup, this.leader(this.metadataGroup), this.faults.all())
     return snapshot.attached?.separateControllers ? withSeparateControllers(snapshot) : snapshot
   }
+}
+
+/** The handle of a managed or attached node. */
+function handleOf(
+  dir: string,
+  config: NodeConfig,
+  {engine, cluster}: {engine: Engine | AttachedEngine; cluster: EngineCluster},
+  processes: ProcessList,
+  events: NodeEvents,
+): NodeHandle {
+  // Only managed nodes have anything to prepare.
+  if ('launch' in engine) return new ProcessHandle(dir, config, {engine, cluster}, processes, events)
+  return new AttachedHandle(config, {engine, cluster}, events)
+}
+
+/** Updates the node handles and links after a change of the specification's nodes. */
+async function followSpec(of: {
+  spec: ClusterSpec
+  dir: string
+  /** Changed in place. */
+  nodes: NodeHandle[]
+  links: Links | undefined
+  make(config: NodeConfig): NodeHandle
+}): Promise<void> {
+  const {spec, dir, nodes, links} = of
+  const configs = nodeConfigs(dir, spec, dirname(nodes[0].config.controlPath))
+  const left = nodes.filter(n => !configs.some(c => c.node === n.config.node))
+  for (const n of left) nodes.splice(nodes.indexOf(n), 1)
+  for (const config of configs) {
+    const known = nodes.find(n => n.config.node === config.node)
+    if (known) Object.assign(known.config, config)
+    else nodes.push(of.make(config))
+  }
+  links?.nodes(configs)
+  // Opens the links from a new node to the running ones.
+  await Promise.all(nodes.filter(n => n.running).map(n => links?.up(n.config.node)))
 }

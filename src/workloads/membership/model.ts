@@ -1,12 +1,12 @@
 import {count} from '../../base/plural.ts'
 import type {About} from '../../checks/evidence.ts'
 import type {Placement} from '../../checks/promise/lost-write.ts'
+import {OBSERVATION_LAG_MS} from '../../checks/promise/timeline.ts'
 import {valueWords} from '../../checks/words.ts'
 import type {Anomaly, CallOf, FaultEffects, Findings} from '../calls/definition.ts'
 import {isInNone, lastFinalRead, replicasRead, type WholeRead, wholeReads} from '../calls/whole-reads.ts'
 import type {MembershipCalls, ReplicaSet} from './client.ts'
 import {prematureCompletions} from './completion.ts'
-import {placementsOf} from './placements.ts'
 import {type Call, type Change, isChange, isReached} from './target.ts'
 
 type Append = CallOf<MembershipCalls, 'append'>
@@ -122,4 +122,38 @@ function recordAnomalies(
     anomalies.push({kind: 'unexpected', text, calls: [last], nodes})
   }
   return anomalies
+}
+
+/**
+ * Where the copies of a topic were, by the calls for it. A description may have held from the one before it until the
+ * one after it. An assignment may have been reached without any description showing it.
+ */
+function placementsOf(calls: readonly Call[], hasIsr: boolean): Placement[] {
+  const placements: Placement[] = []
+  let described: Placement | undefined
+  let assigned: Placement[] = []
+  let previousMs = -Infinity
+  for (const call of calls) {
+    if (call.f === 'assign' && call.result !== 'fail') {
+      const placement = {nodes: call.request.nodes, fromMs: call.invokedAtMs, toMs: Infinity, copiedByMs: Infinity}
+      assigned.push(placement)
+      placements.push(placement)
+    }
+    if (call.f !== 'describe' || !call.value) continue
+    const {inSync, isChanging, replicas} = call.value
+    const nodes = (hasIsr ? inSync : replicas).toSorted((a, b) => a - b)
+    if (nodes.length === 0) continue
+    if (!described || `${described.nodes}` !== `${nodes}`) {
+      if (described) described.toMs = call.endedAtMs
+      described = {nodes, fromMs: previousMs - OBSERVATION_LAG_MS, toMs: Infinity, copiedByMs: Infinity}
+      placements.push(described)
+    }
+    if (nodes.every(node => inSync.includes(node)))
+      described.copiedByMs = Math.min(described.copiedByMs, call.endedAtMs)
+    previousMs = call.invokedAtMs
+    if (isChanging) continue
+    for (const placement of assigned) placement.toMs = call.endedAtMs
+    assigned = []
+  }
+  return placements
 }

@@ -6,22 +6,23 @@ import {formatCount} from '../../../base/units.ts'
 import {isLegacyWrapper, LogFile, lastOffsetOf} from '../../../engines/kafka/disk/log-file.ts'
 import {type KafkaSeen, walkKafka} from '../../../engines/kafka/disk/segment.ts'
 import {readSideFile} from '../../../engines/kafka/disk/side-files.ts'
-import {type Entry, type Folder, segmentsOf} from '../../../engines/kafka/disk/volume.ts'
+import {openTransactions} from '../../../engines/kafka/disk/transactions.ts'
+import {type Entry, type Folder, isMetadataLog, relist, segmentsOf} from '../../../engines/kafka/disk/volume.ts'
 import {HEX_BYTES_MAX, hexLines} from '../../../engines/wal/hex.ts'
 import {readTail} from '../../../engines/wal/tail.ts'
 import type {DecodedRecord, LogSchema} from '../../../protocol/kafka/decoded-records.ts'
 import type {BatchHeader} from '../../../protocol/kafka/record-batch.ts'
 import {sanitise} from '../../render/sanitise.ts'
 import {tildePath} from '../../status-table.ts'
+import {columns} from '../../terminal.ts'
 import type {DumpOutput} from '../dump-output.ts'
 import type {DumpOptions, Inspection} from '../inspector.ts'
 import {LastItems} from '../last-items.ts'
 import {RECORD_INDENT, recordRow} from '../record-row.ts'
 import {containsByte, selectsIndex} from '../selection.ts'
-import {noRowsLine, tailLine} from '../text.ts'
+import {noRowsLine, span, tailLine} from '../text.ts'
 import {BATCH_INDENT, batchJson, batchRow, recordJson} from './rows.ts'
 import {kafkaSources} from './sources.ts'
-import {listOpenTransactions} from './transactions.ts'
 
 /** These are dumped with the segments of their directory. Other files are dumped only when they are named. */
 const DUMPED: ReadonlySet<Entry['kind']> = new Set([
@@ -148,4 +149,33 @@ function isWanted(seen: KafkaSeen, {at, selection}: DumpOptions): boolean {
   if (at !== undefined) return containsByte(seen, at)
   if (seen.seen === 'invalid') return true
   return selectsIndex(selection, seen.header.baseOffset, lastOffsetOf(seen.header))
+}
+
+/** `wal dump --open-transactions` */
+async function listOpenTransactions(inspection: Inspection): Promise<ExitCode> {
+  const rows: string[][] = []
+  const problems: string[] = []
+  for (const {folder, label, node, broker} of kafkaSources(inspection, 'all')) {
+    if (isMetadataLog(folder)) continue
+    const {open, incomplete} = await openTransactions(linkedFiles, relist(linkedFiles, folder))
+    const where = {node, broker, dir: folder.path}
+    if (incomplete) {
+      problems.push(sanitise(`${label}  ${folder.name}: the list may be wrong: ${incomplete}`))
+      if (inspection.asJson) inspection.json({...where, kind: 'Damage', why: incomplete})
+    }
+    for (const t of open) {
+      if (inspection.asJson) inspection.json({...where, kind: 'OpenTransaction', ...t})
+      const detail = t.state
+        ? `${t.transactionalId}: ${t.state} in ${t.partitions?.join(', ')}`
+        : `offsets ${span(t.firstOffset, t.lastOffset)}`
+      const started = new Date(t.startTimestamp ?? Number.NaN).toJSON() ?? '-'
+      const cells = [label, folder.name, String(t.producerId), String(t.producerEpoch), started, detail]
+      rows.push(cells.map(cell => sanitise(cell)))
+    }
+  }
+  if (!inspection.asJson) {
+    const head = ['NODE', 'PARTITION', 'PRODUCER', 'EPOCH', 'STARTED', 'TRANSACTION']
+    inspection.out([rows.length > 0 ? columns([head, ...rows]) : 'No open transactions.', ...problems].join('\n'))
+  }
+  return problems.length > 0 ? EXIT.unknown : EXIT.ok
 }

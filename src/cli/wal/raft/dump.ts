@@ -4,12 +4,16 @@ import {toHex} from '../../../base/bytes.ts'
 import type {GroupReading} from '../../../base/contracts/disk-reading.ts'
 import {EXIT, type ExitCode, UsageError} from '../../../base/errors.ts'
 import {linkedFiles} from '../../../base/io/node/linked-files.ts'
+import {TAG_BATCH} from '../../../engines/wal/batches.ts'
 import {FileWindow} from '../../../engines/wal/file-window.ts'
 import {readGroup} from '../../../engines/wal/group.ts'
 import {HEX_BYTES_MAX, hexLines} from '../../../engines/wal/hex.ts'
 import {readSettled} from '../../../engines/wal/reread.ts'
 import {readTail} from '../../../engines/wal/tail.ts'
 import {type Seen, walk} from '../../../engines/wal/walk.ts'
+import {plainCodecs} from '../../../protocol/kafka/codecs.ts'
+import {type DecodedRecord, recordsOf, schemaOfTopic} from '../../../protocol/kafka/decoded-records.ts'
+import {BATCH_HEADER_BYTES, readBatchHeader} from '../../../protocol/kafka/record-batch.ts'
 import {fieldsJson} from '../../../protocol/kafka/record-fields.ts'
 import {sanitise, shortened} from '../../render/sanitise.ts'
 import {atWidth, rowHead, walJson, walLine, walRow} from '../../render/wal-row.ts'
@@ -21,7 +25,6 @@ import {RECORD_INDENT, recordRow} from '../record-row.ts'
 import {containsByte, type Selection} from '../selection.ts'
 import {noRowsLine, tailLine} from '../text.ts'
 import {Decoder} from './decoder.ts'
-import {internalRecords} from './internal-topics.ts'
 import {isWanted} from './selection.ts'
 import {dumpSnapshots, namedSnapshots} from './snapshots.ts'
 import {reloadGroup, versionOf, type WalSource, walSources} from './sources.ts'
@@ -223,4 +226,16 @@ function rawText(file: string, seen: Seen): string | undefined {
   const {dataAt, dataBytes} = seen.record
   const bytes = bytesOf(file, dataAt, Math.min(dataBytes, RAW_BYTES_MAX))
   return toHex(bytes) + (dataBytes > bytes.length ? `… ${dataBytes - bytes.length} bytes more` : '')
+}
+
+/** The decoded records in a WAL entry of `__consumer_offsets` or `__transaction_state`; none for any other entry. */
+function internalRecords(file: string, seen: Seen): DecodedRecord[] {
+  if (seen.seen !== 'record' || seen.content.kind !== 'Entry') return []
+  const schema = schemaOfTopic(seen.record.topic)
+  const {context, dataAt, dataBytes} = seen.content.entry
+  if (schema === 'data' || context[0] !== TAG_BATCH || dataBytes < BATCH_HEADER_BYTES) return []
+  const batch = new Uint8Array(dataBytes)
+  linkedFiles.readAt(file, dataAt, batch)
+  const header = readBatchHeader(batch)
+  return header.magic === 2 && !header.control ? recordsOf(batch, header, plainCodecs(), schema).records : []
 }
