@@ -6,7 +6,7 @@ import {isCpuIdle} from './testing/idle-cpu.mjs'
 import {PARTS} from './testing/long-parts.mjs'
 import {closingLines, exitCodeOf} from './testing/part-results.mjs'
 import {defaultJobs, runParts} from './testing/schedule.mjs'
-import {selectionOf} from './testing/selection.mjs'
+import {filesOf} from './testing/selection.mjs'
 import {usableCpus} from './testing/usable-cpus.mjs'
 import {runVitest} from './testing/vitest.mjs'
 
@@ -45,9 +45,7 @@ process.exitCode = exitCodeOf(results)
 async function runPart(part) {
   const {name} = part
   console.log(`== ${name}: ${part.about}`)
-  const {files, tagsFilter} = selectionOf(part)
-  const args = [`--testTimeout=${options.large ? 0 : TEST_TIMEOUT_MS}`, '--hideSkippedTests', ...files]
-  if (tagsFilter) args.push(`--tagsFilter=${tagsFilter}`)
+  const args = [`--testTimeout=${options.large ? 0 : TEST_TIMEOUT_MS}`, '--hideSkippedTests', ...filesOf(name)]
   if (part.workers) args.push(`--maxWorkers=${part.workers}`)
   const begunMs = performance.now()
   const totals = await runVitest(args, {

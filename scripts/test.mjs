@@ -1,7 +1,6 @@
 // `npm test`, `npm run test:e2e` and `npm run test:brokers`: set up, then run one stage (docs/internals/contributing.md).
 // The last line is the sum: `N passed, N failed`.
 import {root, setUp} from './setup.mjs'
-import {PROJECTS} from './testing/stages.mjs'
 import {usableCpus} from './testing/usable-cpus.mjs'
 import {runVitest} from './testing/vitest.mjs'
 
@@ -9,10 +8,10 @@ const STAGES = {
   quick: () => [
     check('lint', 'biome', ['check', '.']),
     check('types', 'npm', ['run', '--silent', 'types']),
-    tests(PROJECTS.quick),
+    tests('quick'),
   ],
   // These mostly wait for the brokers' timers, so all three run at once.
-  brokers: () => [tests(PROJECTS.brokers, ['--maxWorkers=3'])],
+  brokers: () => [tests('brokers', ['--maxWorkers=3'])],
   e2e: () => [check('unused code', 'knip', ['--no-progress']), endToEndTests()],
 }
 
@@ -31,17 +30,17 @@ console.log(`${passed} passed, ${failed} failed`)
 process.exitCode = broken || (failed > 0 ? 1 : 0)
 
 /**
- * @param {string[]} projects
+ * @param {string} tier The start of the names of its projects in vitest.config.ts.
  * @param {string[]} [flags]
  */
-function tests(projects, flags = []) {
-  return runVitest([...projects.map(name => `--project=${name}`), '--tagsFilter=!long', ...flags])
+function tests(tier, flags = []) {
+  return runVitest([`--project=${tier}*`, ...flags])
 }
 
 /** These spend part of their time waiting for elections and timeouts, which a further worker uses. */
 async function endToEndTests() {
   const workers = Math.floor(await usableCpus()) + 1
-  return tests(PROJECTS.e2e, [`--maxWorkers=${workers}`])
+  return tests('e2e', [`--maxWorkers=${workers}`])
 }
 
 /**

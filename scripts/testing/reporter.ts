@@ -4,7 +4,7 @@ import type {Reporter, TestCase, TestModule} from 'vitest/node'
 export interface Totals {
   passed: number
   failed: number
-  /** The reason for each test that was selected, but skipped. */
+  /** The reason for each skipped test. */
   skipped: string[]
 }
 
@@ -23,8 +23,8 @@ export default class SummaryReporter implements Reporter {
     const skipped = tests('skipped')
     for (const reason of new Set(skipped.map(reasonOf))) {
       const these = skipped.filter(test => reasonOf(test) === reason)
-      console.log(`Skipped ${these.length}: ${reason ?? 'in another tier'}`)
-      if (reason) for (const test of these) console.log(`  ${test.module.relativeModuleId}: ${test.name}`)
+      console.log(`Skipped ${these.length}: ${reason}`)
+      for (const test of these) console.log(`  ${test.module.relativeModuleId}: ${test.name}`)
     }
 
     // A file whose import or hook throws has no failed test.
@@ -34,7 +34,7 @@ export default class SummaryReporter implements Reporter {
     const totals: Totals = {
       passed: tests('passed').length,
       failed: tests('failed').length + broken.length,
-      skipped: skipped.flatMap(test => reasonOf(test) ?? []),
+      skipped: skipped.map(reasonOf),
     }
     if (process.env.CHRONIK_TEST_TOTALS) writeFileSync(process.env.CHRONIK_TEST_TOTALS, JSON.stringify(totals))
   }
@@ -45,11 +45,8 @@ function secondsOf(module: TestModule): number {
   return (collectDuration + duration) / 1_000
 }
 
-/** From `skip(condition, reason)`, or from `(skipped: reason)` in a title. Undefined: the test was not selected. */
-function reasonOf(test: TestCase): string | undefined {
-  const [filter] = test.project.globalConfig.tagsFilter ?? []
-  const isFilteredOut = filter !== undefined && test.tags.includes(filter.replace('!', '')) === filter.startsWith('!')
-  if (isFilteredOut) return undefined
+/** From `skip(condition, reason)`, or from `(skipped: reason)` in a title. */
+function reasonOf(test: TestCase): string {
   const result = test.result()
   const note = result.state === 'skipped' ? result.note : undefined
   const fallback = test.module.state() === 'failed' ? 'its file failed' : 'no reason given'

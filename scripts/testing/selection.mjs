@@ -1,8 +1,10 @@
 // Which test files a part of the long tier runs.
-import {readdirSync, readFileSync} from 'node:fs'
+import {readdirSync} from 'node:fs'
 import {join} from 'node:path'
 import {root} from '../setup.mjs'
 import {PARTS} from './long-parts.mjs'
+
+const DEFAULT_PART = 'variants'
 
 /** @returns {string[]} Every test file, relative to the project's root. */
 export function testFiles() {
@@ -13,28 +15,18 @@ export function testFiles() {
 }
 
 /**
- * Whether a file may have a test with the tag `long`. To know for certain, Vitest would have to import every file.
+ * The word before `.long` or `.also-long` names the part: `suites.kafka.long.test.ts` is in the part `kafka`. If no
+ * part has that name, as for `ports.long.test.ts`, the file is in the default part.
  * @param {string} file
+ * @returns {string | undefined} Undefined if the long tier does not run the file.
  */
-export function hasLongTag(file) {
-  const text = readFileSync(join(root, file), 'utf8')
-  return /\btags\b/.test(text) && text.includes("'long'")
+export function partOf(file) {
+  const word = /([^./]+)\.(?:also-)?long\./.exec(file)?.[1]
+  if (word === undefined) return undefined
+  return Object.hasOwn(PARTS, word) ? word : DEFAULT_PART
 }
 
-/**
- * The files of a part. Without a filter, it runs all their tests.
- * @param {import('./long-parts.mjs').Part} part
- * @returns {{files: string[], tagsFilter?: string}}
- */
-export function selectionOf(part) {
-  const {variantsOf} = part
-  if (!variantsOf) return {files: wholeFilesOf(part)}
-  const runWhole = Object.values(PARTS).flatMap(wholeFilesOf)
-  const files = testFiles().filter(file => variantsOf(file) && hasLongTag(file) && !runWhole.includes(file))
-  return {files, tagsFilter: 'long'}
-}
-
-/** @param {import('./long-parts.mjs').Part} part */
-function wholeFilesOf({files = [], repeats = []}) {
-  return [...files, ...repeats]
+/** @param {string} part */
+export function filesOf(part) {
+  return testFiles().filter(file => partOf(file) === part)
 }

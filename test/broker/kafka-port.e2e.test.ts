@@ -2,42 +2,8 @@ import net from 'node:net'
 import {Kafka, logLevel} from 'kafkajs'
 import {afterEach, describe, expect, it} from 'vitest'
 import {KafkaError} from '../../src/protocol/kafka/errors.ts'
-import {
-  type ApiName,
-  decodeAnswer,
-  framed,
-  type RequestOf,
-  type ResponseOf,
-  requestFrame,
-} from '../helpers/kafka-apis.ts'
 import {Nodes, until} from '../helpers/nodes.ts'
-
-/** Asks once, over its own connection or one that is given; undefined when the connection ends instead. */
-function ask<N extends ApiName>(
-  at: number | net.Socket,
-  name: N,
-  body: RequestOf<N>,
-  version: number,
-): Promise<ResponseOf<N> | undefined> {
-  const socket = typeof at === 'number' ? net.connect(at, '127.0.0.1') : at
-  return new Promise(resolve => {
-    const pieces: Buffer[] = []
-    const end = (response?: ResponseOf<N>): void => {
-      socket.removeAllListeners('data')
-      if (typeof at === 'number') socket.destroy()
-      void resolve(response)
-    }
-    socket.on('error', () => end())
-    socket.on('close', () => end())
-    socket.on('data', piece => {
-      pieces.push(piece)
-      const all = Buffer.concat(pieces)
-      if (all.length >= 4 && all.length >= 4 + all.readInt32BE(0))
-        end(decodeAnswer(name, version, all.subarray(4)).body)
-    })
-    socket.write(framed(requestFrame(name, version, body)))
-  })
-}
+import {ask} from './kafka-port.setup.ts'
 
 describe('the Kafka port of real nodes', {timeout: 60_000}, () => {
   let nodes: Nodes | undefined
@@ -85,29 +51,6 @@ describe('the Kafka port of real nodes', {timeout: 60_000}, () => {
     first.destroy()
     await producer.disconnect()
     expect(await nodes.end(1, 'SIGTERM')).toBe(0)
-  })
-
-  it('a topic whose logs would take the last descriptors is refused; as many as are taken survive a restart', {
-    tags: 'long',
-  }, async () => {
-    nodes = await Nodes.create({count: 1})
-    nodes.openFilesMax = 400
-    await nodes.startAll()
-    await nodes.leader()
-    const {port} = nodes.config(1).kafka
-    const create = async (name: string, numPartitions: number) => {
-      const topics = [{name, numPartitions, replicationFactor: 1}]
-      return (await ask(port, 'CreateTopics', {topics, timeoutMs: 20_000}, 5))?.topics[0]
-    }
-    expect(await create('fits', 260)).toMatchObject({errorCode: 0})
-    expect(await create('more', 200)).toMatchObject({
-      errorCode: KafkaError.POLICY_VIOLATION,
-      errorMessage: 'n1 would hold 460 replicas; 400 open files (ulimit -n) are enough for 270',
-    })
-    expect(await nodes.end(1, 'SIGTERM')).toBe(0)
-    await nodes.startAll()
-    const leads = async (): Promise<number | undefined> => (await nodes?.state(1))?.groups.filter(g => g.serving).length
-    await until(async () => ((await leads()) === 261 ? true : undefined), {what: 'all are led', withinMs: 30_000})
   })
 
   it('strangers on a real socket are closed, and the node serves on', async () => {

@@ -59,14 +59,6 @@ describe('topics, produce and consume from the command line', {timeout: 60_000},
     expect(lines[1].split('\t')[1]).toMatch(/^[\w-]{22}$/)
   })
 
-  it('a topic that is deleted is gone from the list, and its name can be used again', {tags: 'long'}, async () => {
-    await home.ok('topic', 'create', 'short')
-    await home.ok('topic', 'delete', 'short')
-    expect((await home.ok('topic', 'ls')).stdout).not.toContain('short')
-    await home.ok('topic', 'create', 'short', '--partitions', '2')
-    expect((await home.ok('topic', 'describe', 'short', '--json')).stdout.trim().split('\n')).toHaveLength(2)
-  })
-
   it('names that could be paths are refused before anything is sent', async () => {
     for (const name of ['../x', 'a/b', '..', 'x'.repeat(250)]) {
       const refused = await home.run(['topic', 'create', '--', name])

@@ -1,38 +1,9 @@
 import {readdirSync, readFileSync, rmSync} from 'node:fs'
 import {join} from 'node:path'
-import {afterAll, beforeAll, describe, expect, it} from 'vitest'
-import {createNodeFolder} from '../../src/cluster/supervisor/files/plan.ts'
-import {portsOfNewNode} from '../../src/cluster/supervisor/files/ports.ts'
-import {type ClusterSpec, readSpec, writeSpec} from '../../src/cluster/supervisor/files/spec.ts'
-import {Home} from '../helpers/chronik.ts'
-
-interface Status {
-  health: string
-  leader: number
-  nodes: Array<{id: number; state: string; detail?: string}>
-}
+import {describe, expect, it} from 'vitest'
+import {consumed, folder, home, produce, produced, status} from './cluster-members.setup.ts'
 
 describe('members of a cluster from the command line', {timeout: 90_000}, () => {
-  const home = new Home()
-  const folder = (): string => join(home.clusters, 'default')
-  const status = async (): Promise<Status> => JSON.parse((await home.ok('cluster', 'status', '--json')).stdout)
-  const produced: string[] = []
-  const produce = async (value: string): Promise<void> => {
-    expect((await home.run(['produce', 'orders', '--acks', 'all'], {input: `${value}\n`})).code).toBe(0)
-    produced.push(value)
-  }
-  const consumed = async (): Promise<string[]> => {
-    const {stdout} = await home.ok('consume', 'orders', '--from-beginning', '--max', String(produced.length))
-    return stdout.trim().split('\n').sort()
-  }
-
-  beforeAll(async () => {
-    await home.ok('cluster', 'up', '--new-ports')
-    await home.ok('topic', 'create', 'orders', '--partitions', '2')
-    await produce('one')
-  }, 60_000)
-  afterAll(() => home.remove(), 60_000)
-
   it('remove: with a replica for which there is no other place it is refused, and says what to type', async () => {
     const refused = await home.run(['cluster', 'remove', '2'])
     expect(refused.code).toBe(5)
@@ -87,22 +58,5 @@ describe('members of a cluster from the command line', {timeout: 90_000}, () => 
     await produce('five')
     expect(await consumed()).toEqual([...produced].sort())
     expect((await status()).health).toBe('HEALTHY')
-  })
-
-  it('up: an adding that the end of the supervisor cut off is finished, and said', {tags: 'long'}, async () => {
-    await home.ok('cluster', 'down')
-    // What `add` leaves when its supervisor is killed before anybody was told of the node.
-    const spec = readSpec(folder()) as ClusterSpec
-    const id = Math.max(...spec.nodes.map(n => n.id)) + 1
-    const node = {id, directoryId: 'd'.repeat(32), ...(await portsOfNewNode(spec)), joining: true as const}
-    createNodeFolder(folder(), spec.clusterId, node)
-    writeSpec(folder(), {...spec, voters: spec.nodes.map(n => n.id), nodes: [...spec.nodes, node], lastNodeId: id})
-    const {stderr} = await home.ok('cluster', 'up')
-    expect(stderr).toContain(`Finished adding n${id}.\n`)
-    const {nodes} = JSON.parse((await home.ok('cluster', 'status', '--json')).stdout)
-    expect(nodes.map((n: {id: number; state: string}) => [n.id, n.state])).toContainEqual([id, 'up'])
-    expect(readSpec(folder())?.nodes.at(-1)).not.toHaveProperty('joining')
-    expect((await status()).health).toBe('HEALTHY')
-    expect(await consumed()).toEqual([...produced].sort())
   })
 })

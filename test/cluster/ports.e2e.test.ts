@@ -1,39 +1,13 @@
-import {once} from 'node:events'
-import net from 'node:net'
 import {join} from 'node:path'
-import {afterAll, describe, expect, it, onTestFinished} from 'vitest'
+import {afterAll, expect, it} from 'vitest'
 import {Home, projectRoot} from '../helpers/chronik.ts'
 
 const home = new Home()
 afterAll(() => home.remove())
-
-async function up(...words: string[]): Promise<string[]> {
-  return JSON.parse((await home.ok('cluster', 'up', '--json', ...words)).stdout).bootstrap
-}
 
 it('a port that is taken while its node is down accuses nobody', async () => {
   const run = await home.run(['verify', join(projectRoot, 'test/labs/user-labs/port-taken.ts')])
   expect(run.stdout).toContain('a port is taken')
   expect(run.stdout).toContain(' 0 failed')
   expect(run.code).toBe(4)
-})
-
-describe('the ports of a stored cluster', () => {
-  it('stay while they are free; when one is taken, --new-ports moves the cluster with its records', {
-    tags: 'long',
-  }, async () => {
-    const before = await up('--new-ports')
-    await home.ok('topic', 'create', 'orders')
-    await home.run(['produce', 'orders'], {input: 'kept\n'})
-    await home.ok('cluster', 'down')
-    expect(await up('--new-ports')).toEqual(before)
-    await home.ok('cluster', 'down')
-
-    const other = net.createServer(socket => socket.destroy()).listen(Number(before[1].split(':')[1]), '127.0.0.1')
-    onTestFinished(() => void other.close())
-    await once(other, 'listening')
-    expect(await home.run(['cluster', 'up'])).toMatchObject({code: 4, stderr: expect.stringContaining('--new-ports')})
-    expect(await up('--new-ports')).not.toContain(before[1])
-    expect((await home.ok('consume', 'orders', '--from-beginning', '--max', '1')).stdout).toContain('kept')
-  })
 })

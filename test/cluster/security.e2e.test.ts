@@ -1,4 +1,4 @@
-import {existsSync, readdirSync, readFileSync, statSync} from 'node:fs'
+import {existsSync, readFileSync, statSync} from 'node:fs'
 import {join} from 'node:path'
 import {Admin, Producer} from '@platformatic/kafka'
 import {
@@ -7,42 +7,11 @@ import {
   AclResourceTypes,
   Kafka,
   type KafkaConfig,
-  logLevel,
   ResourcePatternTypes,
 } from 'kafkajs'
 import {afterAll, beforeAll, describe, expect, it} from 'vitest'
 import {Home} from '../helpers/chronik.ts'
-
-interface Up {
-  bootstrap: string[]
-  dir: string
-  security: {
-    level: string
-    ca: string
-    propertiesFile: string
-    kafkajs: Pick<KafkaConfig, 'ssl' | 'sasl'>
-    users: Array<{username: string; password: string}>
-  }
-}
-
-const UP = ['cluster', 'up', '--new-ports', '--json']
-
-const QUIET: Partial<KafkaConfig> = {
-  clientId: 'test',
-  logLevel: logLevel.NOTHING,
-  connectionTimeout: 10_000,
-  retry: {retries: 0},
-}
-
-async function topicsSeenBy({bootstrap}: Up, config: Pick<KafkaConfig, 'ssl' | 'sasl'>): Promise<string[]> {
-  const admin = new Kafka({...QUIET, brokers: bootstrap, ...config}).admin()
-  try {
-    await admin.connect()
-    return await admin.listTopics()
-  } finally {
-    await admin.disconnect()
-  }
-}
+import {QUIET, topicsSeenBy, UP, type Up} from './security.setup.ts'
 
 describe('a cluster with TLS', {timeout: 120_000}, () => {
   const home = new Home()
@@ -78,16 +47,6 @@ describe('a cluster with TLS', {timeout: 120_000}, () => {
     expect(links.map(line => JSON.parse(line)).filter(l => l.from === 'clients' && l.seen !== 'passes')).toEqual([])
     for (const name of ['cluster.json', 'node1.conf', 'client.properties'])
       expect([name, statSync(join(up.dir, name)).mode & 0o077]).toEqual([name, 0])
-  })
-
-  it('after a stop, and with a node that joined, the certificate is the same', {tags: 'long'}, async () => {
-    await home.ok('topic', 'create', 'kept')
-    await home.ok('cluster', 'down')
-    await home.ok('cluster', 'up')
-    await home.ok('cluster', 'add')
-    expect(await topicsSeenBy(up, up.security.kafkajs)).toContain('kept')
-    const {nodes} = JSON.parse((await home.ok('status', '--json')).stdout)
-    expect(await topicsSeenBy({...up, bootstrap: [nodes[3].kafka]}, up.security.kafkajs)).toContain('kept')
   })
 
   it('its folder goes as a whole', async () => {
@@ -135,43 +94,6 @@ describe('a cluster with SASL', {timeout: 120_000}, () => {
     }
     expect(await listed(user.password)).toContain('orders')
     await expect(listed('wrong')).rejects.toThrow()
-  })
-
-  it('the commands of the lab go on working, transactions and groups too; no log has a password', {
-    tags: 'long',
-  }, async () => {
-    await home.run(['produce', 'orders'], {input: 'a\nb\n'})
-    const read = await home.ok('consume', 'orders', '--from-beginning', '--max', '2', '--group', 'g')
-    expect(read.stdout.trimEnd().split('\n').sort()).toEqual(['a', 'b'])
-    const producer = new Kafka({...QUIET, brokers: up.bootstrap, ...up.security.kafkajs, retry: {retries: 5}}).producer(
-      {
-        transactionalId: 't',
-        idempotent: true,
-        maxInFlightRequests: 1,
-      },
-    )
-    await producer.connect()
-    const transaction = await producer.transaction()
-    await transaction.send({topic: 'orders', messages: ['c', 'd', 'e'].map(value => ({value, partition: 0}))})
-    await transaction.commit()
-    await producer.disconnect()
-    const loaded = await home.ok('load', '--for', '5s', '--json')
-    expect(JSON.parse(loaded.stdout)).toMatchObject({missing: 0, whole: true})
-    const logs = ['node1.log', 'node2.log', 'node3.log', 'supervisor.log', 'events.jsonl']
-    const text = logs.map(name => readFileSync(join(up.dir, name), 'utf8')).join('')
-    for (const {password} of up.security.users) expect(text).not.toContain(password)
-  })
-
-  it('users are the same after a stop, in a snapshot too, and for a node that joined', {tags: 'long'}, async () => {
-    for (let n = 0; n < 5; n++) await home.ok('topic', 'create', `more-${n}`)
-    await home.ok('cluster', 'down')
-    const folder = join(up.dir, 'node1/wal/__meta/__raft_metadata/snapshots')
-    const [newest] = readdirSync(folder)
-    expect(readFileSync(join(folder, newest), 'latin1')).toMatch(/"formatVersion":2,.*"credentials":\[\["admin"/)
-    await home.ok('cluster', 'up')
-    await home.ok('cluster', 'add')
-    const {nodes} = JSON.parse((await home.ok('status', '--json')).stdout)
-    expect(await topicsSeenBy({...up, bootstrap: [nodes[3].kafka]}, up.security.kafkajs)).toContain('more-0')
   })
 })
 
@@ -276,18 +198,6 @@ describe('a cluster with access control lists', {timeout: 120_000}, () => {
 describe('clusters without TLS', {timeout: 120_000}, () => {
   const home = new Home()
   afterAll(() => home.remove(), 60_000)
-
-  it('--no-tls: clients log in over plain connections, and the lab does too', {tags: 'long'}, async () => {
-    const up: Up = JSON.parse((await home.ok(...UP, '--security', 'sasl', '--no-tls')).stdout)
-    expect(Object.keys(up.security.kafkajs)).toEqual(['sasl'])
-    expect(readFileSync(up.security.propertiesFile, 'utf8')).toMatch(/^security.protocol=SASL_PLAINTEXT\nsasl/)
-    await home.ok('topic', 'create', 'orders')
-    expect(await topicsSeenBy(up, up.security.kafkajs)).toEqual(['orders'])
-    await expect(topicsSeenBy(up, {})).rejects.toThrow()
-    await home.ok('cluster', 'down')
-    expect((await home.run(['cluster', 'up', '--security', 'sasl'])).stderr).toContain('created with --no-tls')
-    expect((await home.run(['cluster', 'up', '--no-tls'])).code).toBe(2)
-  })
 
   it('--set acls=kept: anybody may create lists and read them, and they refuse nobody', async () => {
     const up: Up = JSON.parse((await home.ok(...UP, '-c', 'kept', '-n', '1', '--set', 'acls=kept')).stdout)

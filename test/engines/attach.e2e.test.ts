@@ -1,27 +1,13 @@
 import {execFileSync} from 'node:child_process'
 import {existsSync, readFileSync} from 'node:fs'
 import {join} from 'node:path'
-import {afterAll, beforeAll, describe, expect, it} from 'vitest'
+import {describe, expect, it} from 'vitest'
 import {type Report, verdictsOf} from '../../src/report/report.ts'
-import {Home, projectRoot} from '../helpers/chronik.ts'
+import {bootstrap, home, status, verb} from './attach.setup.ts'
 
 // A cluster of the lab's own, of which `attach` is told nothing but an address, where files lie, and commands.
 describe('a cluster that the lab did not start', {timeout: 120_000}, () => {
-  let home: Home
-  let bootstrap: string
   const other = (...path: string[]) => join(home.clusters, 'other', ...path)
-  const verb = (name: string): string[] => [
-    '--exec',
-    `${name}='${process.execPath}' '${join(projectRoot, 'bin/run.js')}' ${name} {node} -c other`,
-  ]
-  const status = async (name: string) => JSON.parse((await home.ok('status', '-c', name, '--json')).stdout)
-
-  beforeAll(async () => {
-    home = new Home()
-    const up = await home.ok('cluster', 'up', '-c', 'other', '--new-ports', '--json')
-    bootstrap = JSON.parse(up.stdout).bootstrap[1]
-  })
-  afterAll(() => home.remove())
 
   it('is watched, loaded, killed and started by the commands that were given; goes on after down and purge', async () => {
     const files = [1, 2, 3].flatMap(n => [
@@ -147,15 +133,6 @@ describe('a cluster that the lab did not start', {timeout: 120_000}, () => {
     const stored = (name: string): string => readFileSync(join(home.clusters, 'secured', name), 'utf8')
     const {pid} = JSON.parse(stored('supervisor.json'))
     expect(execFileSync('ps', ['-ww', '-o', 'args=', '-p', `${pid}`]) + stored('events.jsonl')).not.toContain(password)
-  })
-
-  it('a broker that is down is counted, and no suite runs without it', {tags: 'long'}, async () => {
-    await home.ok('kill', '3', '-c', 'other')
-    await home.ok('cluster', 'attach', '--bootstrap-server', bootstrap, ...verb('start'), '-c', 'short')
-    expect((await status('short')).nodes).toMatchObject([{state: 'up'}, {state: 'up'}, {state: 'unknown'}])
-    expect(await home.run(['verify', 'recovery', '-c', 'short', '--yes'])).toMatchObject({code: 5})
-    await home.ok('start', '-c', 'short')
-    expect(await status('short')).toMatchObject({health: 'HEALTHY'})
   })
 
   it('files of a dead node are fetched, shown, and gone when it is started', async () => {

@@ -30,8 +30,11 @@ it('each lab of examples/programs has a row, and gives its command', () => {
 })
 
 it('each group of findings has a test file', () => {
+  const files = readdirSync(import.meta.dirname).filter(name => name.endsWith('.long.test.ts'))
   for (const group of new Set(FINDINGS.map(groupOf)))
-    expect(read(`test/findings/${group}.long.test.ts`)).toMatch(new RegExp(`^test\\w+\\('${group}'`, 'm'))
+    expect(read(`test/findings/${files.find(name => name.startsWith(`${group}.`))}`)).toMatch(
+      new RegExp(`^test\\w+\\('${group}'`, 'm'),
+    )
 })
 
 it('a control has a command only where a test runs it', () => {

@@ -1,3 +1,5 @@
+import {expect} from 'vitest'
+
 interface Sizes<T> {
   /** In `npm test` and `.ci/run`. Omit it in a test that only the long tier runs. */
   ci?: T
@@ -9,6 +11,9 @@ interface Sizes<T> {
 
 /** Chooses a test's size, such as a number of seeds or a list of cases, by the variable CHRONIK_TEST_SIZE. */
 export function sized<T>({ci, long, large}: Sizes<T>): T {
+  const {testPath} = expect.getState()
+  if (ci !== undefined && !testPath?.includes('.also-long.'))
+    throw new Error(`The long tier would not run ${testPath} at its larger size: add .also-long to the file's name.`)
   const size = process.env.CHRONIK_TEST_SIZE ?? 'ci'
   if (size === 'ci') return ci ?? long
   if (size === 'long') return long

@@ -1,21 +1,12 @@
-import {existsSync, mkdirSync, readdirSync, readFileSync, writeFileSync} from 'node:fs'
+import {existsSync, readdirSync, readFileSync, writeFileSync} from 'node:fs'
 import {join} from 'node:path'
-import {afterAll, beforeAll, describe, expect, it} from 'vitest'
+import {describe, expect, it} from 'vitest'
 import type {Report} from '../../src/report/report.ts'
 import {SUITES} from '../../src/run/suites.ts'
-import {Home, outcome, withoutProgress} from '../helpers/chronik.ts'
+import {outcome, withoutProgress} from '../helpers/chronik.ts'
+import {home, lab, latest, report} from './verify.setup.ts'
 
 const SEED = '7f3a91'
-let home: Home
-beforeAll(() => {
-  home = new Home()
-})
-afterAll(async () => {
-  await home.remove()
-})
-
-const latest = (): string => join(home.runs, 'latest')
-const report = (dir = latest()): Report => JSON.parse(readFileSync(join(dir, 'report.json'), 'utf8')) as Report
 const verdicts = (r: Report) => r.steps.flatMap(s => s.checks)
 const failing = (r: Report) => verdicts(r).filter(v => v.result === 'fail')
 
@@ -141,59 +132,9 @@ describe('verify recovery', () => {
     expect(summary.runs.map((r: {dir: string}) => r.dir)).toEqual(['runs/1-short', 'runs/2-short'])
     expect(report(join(out, 'runs', '2-short')).result).toBe('pass')
   })
-
-  it('Ctrl-C stops the scratch cluster, writes the report marked interrupted, exits 130', {
-    tags: 'long',
-  }, async () => {
-    const child = home.start(['verify', 'recovery'])
-    const ended = outcome(child)
-    await new Promise<void>(resolve => {
-      child.stdout?.on('data', (text: string) => {
-        if (/PASS {2}1 /.test(text)) resolve()
-      })
-      child.on('exit', () => resolve())
-    })
-    child.kill('SIGINT')
-    const done = await ended
-    expect(done.code).toBe(130)
-    expect(withoutProgress(done.stderr)).toMatch(
-      /^Interrupted in step \d\. Temporary cluster removed, \d processes stopped\. Report \(interrupted\): /,
-    )
-    expect(report()).toMatchObject({interrupted: true, exitCode: 130})
-    expect(readFileSync(join(latest(), 'report.md'), 'utf8')).toMatch(/^# recovery: interrupted/)
-  })
 })
 
 describe('labs of users', () => {
-  const lab = (name: string, text: string): string => {
-    const dir = join(home.dir, 'labs')
-    mkdirSync(dir, {recursive: true})
-    writeFileSync(join(dir, name), text)
-    return join(dir, name)
-  }
-
-  it('the lost follower of the help passes', {tags: 'long'}, async () => {
-    const file = lab(
-      'lost-follower.ts',
-      `import {lab} from 'chronik/lab'
-
-export default lab('a follower that slept', async ({cluster, load, check}) => {
-  const follower = await cluster.follower()
-  await load.start({rate: 100, acks: 'all'})
-  await follower.pause()
-  await load.acknowledged(60, {withinMs: 5_000})
-  await follower.resume()
-  await cluster.until(follower.caughtUp, {withinMs: 5_000})
-  check.equal('same log as the leader', await follower.logHash(), await (await cluster.leader()).logHash())
-  check.history('nothing lost', await load.stop())
-})
-`,
-    )
-    const done = await home.run(['verify', file])
-    expect(`${done.stdout}${done.stderr}`).toMatch(/PASS {2}1 {2}a follower that slept +2 checks/)
-    expect(done.code).toBe(0)
-  })
-
   it('run only when named, in a process of their own, without secrets, with an end', async () => {
     const told = join(home.dir, 'told.json')
     const file = lab(

@@ -75,17 +75,6 @@ describe('startCluster', () => {
     expect(Object.fromEntries(offsets.map(o => [o.partition, o.high]))).toEqual({0: '2', 1: '1', 2: '2'})
   })
 
-  it('fails about the given share of the writes', {tags: 'long'}, async () => {
-    const fault = await cluster.request({how: 'fail', api: 'Produce', error: 'MESSAGE_TOO_LARGE', probability: 0.25})
-    const producer = client(cluster.brokers).producer()
-    await producer.connect()
-    let failed = 0
-    for (let i = 0; i < 200; i++) await producer.send({topic: 'orders', messages: [{value: 'a'}]}).catch(() => failed++)
-    await Promise.all([fault.undo(), producer.disconnect()])
-    // More than six standard deviations.
-    expect(Math.abs(failed - 50)).toBeLessThan(40)
-  })
-
   it('ends once, however often it is told to', async () => {
     await Promise.all([cluster.end(), cluster.end()])
     await cluster.end()

@@ -1,144 +1,13 @@
-// Follows each guide from top to bottom. A block with a file name is saved, and an `sh` block is run. A `console` block
-// is run on a terminal, and compared with its output. Commands must exit 0, unless they end in `# exits N`. Blocks in
-// other languages, such as `shell`, are not run. With CHRONIK_REWRITE=1, the output is written into the page instead.
-import {spawn, spawnSync} from 'node:child_process'
-import {cpSync, existsSync, readFileSync, writeFileSync} from 'node:fs'
-import {homedir} from 'node:os'
-import {join} from 'node:path'
-import {beforeEach, describe, expect, it, onTestFinished} from 'vitest'
-import {cacheDir} from '../../src/engines/releases.ts'
-import {Home, outcome, projectRoot} from '../helpers/chronik.ts'
-import {installedKafka} from '../helpers/installed-kafka.ts'
-import {hasPseudoTerminal, PseudoTerminal} from '../helpers/pseudo-terminal.ts'
-import {abridged, TRANSCRIPT_COLUMNS, turnsOf, unwrapped} from '../helpers/transcripts.ts'
-
-const rewrite = process.env.CHRONIK_REWRITE === '1'
-
-/** Runs commands in an empty home directory, and keeps exported variables between them. */
-class Shell {
-  readonly home = new Home()
-  readonly #env: NodeJS.ProcessEnv = {
-    ...this.home.env,
-    // Kafka is installed here.
-    XDG_CACHE_HOME: process.env.XDG_CACHE_HOME ?? join(homedir(), '.cache'),
-  }
-
-  async run(command: string): Promise<void> {
-    this.#keepVariable(command)
-    const child = spawn('sh', ['-c', command], {cwd: this.home.dir, env: this.#env, stdio: ['ignore', 'pipe', 'pipe']})
-    const {code, stdout, stderr} = await outcome(child)
-    expectExitCode(command, code, stdout + stderr)
-  }
-
-  /** Returns the standard output. chronik wraps its lines only on a terminal. */
-  async runOnTerminal(command: string): Promise<string> {
-    this.#keepVariable(command)
-    const script = 'sh -c "$0" </dev/null 2>~/.stderr; echo $? >~/.exit-code'
-    const terminal = new PseudoTerminal(['sh', '-c', script, command], {
-      columns: TRANSCRIPT_COLUMNS,
-      rows: 50,
-      cwd: this.home.dir,
-      env: this.#env,
-    })
-    onTestFinished(() => terminal.kill())
-    await terminal.ended
-    const stdout = terminal.output.replaceAll('\r\n', '\n').replace(/^PID \d+\.\n/, '')
-    const read = (name: string): string => readFileSync(join(this.home.dir, name), 'utf8')
-    expectExitCode(command, Number(read('.exit-code')), stdout + read('.stderr'))
-    return stdout
-      .replaceAll(this.home.dir, '~')
-      .replaceAll(cacheDir(), '~/.cache/chronik')
-      .replace(/^(this machine is busy| +these times leave out waits).*\n/gm, '')
-  }
-
-  #keepVariable(command: string): void {
-    const variable = /^(?:export|unset) (\w+)(?:='([^']*)'|=(\S+))?$/.exec(command)
-    if (variable) this.#env[variable[1]] = variable[2] ?? variable[3]
-  }
-}
-
-function expectExitCode(command: string, code: number | null, output: string): void {
-  expect(code, `${command}\n${output}`).toBe(Number(/# exits (\d+)$/.exec(command)?.[1] ?? 0))
-}
-
-/**
- * Removes what differs between runs: paths, seeds, numbers, how elections end, and the column widths and line wraps
- * that depend on the length of a number.
- */
-function masked(text: string): string {
-  return unwrapped(text)
-    .replace(/missed: it hit (n\d) as leader/, '$1 as candidate')
-    .replace(/~?\/[\w./~-]+/g, 'PATH')
-    .replace(/\bseed [0-9a-f]+/g, 'seed SEED')
-    .replace(/\b[0-9a-f]{8}\b/g, 'CRC')
-    .replace(/\d[\d,.]*( m?s\b)?/g, '0')
-    .replace(/[ \t]+/g, ' ')
-    .replace(/^ | $/gm, '')
-    .replace(/(?:^n0 .*\n)+/gm, lines => `${lines.trimEnd().split('\n').sort().join('\n')}\n`)
-}
-
-/**
- * The verdicts and the diagnosis of a crash search. Its trace and log depend on the program's version and on timing, and
- * so does whether a finding is printed early and named again at the end.
- */
-function conclusions(output: string): string[] {
-  const conclusion =
-    /^(PASS|FAIL)( +[\d.]+|: \w+ findings?)|^ +(cause|fix|where) .*|\d+ passed, \d+ failed, \d+ unknown/gm
-  return [...new Set(output.match(conclusion))].sort()
-}
-
-/** The result and the title of each step of a suite. What a step has measured depends on timing. */
-function steps(output: string): string[] {
-  return output.match(/^(PASS|FAIL) +\d+ +\S+( \S+)*/gm) ?? []
-}
-
-/** Returns the part of a command's output that is the same in every run. */
-function stablePart(command: string, output: string): string | string[] {
-  if (/verify crash-(points|tests)|chronik crash /.test(command)) return conclusions(output)
-  return command.includes('verify recovery') ? steps(output) : masked(output)
-}
-
-interface Part {
-  /** Only the section with this heading is followed, without its subsections. */
-  heading?: string
-  /** The transcripts leave out the lines that this matches. */
-  omitted?: RegExp
-}
-
-async function follow(page: string, {heading, omitted}: Part = {}): Promise<void> {
-  const shell = new Shell()
-  onTestFinished(() => shell.home.remove())
-  cpSync(join(projectRoot, 'examples'), join(shell.home.dir, 'examples'), {recursive: true})
-  const path = join(projectRoot, page)
-  let text = readFileSync(path, 'utf8')
-  const section = heading ? text.split(/^#{2,} /m).find(one => one.startsWith(`${heading}\n`)) : text
-  const blocks = [...(section ?? '').matchAll(/^```(\w+) ?(\S*)\n(.*?)^```$/gms)]
-  expect(blocks).not.toEqual([])
-  for (const [, language, file, body] of blocks) {
-    if (file) writeFileSync(join(shell.home.dir, file), body, {mode: 0o700})
-    else if (language === 'sh') for (const command of body.trim().split(/(?<!\\)\n/)) await shell.run(command)
-    else if (language === 'console') {
-      let transcript = ''
-      for (const {command, shown} of turnsOf(body)) {
-        const output = abridged(await shell.runOnTerminal(command), omitted)
-        transcript += `$ ${command}\n${output}`
-        if (!rewrite) expect(stablePart(command, output), output).toEqual(stablePart(command, shown))
-      }
-      text = text.replace(`\`\`\`console\n${body}`, () => `\`\`\`console\n${transcript}`)
-    }
-  }
-  if (rewrite) writeFileSync(path, text)
-}
+import {spawnSync} from 'node:child_process'
+import {beforeEach, describe, expect, it} from 'vitest'
+import {hasPseudoTerminal} from '../helpers/pseudo-terminal.ts'
+import {TRANSCRIPT_COLUMNS} from '../helpers/transcripts.ts'
+import {follow, isLinux, masked} from './guides.setup.ts'
 
 function hasGitWithFsync(): boolean {
   const [major, minor] = spawnSync('git', ['--version'], {encoding: 'utf8'}).stdout?.match(/\d+/g)?.map(Number) ?? []
   return major > 2 || (major === 2 && minor >= 36)
 }
-
-const isLinux = process.platform === 'linux'
-
-/** The lines of a crash search that count its work, name its files, or repeat a finding. */
-const BOOKKEEPING = /^(NOTE |report |rerun:)|^ +(files|see|next) |\(see above\)$/
 
 it('compares the words of a line that a longer number has wrapped', () => {
   const fullLine = `9 ${'x'.repeat(TRANSCRIPT_COLUMNS - 7)} tail\n`
@@ -150,26 +19,10 @@ it('compares the words of a line that a longer number has wrapped', () => {
 
 describe('guides', {timeout: 900_000}, () => {
   beforeEach(({skip}) => skip(!hasPseudoTerminal, 'needs script or Python 3 for a pseudo-terminal'))
-
-  it('README.md: a cluster', {tags: 'long'}, () => follow('README.md', {heading: 'Break a cluster'}))
   it('README.md: Git', async ({skip}) => {
     skip(!isLinux || !hasGitWithFsync(), 'needs Linux and Git 2.36')
     await follow('README.md', {heading: 'Test a library'})
   })
-  it('README.md: etcd', {tags: 'long'}, async ({skip}) => {
-    skip(!isLinux || !existsSync(join(cacheDir(), 'etcd-3.5.4')), 'needs Linux and `chronik engine install etcd@3.5.4`')
-    await follow('README.md', {heading: 'Watch it find one', omitted: BOOKKEEPING})
-  })
   it('break-a-cluster.md', () => follow('docs/break-a-cluster.md'))
-  it('labs.md', {tags: 'long'}, () => follow('docs/labs.md'))
   it.runIf(isLinux)('your-program.md: a script', () => follow('docs/your-program.md', {heading: 'A script or a tool'}))
-  it.runIf(isLinux)('your-program.md: a server', {tags: 'long'}, () =>
-    follow('docs/your-program.md', {heading: 'A single server', omitted: BOOKKEEPING}),
-  )
-  it.runIf(isLinux)('crash-points.md', {tags: 'long'}, () => follow('docs/crash-points.md'))
-  it('ci.md', {tags: 'long'}, () => follow('docs/ci.md'))
-  it('kafka-config.md', {tags: 'long'}, async ({skip}) => {
-    skip(!installedKafka() || !isLinux, 'needs Linux and `chronik engine install kafka`')
-    await follow('docs/kafka-config.md')
-  })
 })

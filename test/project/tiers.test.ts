@@ -1,16 +1,14 @@
 // Every test runs somewhere: in a stage of .ci/run, or in a part of the long tier.
-import {readdirSync, readFileSync} from 'node:fs'
-import {join} from 'node:path'
+import {basename, join} from 'node:path'
 import {setImmediate} from 'node:timers/promises'
 import picomatch from 'picomatch'
-import {describe, expect, it} from 'vitest'
+import {describe, expect, it, vi} from 'vitest'
 import {projectRoot} from '../helpers/chronik.ts'
+import {sized} from '../helpers/sized.ts'
 
 interface Part {
   minutes: number
   runsAlone?: boolean
-  files?: string[]
-  repeats?: string[]
 }
 
 interface Project {
@@ -21,63 +19,62 @@ interface Project {
 
 const load = (path: string) => import(join(projectRoot, path))
 const PARTS: Record<string, Part> = (await load('scripts/testing/long-parts.mjs')).PARTS
-const PROJECTS_OF_STAGES: Record<string, string[]> = (await load('scripts/testing/stages.mjs')).PROJECTS
 const PROJECTS: Array<{test: Project}> = (await load('vitest.config.ts')).default.test.projects
-const {hasLongTag, selectionOf, testFiles} = await load('scripts/testing/selection.mjs')
+const {filesOf, partOf, testFiles} = await load('scripts/testing/selection.mjs')
 const {defaultJobs, runParts} = await load('scripts/testing/schedule.mjs')
 const {closingLines, exitCodeOf} = await load('scripts/testing/part-results.mjs')
 
 const FILES: string[] = testFiles()
-const read = (file: string): string => readFileSync(join(projectRoot, file), 'utf8')
 
-/** The files that each stage runs, once for each of its projects. */
-const CI_RUNS = PROJECTS.flatMap(({test: {name, include, exclude}}) => {
-  const isInProject = picomatch(include, {ignore: exclude})
-  const files = FILES.filter(file => isInProject(file))
-  const stages = Object.keys(PROJECTS_OF_STAGES).filter(stage => PROJECTS_OF_STAGES[stage].includes(name))
-  return stages.map(stage => ({stage, files}))
+function projectsOf(file: string): string[] {
+  return PROJECTS.filter(({test}) => picomatch.isMatch(file, test.include, {ignore: test.exclude})).map(
+    ({test}) => test.name,
+  )
+}
+
+describe("a test file's name", () => {
+  it.each([
+    ['a.test.ts', 'quick', undefined],
+    ['kafka.test.ts', 'quick', undefined],
+    ['a.mocks.test.ts', 'quick-mocks', undefined],
+    ['a.e2e.test.ts', 'e2e', undefined],
+    ['a.mocks.e2e.test.ts', 'e2e-mocks', undefined],
+    ['a.brokers.test.ts', 'brokers', undefined],
+    ['a.long.test.ts', 'long', 'variants'],
+    ['a.brokers.long.test.ts', 'long', 'brokers'],
+    ['damage.long.test.ts', 'long', 'damage'],
+    ['kafka.remedies.long.test.ts', 'long', 'remedies'],
+    ['a.also-long.test.ts', 'quick', 'variants'],
+    ['a.sweeps.also-long.mocks.e2e.test.ts', 'e2e-mocks', 'sweeps'],
+  ])('%s gives the project %s and the part %s', (name, project, part) => {
+    const file = `test/kafka/${name}`
+    expect([projectsOf(file), partOf(file)]).toEqual([[project], part])
+  })
+
+  it('has only known words, in their order', () => {
+    const part = `(\\.(${Object.keys(PARTS).join('|')}))?`
+    const inCi = `(${part}\\.also-long)?((\\.mocks)?(\\.e2e)?|\\.brokers)`
+    const valid = new RegExp(`^[\\w-]+(${part}\\.long|${inCi})\\.test\\.tsx?$`)
+    expect(FILES.filter(file => !valid.test(basename(file)))).toEqual([])
+  })
+
+  it('must have .also-long if the file has a size for CI', () => {
+    expect(() => sized({ci: 1, long: 2})).toThrow('.also-long')
+    expect(sized({long: 2})).toBe(2)
+  })
+
+  it('must have .mocks if the file replaces a module', () => {
+    expect(() => vi.doMock('node:punycode')).toThrow('.mocks')
+  })
 })
 
-function stagesOf(file: string): string[] {
-  return CI_RUNS.filter(run => run.files.includes(file)).map(run => run.stage)
-}
-
-function partsWith(matches: (part: Part) => boolean | undefined): string[] {
-  return Object.keys(PARTS).filter(name => matches(PARTS[name]))
-}
-
 describe('the tiers', () => {
-  it('give every test file to exactly one stage or part', () => {
-    const owners = FILES.map(file => ({
-      file,
-      owners: [...stagesOf(file), ...partsWith(part => part.files?.includes(file))],
-    }))
-    expect(owners.filter(one => one.owners.length !== 1)).toEqual([])
+  it('give every test file to exactly one project', () => {
+    expect(FILES.filter(file => projectsOf(file).length !== 1)).toEqual([])
   })
 
-  it('name only files that exist', () => {
-    const named = Object.values(PARTS).flatMap(({files = [], repeats = []}) => [...files, ...repeats])
-    expect(named.filter(file => !FILES.includes(file))).toEqual([])
-  })
-
-  it('give every test with the tag "long" to exactly one part', () => {
-    const selected = Object.values(PARTS).flatMap(part => selectionOf(part).files)
-    const tagged = FILES.filter(hasLongTag)
-    expect(tagged.length).toBeGreaterThan(0)
-    expect(tagged.filter(file => selected.filter(other => other === file).length !== 1)).toEqual([])
-  })
-
-  it('have that tag only in test files, where the runner looks for it', () => {
-    const helpers = readdirSync(join(projectRoot, 'test'), {recursive: true, encoding: 'utf8'})
-      .map(name => `test/${name}`)
-      .filter(file => /\.tsx?$/.test(file) && !FILES.includes(file))
-    expect(helpers.filter(hasLongTag)).toEqual([])
-  })
-
-  it('repeat every test of CI that has a larger size', () => {
-    const withSizes = FILES.filter(file => /\bsized(<.*>)?\(\{\s*ci:/.test(read(file)))
-    expect(withSizes.length).toBeGreaterThan(0)
-    expect(withSizes.filter(file => partsWith(part => part.repeats?.includes(file)).length !== 1)).toEqual([])
+  it('have files in every part, because Vitest runs all files if it is given none', () => {
+    expect(Object.keys(PARTS).filter(part => filesOf(part).length === 0)).toEqual([])
   })
 })
 
@@ -134,7 +131,7 @@ describe('the schedule of the long tier', () => {
   })
 
   it('knows the time of every part', () => {
-    expect(partsWith(part => !(part.minutes > 0))).toEqual([])
+    expect(Object.values(PARTS).filter(part => !(part.minutes > 0))).toEqual([])
   })
 })
 

@@ -1,31 +1,9 @@
 // Marked values go into every input, and programs print them. None may reach the terminal, the run folder or the bundle.
-import {readdirSync, readFileSync, statSync, writeFileSync} from 'node:fs'
+import {readdirSync, readFileSync, writeFileSync} from 'node:fs'
 import {join} from 'node:path'
-import {gunzipSync} from 'node:zlib'
-import {afterAll, describe, expect, it} from 'vitest'
+import {describe, expect, it} from 'vitest'
 import {REDACTED} from '../../src/base/secrets.ts'
-import {Home} from '../helpers/chronik.ts'
-import {released, unpack} from '../helpers/released.ts'
-
-const home = new Home()
-afterAll(() => home.remove())
-
-const marksIn = (text: string): string[] => text.match(/LEAK-[a-z]+/g) ?? []
-
-/** The marks in each file below this folder. */
-function leaksIn(dir: string): string[] {
-  return readdirSync(dir, {recursive: true, encoding: 'utf8'}).flatMap(name => {
-    if (!statSync(join(dir, name)).isFile()) return []
-    const bytes = readFileSync(join(dir, name))
-    return marksIn((name.endsWith('.gz') ? gunzipSync(bytes) : bytes).toString()).map(mark => `${name}: ${mark}`)
-  })
-}
-
-async function leaksOfRun(dir: string): Promise<string[]> {
-  await home.ok('report', 'bundle', dir, '--out', `${dir}.tgz`)
-  await unpack(`${dir}.tgz`, `${dir}.bundle`)
-  return [...leaksIn(dir), ...leaksIn(`${dir}.bundle`)]
-}
+import {home, leaksOfRun, marksIn} from './secrets.setup.ts'
 
 describe('secrets', {timeout: 120_000}, () => {
   it('of a service', async () => {
@@ -44,35 +22,6 @@ describe('secrets', {timeout: 120_000}, () => {
     const [log] = readdirSync(join(out, 'service'))
     expect(readFileSync(join(out, 'service', log), 'utf8')).toContain(`DB_PASSWORD: '${REDACTED}'`)
     expect([...marksIn(stdout + stderr), ...(await leaksOfRun(out))]).toEqual([])
-  })
-
-  it('of a broker, which rerun-failed asks for again', {tags: 'long'}, async () => {
-    const server = join(released, '455a41d8', 'user-server.mjs')
-    const engine = readFileSync(join(released, '455a41d8', 'user-engine.ts'), 'utf8').replace(
-      /command: .*/,
-      `accepts: ['properties'], command: node => ['sh', '-c', 'echo "$0"; exec "$@"', JSON.stringify(node),
-        process.execPath, ${JSON.stringify(server)}, node.dir, node.listen.client.port],`,
-    )
-    writeFileSync(join(home.dir, 'engine.ts'), engine)
-    writeFileSync(
-      join(home.dir, 'lab.mjs'),
-      `import {lab} from 'chronik/lab'
-      export default lab('fails', async ({check}) => {
-        console.log('LEAK-block')
-        check.equal('a reply', 'denied: LEAK-ek', 'ok')
-      })`,
-    )
-    const set = ['--set', 'jetstream.ek=LEAK-ek', '--set', 'authorization={user: a, password: LEAK-block}']
-    const first = await home.run(['verify', './lab.mjs', '--engine', './engine.ts', '--rate', '20/s', ...set])
-    const dir = join(home.runs, 'latest')
-    expect(first.code, first.stderr).toBe(1)
-    expect(readFileSync(join(dir, 'nodes', 'n1.log'), 'utf8')).toContain(`"jetstream.ek":"${REDACTED}"`)
-    expect([...marksIn(first.stdout + first.stderr), ...(await leaksOfRun(dir))]).toEqual([])
-
-    const {request} = JSON.parse(readFileSync(join(dir, 'report.json'), 'utf8'))
-    expect((await home.run(['verify', 'rerun-failed'])).code).toBe(2)
-    const again = await home.run(['verify', '--rerun-failed', '--json', ...set])
-    expect(JSON.parse(again.stdout).request).toEqual({...request, rate: 20})
   })
 
   it('in an error about the command line', async () => {

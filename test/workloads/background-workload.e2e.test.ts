@@ -1,46 +1,10 @@
 import {writeFileSync} from 'node:fs'
 import {join} from 'node:path'
-import {afterAll, beforeAll, describe, expect, it} from 'vitest'
+import {describe, expect, it} from 'vitest'
 import {Home} from '../helpers/chronik.ts'
-
-/** A lab that saves the logs of `groups`, lets the crowd write a batch, and puts those logs back. */
-const labThatSaves = (groups: string): string => `
-import {checkClients, lab, startWithCrowd} from 'chronik/lab'
-
-const WITHIN = {withinMs: 20_000}
-
-export default lab({name: 'crowd-alone', proves: 'Nothing.', cluster: {nodes: 1}, damages: true}, async trial => {
-  const {cluster, load, check} = trial
-  const [node] = cluster.nodes
-  await startWithCrowd(trial)
-  await load.stopTopicClients()
-  await node.kill()
-  const saved = await node.files.save(${groups})
-  await node.start()
-  check.that('the crowd works on', await load.after('batch', () => node.kill(), WITHIN))
-  await saved.restore()
-  await checkClients(trial)
-})
-`
+import {verify} from './background-workload.setup.ts'
 
 describe('a crowd that works on after the steady load', {timeout: 300_000}, () => {
-  let home: Home
-  beforeAll(() => {
-    home = new Home()
-  })
-  afterAll(() => home.remove(), 60_000)
-
-  const verify = (groups: string) => {
-    const file = join(home.dir, 'crowd-alone.ts')
-    writeFileSync(file, labThatSaves(groups))
-    return home.run(['verify', file])
-  }
-
-  it('loses nothing when only the log of another group is put back', {tags: 'long'}, async () => {
-    const {stdout} = await verify('[load.group()]')
-    expect(stdout).toMatch(/^12 passed, 0 failed, 0 unknown/m)
-  })
-
   it('fails the lab when every file is put back', async () => {
     const {code, stdout} = await verify('undefined')
     expect(stdout).toMatch(/^FAIL .*crowd-/ms)

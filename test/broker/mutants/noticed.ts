@@ -189,19 +189,19 @@ export const NOTICED: ReadonlyArray<Named & {noticedBy: string}> = [
     file: 'src/broker/server/kafka/coordinator/consumer/decisions.ts',
     code: 'was && now ? was.sessionTimeoutMs === now.sessionTimeoutMs && sameProtocols(was, now) : was === now',
     change: '=== becomes !== after was.sessionTimeoutMs',
-    noticedBy: 'test/broker/server/kafka/mixed-groups.test.ts',
+    noticedBy: 'test/broker/server/kafka/mixed-groups.sweeps.also-long.test.ts',
   },
   {
     file: 'src/broker/server/kafka/coordinator/consumer/group.ts',
     code: 'this.#alive(id)',
     change: 'it comes after the next statement',
-    noticedBy: 'test/broker/server/kafka/consumer-groups.test.ts',
+    noticedBy: 'test/broker/server/kafka/consumer-groups.sweeps.also-long.test.ts',
   },
   {
     file: 'src/broker/server/kafka/coordinator/consumer/reconciliation.ts',
     code: 'for (const topicPartition of owned) if (topicPartitions.has(topicPartition)) return true',
     change: 'the guard is taken out',
-    noticedBy: 'test/broker/server/kafka/mixed-groups.test.ts',
+    noticedBy: 'test/broker/server/kafka/mixed-groups.sweeps.also-long.test.ts',
   },
   {
     file: 'src/broker/server/kafka/coordinator/coordinator.ts',

@@ -8,7 +8,6 @@ import {scenarioNamed} from '../../../src/broker/sim/aimed-scenarios.ts'
 import {waitsFor} from '../../../src/broker/sim/at-rest.ts'
 import {generate} from '../../../src/broker/sim/generate.ts'
 import {runSchedule} from '../../../src/broker/sim/run.ts'
-import type {Fault, Schedule} from '../../../src/broker/sim/schedule.ts'
 import {Watcher} from '../../../src/broker/sim/watcher.ts'
 import {TEST_CASES, testCaseNamed} from '../../../src/workloads/conformance/test-cases.ts'
 
@@ -20,17 +19,6 @@ describe('a cluster at rest', () => {
     expect(violations).toEqual([])
     for (const {name} of TEST_CASES) expect(reached.get(`at rest: ${name}`), name).toBe(1)
   }, 120_000)
-
-  const withFaults = (atMs: number, faultOf: (node: number) => Fault): Schedule => {
-    const faults = Array.from({length: schedule.nodes}, (_, i) => ({atMs, ...faultOf(i + 1)}))
-    return {...schedule, list: [...schedule.list, ...faults].sort((a, b) => a.atMs - b.atMs)}
-  }
-
-  it('sim: its records do not expire on nodes whose clocks are a day ahead', {tags: 'long'}, async () => {
-    const ahead = withFaults(1_000, who => ({do: 'clock-jump', who, byMs: 86_400_000}))
-    const settings = {...ahead.settings, 'log.retention.check.interval.ms': 10}
-    expect((await runSchedule({schedule: {...ahead, settings}, testCases: TEST_CASES})).violations).toEqual([])
-  })
 
   it('sim: a broker that appends a repeated batch again is seen (leader-elected)', async () => {
     const plant = plantOf('K12')

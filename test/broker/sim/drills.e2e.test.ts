@@ -18,13 +18,6 @@ async function wrongIn(drill: Drill, differs: Partial<Schedule>, parts?: BrokerP
 }
 
 describe('drills', () => {
-  for (const nodes of [3, 5, 9])
-    it(`sim: a correct cluster of ${nodes} nodes passes all of them`, {tags: 'long'}, async () => {
-      const {reached, violations} = await runSchedule({schedule: scheduleOf(nodes), testCases: DRILLS})
-      expect(violations).toEqual([])
-      for (const {name} of DRILLS) expect(reached.get(`at rest: ${name}`), name).toBe(1)
-    })
-
   it('sim: a schedule with settings of its own meets no drill', async () => {
     for (let seed = 1; seed <= 4; seed++) {
       const {reached, violations} = await runSchedule({

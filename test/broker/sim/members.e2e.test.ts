@@ -6,7 +6,6 @@ import {generate} from '../../../src/broker/sim/generate.ts'
 import {runSchedule} from '../../../src/broker/sim/run.ts'
 import {MEMBERS} from '../../../src/broker/sim/scenarios.ts'
 import {isOperation, type Schedule, type Scheduled} from '../../../src/broker/sim/schedule.ts'
-import {savedSchedule} from '../../helpers/saved-schedule.ts'
 
 const leader = {leaderOf: METADATA_GROUP}
 
@@ -50,10 +49,6 @@ describe('members that change', () => {
     for (const what of ['add', 'remove', 'replace']) expect(result.reached.get(`members ${what}`), what).toBe(1)
     expect(result.acknowledged).toBeGreaterThan(20)
   }, 60_000)
-
-  it('sim: a node that lags gives no new topic to nodes that have left', {tags: 'long'}, async () => {
-    expect((await runSchedule({schedule: savedSchedule('membership-change')})).violations).toEqual([])
-  })
 
   it('sim: a leader that is taken out and leads on is seen (same-members)', async () => {
     const plant = plantOf('M05')

@@ -1,27 +1,16 @@
 import {describe, expect, it} from 'vitest'
 import {planted, plantOf} from '../../../src/broker/plants/index.ts'
-import {scenarioNamed} from '../../../src/broker/sim/aimed-scenarios.ts'
 import {generate} from '../../../src/broker/sim/generate.ts'
 import {runSchedule} from '../../../src/broker/sim/run.ts'
 import type {Schedule} from '../../../src/broker/sim/schedule.ts'
 import {MIXED_PERMILLE} from '../../../src/broker/sim/size.ts'
+import {sixNodes} from './size.setup.ts'
 
 const SEEDS = 600
 const drawn = Array.from({length: SEEDS}, (_, n) => generate({seed: n + 1}))
 const factors = ({topics}: Schedule): number[] => topics.map(t => t.replicationFactor)
 const isMixed = (s: Schedule): boolean => s.topics.length > 1 && !isLarge(s)
 const isLarge = (s: Schedule): boolean => s.topics.some(t => t.topic === 'wide')
-
-/** Six nodes with topics of one, three and five replicas, of which some die while all topics are written to. */
-function sixNodes(): Schedule {
-  const schedule = generate({seed: 6, nodes: 6, scenario: scenarioNamed('elections'), forMs: 5_000})
-  const topics = [
-    {topic: 'orders', partitions: 2, replicationFactor: 3},
-    {topic: 'few', partitions: 1, replicationFactor: 1},
-    {topic: 'many', partitions: 1, replicationFactor: 5},
-  ]
-  return {...schedule, topics}
-}
 
 describe('clusters of three to nine nodes', () => {
   it('sim: one seed in four has topics of several sizes, on three to nine nodes; a large cluster is watched for a shorter time', () => {
@@ -41,15 +30,6 @@ describe('clusters of three to nine nodes', () => {
     const struck = drawn.filter(s => isMixed(s) && s.list.some(one => damages.has(one.do)))
     expect(struck.length).toBeGreaterThan(0)
     for (const s of struck) expect(Math.min(...factors(s))).toBe(3)
-  })
-
-  it('sim: six nodes, topics of one, three and five replicas; nothing is lost, and every topic is written to', {
-    tags: 'long',
-  }, async () => {
-    const {history, violations} = await runSchedule({schedule: sixNodes()})
-    expect(violations).toEqual([])
-    const written = new Set(history.filter(o => o.do === 'send' && o.result === 'ok').map(o => o.topic))
-    expect([...written].sort()).toEqual(['few', 'many', 'orders'])
   })
 
   it('sim: a leader that acknowledges before its disk has it is caught on six nodes', async () => {
@@ -72,19 +52,5 @@ describe('large clusters', () => {
     const large = drawn.filter(isLarge)
     expect(large.some(s => s.topics.some(t => t.partitions >= 200))).toBe(true)
     expect(large.some(s => s.nodes > 9)).toBe(true)
-  })
-
-  it('sim: after a restart of all, hundreds of partitions hold about one election each, and all are read', {
-    tags: 'long',
-  }, async () => {
-    const schedule = generate({seed: 1, scenario: scenarioNamed('many-partitions'), nodes: 3, faults: []})
-    const topics = [{topic: 'orders', partitions: 200, replicationFactor: 3}]
-    const list: Schedule['list'] = [{atMs: 2_000, do: 'restart-all', rolling: false, downMs: 100}]
-    const run = await runSchedule({schedule: {...schedule, topics, list}, testCases: []})
-    expect(run.violations).toEqual([])
-    const elections = run.reached.get('candidate') ?? 0
-    expect(elections).toBeGreaterThanOrEqual(200)
-    expect(elections).toBeLessThan(260)
-    expect(new Set(run.history.filter(o => o.final && o.result === 'ok').map(o => o.partition)).size).toBe(200)
   })
 })

@@ -1,5 +1,4 @@
 import {describe, expect, it} from 'vitest'
-import {runTask} from '../../../src/broker/sim/task.ts'
 import {lostValues, type Put} from '../../../src/checks/tables.ts'
 
 let times = 0
@@ -31,14 +30,5 @@ describe('a compacted topic', () => {
     expect(saw([one, two])).toEqual(['t/0 k was read as nothing; its latest value is 2'])
     expect(saw([one, put('no', undefined, {result: 'fail'})], 'no', 1)[0]).toMatch(/read as no; its latest value is 1/)
     expect(saw([one, put('late', undefined, {result: 'info'}), two], 'late', 3)[0]).toMatch(/read as late; .* 2$/)
-  })
-
-  it('sim: a topic that is compacted all the time keeps the newest value of each key, whatever dies meanwhile', {
-    tags: 'long',
-    timeout: 300_000,
-  }, async () => {
-    const done = await runTask({number: 1, seed: 4, scenario: 'keys', forMs: 5_000}, () => {})
-    expect(done.violations).toEqual([])
-    expect(new Map(done.reached).get('compacted by key')).toBeGreaterThan(10)
   })
 })

@@ -23,10 +23,4 @@ describe('ordinary uses', () => {
     expect(missing.sort()).toEqual(SUITES_LEFT_OUT.toSorted())
     expect(SAMPLE.filter(use => impossible(use))).toEqual([])
   })
-
-  it('stays small enough to be run, and another seed draws others', {tags: 'long'}, () => {
-    expect(everyPair(1).length).toBeLessThan(80)
-    expect(everyPair(1)).toEqual(everyPair(1))
-    expect(everyPair(2)).not.toEqual(everyPair(1))
-  })
 })

@@ -1,67 +1,8 @@
 import {readFileSync} from 'node:fs'
 import {join} from 'node:path'
-import {afterAll, beforeAll, describe, expect, it} from 'vitest'
-import type {JournalEvent} from '../../../src/base/contracts/journal.ts'
-import {Home, projectRoot} from '../../helpers/chronik.ts'
-import {until} from '../../helpers/nodes.ts'
-import {hasPseudoTerminal, PseudoTerminal} from '../../helpers/pseudo-terminal.ts'
-
-const ENTERED = '\u001b[?1049h'
-const RESTORED = '\u001b[?25h\u001b[?1049l'
-const home = new Home()
-const opened: PseudoTerminal[] = []
-
-function dashboard(columns = 80, rows = 24, ...args: string[]): PseudoTerminal {
-  const terminal = new PseudoTerminal([process.execPath, join(projectRoot, 'bin', 'run.js'), 'dashboard', ...args], {
-    columns,
-    rows,
-    env: home.env,
-    cwd: home.dir,
-  })
-  opened.push(terminal)
-  return terminal
-}
-
-async function shows(terminal: PseudoTerminal, text: string | RegExp): Promise<void> {
-  const there = () => (typeof text === 'string' ? terminal.output.includes(text) : text.test(terminal.output))
-  await until(async () => there() || undefined, {what: `the terminal shows ${text}`, withinMs: 30_000})
-}
-
-async function journalHas(pattern: RegExp, dir = 'default'): Promise<JournalEvent> {
-  return until(
-    async () =>
-      readFileSync(join(home.clusters, dir, 'events.jsonl'), 'utf8')
-        .split('\n')
-        // Behind the last line break stands nothing, or what is being written.
-        .slice(0, -1)
-        .map(line => JSON.parse(line) as JournalEvent)
-        .find(e => pattern.test(e.text)),
-    {what: `an event ${pattern}`, withinMs: 40_000},
-  )
-}
-
-/**
- * Left, and the terminal is as it was: the last thing about the screen is that the other one is shown, with its cursor.
- */
-async function left(terminal: PseudoTerminal): Promise<void> {
-  await terminal.ended
-  const {output} = terminal
-  expect(output).toContain(ENTERED)
-  expect(output.lastIndexOf(RESTORED)).toBeGreaterThan(output.lastIndexOf(ENTERED))
-  expect(output.slice(output.lastIndexOf(RESTORED))).not.toContain('\u001b[?25l')
-  expect(output.slice(output.lastIndexOf(RESTORED))).toMatch(
-    /default is still running\. To stop it:\s+.*chronik cluster down/,
-  )
-}
-
-beforeAll(async () => {
-  await home.ok('cluster', 'up', '--new-ports')
-}, 60_000)
-
-afterAll(async () => {
-  for (const terminal of opened) terminal.kill()
-  await home.remove()
-}, 60_000)
+import {describe, expect, it} from 'vitest'
+import {hasPseudoTerminal} from '../../helpers/pseudo-terminal.ts'
+import {dashboard, home, journalHas, left, shows} from './dashboard.setup.ts'
 
 const status = async () => JSON.parse((await home.ok('cluster', 'status', '--json')).stdout)
 
@@ -121,44 +62,6 @@ describe('dashboard', {timeout: 120_000}, () => {
     await left(terminal)
   })
 
-  it("an isolated leader's tail is marked where wal diff finds it, and replaced after healing", {tags: 'long'}, async ({
-    skip,
-  }) => {
-    skip(!hasPseudoTerminal, 'needs script or Python 3 for a pseudo-terminal')
-    const terminal = dashboard()
-    await shows(terminal, 'HEALTHY')
-    terminal.type('b')
-    await shows(terminal, /acked [1-9]/)
-    terminal.type('gd')
-    await shows(terminal, 'Replica logs ── load/0')
-    // On a busy machine, the leader may step down before a write reaches it.
-    const at = await until(
-      async () => {
-        await home.ok('heal')
-        await home.ok('partition', '--leader', '-t', 'load')
-        const pairs = await until(
-          async () => {
-            const {stdout} = await home.run(['wal', 'diff', '-t', 'load', '--json'])
-            const found = stdout
-              .trim()
-              .split('\n')
-              .map(line => JSON.parse(line))
-            return found.some(({left, right}) => Math.abs(left.lastIndex - right.lastIndex) > 10) ? found : undefined
-          },
-          {what: 'the majority continues', withinMs: 30_000},
-        )
-        return pairs.find(({verdict}) => verdict === 'tail')?.at
-      },
-      {what: 'a diverged tail', withinMs: 90_000},
-    )
-    await shows(terminal, `diverges at ${at}`)
-    expect((await home.ok('wal', 'diff', '-t', 'load')).stdout).toMatch(new RegExp(`\\d!.* at ${at}`))
-    terminal.type('H')
-    await shows(terminal, `replaced at ${at}`)
-    terminal.type('q')
-    await left(terminal)
-  })
-
   it('Ctrl-C, SIGTERM and SIGHUP leave it as q does', async ({skip}) => {
     skip(!hasPseudoTerminal, 'needs script or Python 3 for a pseudo-terminal')
     for (const how of ['ctrl-c', 'SIGTERM', 'SIGHUP'] as const) {
@@ -177,19 +80,6 @@ describe('dashboard', {timeout: 120_000}, () => {
     await shows(terminal, 'Needs at least 60x12; this terminal is 48x9.')
     terminal.type('q')
     await left(terminal)
-  })
-
-  it('as npm start shows it: leaving asks, d stops the cluster', {tags: 'long'}, async ({skip}) => {
-    skip(!hasPseudoTerminal, 'needs script or Python 3 for a pseudo-terminal')
-    await home.ok('cluster', 'up', '-c', 'asked', '--new-ports')
-    const terminal = dashboard(80, 24, '-c', 'asked', '--from-start')
-    await shows(terminal, /acked [1-9]/)
-    terminal.type('q')
-    await shows(terminal, 'Enter keep it running')
-    terminal.type('d')
-    await terminal.ended
-    expect(terminal.output).toContain('n1 n2 n3 stopped; asked is down; its data and ports are kept')
-    await journalHas(/^ended: .* 0 missing/, 'asked')
   })
 
   it('load can say that writes are missing: a broker that drops its newest entries at a restart', async () => {

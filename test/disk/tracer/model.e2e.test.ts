@@ -1,36 +1,16 @@
 // What a program does without an ordinary write, from its system calls to the steps of the model.
 import {lstatSync, readdirSync} from 'node:fs'
 import {describe, expect, it} from 'vitest'
-import {DiskHistory} from '../../../src/disk/power-loss/states/disk-history.ts'
 import {ROOT} from '../../../src/disk/power-loss/states/image.ts'
-import {differenceOnDisk, readImage, writeImage} from '../../../src/disk/power-loss/states/image-files.ts'
+import {readImage, writeImage} from '../../../src/disk/power-loss/states/image-files.ts'
 import {RestoredFiles} from '../../../src/disk/power-loss/states/restored-files.ts'
-import {TraceControl} from '../../../src/disk/tracer/control.ts'
-import {describeOperation} from '../../../src/disk/tracer/sites.ts'
-import {limitsOf} from '../../../src/search/crash/trace/limits.ts'
-import {Machine, type Tree, UNAVAILABLE} from '../power-loss/undo/machine.ts'
-
-const PAGES = {m: 'o'.repeat(3 * 4_096), log: ''}
-const MAP = `fd = rw('m'); m = mmap.mmap(fd, 0); log = rw('log')`
+import {type Tree, UNAVAILABLE} from '../power-loss/undo/machine.ts'
+import {MAP, PAGES, traceWith} from './model.setup.ts'
 
 describe.for(['preload', 'ptrace'] as const)('%s', mechanism => {
   const test = it.skipIf(UNAVAILABLE[mechanism])
 
-  async function traced(files: Tree, code: string) {
-    const machine = new Machine(mechanism, files)
-    const control = new TraceControl(machine.side)
-    control.reset({recordsData: true})
-    const history = new DiskHistory(readImage(machine.root))
-    history.bind(writeImage(history.current, machine.root))
-    await machine.run(code)
-    for (const operation of control.readAll()) history.add(operation)
-    // Each step, and the one that makes it durable.
-    const steps = history.steps.map(({operation, durableAt, index}) => {
-      const text = describeOperation(operation).replace(/: [\d,]+ bytes/, '')
-      return durableAt === index ? text : `${text} > ${durableAt === Infinity ? 'never' : durableAt}`
-    })
-    return {machine, control, history, steps, difference: differenceOnDisk(history.current, machine.root)}
-  }
+  const traced = (files: Tree, code: string) => traceWith(mechanism, files, code)
 
   test.for<[string, string, string[]]>([
     ['before the next operation', `m[0] = 1; os.write(log, b'x')`, ['write m at 0 > never', 'write log at 0 > never']],
@@ -70,21 +50,6 @@ describe.for(['preload', 'ptrace'] as const)('%s', mechanism => {
       `${MAP}; n = mmap.mmap(rw('n'), 0); n[0] = m[8192] = m[0] = 1; sync('.')`,
     )
     expect(history.steps.map(({operation}) => history.cutAt(operation.endedMs))).toEqual([3, 3, 3, 4])
-  })
-
-  test('sees a large mapped file only at its syncs after a while, and says so', {tags: 'long'}, async () => {
-    const {history, steps, difference} = await traced(
-      {...PAGES, large: 'o'.repeat(64 << 20)},
-      `${MAP}; large = mmap.mmap(rw('large'), 0)
-for _ in range(100): os.pwrite(log, b'x', 0)
-large[0] = m[0] = 1; sync('.'); large.flush()`,
-    )
-    expect([[...history.unobserved.values()], limitsOf([history]).length, difference]).toEqual([
-      ['large'],
-      1,
-      undefined,
-    ])
-    expect(steps.slice(100)).toEqual(['write m at 0 > never', 'fsync ./', 'write large at 0 > 103', 'msync large'])
   })
 
   test('makes a write of Linux AIO durable when the program takes its event, with or without a call', async () => {

@@ -1,33 +1,17 @@
 import {readFileSync, writeFileSync} from 'node:fs'
 import {join} from 'node:path'
-import {afterAll, describe, expect, it} from 'vitest'
-import {Home, projectRoot} from '../../helpers/chronik.ts'
+import {describe, expect, it} from 'vitest'
+import {projectRoot} from '../../helpers/chronik.ts'
 import {until} from '../../helpers/nodes.ts'
+import {home, launcher} from './suites.setup.ts'
 
-const home = new Home()
-afterAll(() => home.remove())
 const fake = join(projectRoot, 'test/servers/fake-chronik-server.mjs')
-writeFileSync(join(home.dir, 'recovery.log'), '')
-
-/** A launcher script that lists the commands of 2.5.0, and otherwise does this. */
-function launcher(name: string, does: string): string[] {
-  const path = join(home.dir, name)
-  writeFileSync(path, `#!/bin/sh\n[ "$1" = --help ] && echo '  raft-cluster' && exit\n${does}\nexit\n`, {mode: 0o700})
-  return ['cluster', 'up', '-c', name, '--new-ports', '--engine', 'chronik-server', '--binary', path]
-}
 
 describe('a stand-in for chronik-server', () => {
   it('one that is stuck is given up at --timeout, with what each node printed last', async () => {
     const done = await home.run([...launcher('stuck', 'echo waiting for a lock; sleep 600'), '--timeout', '4s'])
     expect(done.code).toBe(3)
     for (const n of [1, 2, 3]) expect(done.stderr).toContain(`n${n} starting; it printed last: waiting for a lock`)
-  })
-
-  it('so is a scratch cluster, as suites have them', {tags: 'long'}, async () => {
-    const engine = launcher('stuck', 'echo waiting for a lock; sleep 600').slice(-4)
-    const done = await home.run(['cluster', 'up', '--scratch', ...engine, '--timeout', '4s'])
-    expect(done.code).toBe(3)
-    expect(done.stderr).toContain('n2 starting; it printed last: waiting for a lock')
   })
 
   it('when a lab cannot go on, a restart of all is judged: its nodes lead the same term again', async () => {

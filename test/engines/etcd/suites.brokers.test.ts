@@ -1,4 +1,4 @@
-// A short run of etcd. test/engines/etcd/suites.long.test.ts has more.
+// A short run of etcd. test/engines/etcd/suites.brokers.long.test.ts has more.
 import {afterEach, beforeEach, expect, it} from 'vitest'
 import {ETCD} from '../../../src/engines/etcd/program.ts'
 import {BrokerHome} from '../../helpers/broker-home.ts'

@@ -1,4 +1,4 @@
-// A short run of Apache Kafka. test/engines/kafka/suites.long.test.ts has more.
+// A short run of Apache Kafka. test/engines/kafka/suites.kafka.long.test.ts has more.
 import {readFileSync, writeFileSync} from 'node:fs'
 import {join} from 'node:path'
 import {afterAll, beforeAll, expect, it} from 'vitest'

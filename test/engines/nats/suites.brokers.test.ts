@@ -1,4 +1,4 @@
-// A short run of NATS. test/engines/nats/suites.long.test.ts has more.
+// A short run of NATS. test/engines/nats/suites.brokers.long.test.ts has more.
 import {afterEach, beforeEach, expect, it} from 'vitest'
 import {NATS_SERVER} from '../../../src/engines/nats/program.ts'
 import {BrokerHome} from '../../helpers/broker-home.ts'

@@ -1,16 +1,7 @@
 // The mechanism that all remedies share, with made-up ones.
-import {
-  appendFileSync,
-  existsSync,
-  mkdirSync,
-  readdirSync,
-  readFileSync,
-  rmSync,
-  symlinkSync,
-  writeFileSync,
-} from 'node:fs'
+import {appendFileSync, existsSync, mkdirSync, readFileSync, symlinkSync, writeFileSync} from 'node:fs'
 import {join} from 'node:path'
-import {afterAll, beforeEach, describe, expect, it} from 'vitest'
+import {describe, expect, it} from 'vitest'
 import type {Loss} from '../../../src/engines/api.ts'
 import {
   type Commands,
@@ -22,47 +13,9 @@ import {
 } from '../../../src/engines/remedies/commands.ts'
 import {stated} from '../../../src/engines/remedies/loss.ts'
 import {START_LINE, unfinishedSteps} from '../../../src/engines/remedies/script.ts'
-import {type Remedy, stepsOf} from '../../../src/engines/remedies/steps.ts'
-import {Home} from '../../helpers/chronik.ts'
-import {tempDir} from '../../helpers/temp-dir.ts'
+import {stepsOf} from '../../../src/engines/remedies/steps.ts'
 import {contentsOf} from './files.ts'
-import {expectRepeatable} from './repetition.ts'
-import {Stubs} from './shell.ts'
-
-interface Damage {
-  kind: string
-  file: string
-  log?: string
-}
-
-const home = new Home()
-afterAll(() => home.remove())
-
-let work: string
-let dir: string
-let file: string
-let stubs: Stubs
-beforeEach(() => {
-  work = tempDir(home.dir)
-  dir = join(work, `it's "the" $data! *`)
-  file = join(dir, 'log')
-  mkdirSync(dir)
-  writeFileSync(file, '0123456789')
-  stubs = new Stubs(work)
-  stubs.add('tool')
-})
-
-function remedy(id: string, kinds: string, replaces?: 'node' | 'log'): Remedy<Damage, {dir: string}> {
-  return {id, replaces, applies: ({kind}) => kinds.includes(kind), text: id, commands: () => ({}), losses: []}
-}
-
-function stepWith(commands: Commands | undefined, damaged = file) {
-  return stepsOf([{...remedy('only', 's'), commands: () => commands}], [{kind: 's', file: damaged}], {dir})[0]
-}
-
-function scriptWith(commands: Commands): string {
-  return `${stepWith(commands).commands?.join('\n')}\n`
-}
+import {type Damage, dir, file, remedy, scriptWith, stepWith, stubs, work} from './steps.setup.ts'
 
 describe('the steps', () => {
   const REMEDIES = [
@@ -170,17 +123,6 @@ describe('a script', () => {
     const [, second] = scriptWith(inTwoParts()).split(START_LINE)
     const [other] = scriptWith({started: [sh`tool other`]}).split(START_LINE)
     expect([other, second].map(part => stubs.run(part, {env: {VALUE: 'x'}}).code)).toEqual([0, 1])
-  })
-
-  it('can be repeated after a failure of any command, also of those that all scripts share', {tags: 'long'}, () => {
-    const script = scriptWith({stopped: cutOut(file, [{at: 4, bytes: 2}], dir), started: [sh`touch ${`${dir}/new`}`]})
-    const reset = (): void => {
-      for (const name of readdirSync(work).filter(one => one !== 'stubs')) rmSync(join(work, name), {recursive: true})
-      mkdirSync(dir)
-      writeFileSync(file, '0123456789')
-    }
-    const outcome = () => [readdirSync(work), contentsOf(dir), contentsOf(`${dir}.copy`)]
-    expect(expectRepeatable({stubs, scripts: [script], reset, outcome})).toBeGreaterThan(20)
   })
 
   describe('that has stopped halfway', () => {

@@ -1,22 +1,11 @@
 import {readdirSync, readFileSync, writeFileSync} from 'node:fs'
 import {join} from 'node:path'
-import {describe, expect, it, onTestFinished, vi} from 'vitest'
+import {describe, expect, it, vi} from 'vitest'
 import {crashCommand} from '../../../src/library/lab.ts'
-import {Home, outcome, projectRoot} from '../../helpers/chronik.ts'
+import {outcome} from '../../helpers/chronik.ts'
 import {reportSchema} from '../../report/report-schema.ts'
+import {COMMAND, flagsOf, newHome} from './crash-command.setup.ts'
 import {canTrace} from './subjects/programs/search.ts'
-
-const COMMAND = {setup: 'echo old > f', run: './save.sh', check: 'test -s f'}
-const flagsOf = (command: object) => Object.entries(command).flatMap(([name, text]) => [`--${name}`, text])
-
-function newHome() {
-  const home = new Home()
-  onTestFinished(() => home.remove())
-  const save = (text: string) => writeFileSync(join(home.dir, 'save.sh'), text, {mode: 0o700})
-  const verify = (args: string[], cwd = home.dir) => outcome(home.start(['verify', ...args], {cwd}))
-  save('echo new > f')
-  return {home, save, verify}
-}
 
 describe.runIf(canTrace)('verify crash-points --run', () => {
   it('writes a lab that runs in another checkout, names its variables, and passes after the fix', async () => {
@@ -69,25 +58,6 @@ describe.runIf(canTrace)('verify crash-points --run', () => {
     expect(called).toMatchObject({result: 'pass', exitCode: 0, problems: []})
   })
 
-  it('adds the findings of shards to that file, and accepts them in the next merge', {tags: 'long'}, async () => {
-    const {home, verify} = newHome()
-    const file = join(home.dir, 'accepted.json')
-    const shards = async (...args: string[]) => {
-      for (const n of '12')
-        await verify(['crash-points', ...flagsOf(COMMAND), '--shard', `${n}/2`, '--out', n, ...args])
-    }
-    const merge = async (...args: string[]) =>
-      (await outcome(home.start(['report', 'merge', '1', '2', '--out', 'all', ...args], {cwd: home.dir}))).code
-    await shards('--fail-fast')
-    expect([await merge('--write-accepted', file), readdirSync(home.dir).includes('all')]).toEqual([2, false])
-    writeFileSync(file, '{"schema": 1, "findings": []}')
-    await shards('--accepted', file)
-    expect(await merge('--write-accepted', file)).toBe(1)
-    writeFileSync(file, readFileSync(file, 'utf8').replaceAll('"reason": ""', '"reason": "known"'))
-    await shards('--accepted', file)
-    expect(await merge()).toBe(0)
-  })
-
   it('has a problem if its time ends first', async () => {
     const {home} = newHome()
     // Each check takes a third of the time, and more than three are required.
@@ -95,13 +65,6 @@ describe.runIf(canTrace)('verify crash-points --run', () => {
     const ended = await crashCommand({...slow, cwd: home.dir, env: home.env})
     expect(ended).toMatchObject({result: 'unknown', exitCode: 3, problems: [expect.any(String)]})
     expect(ended.open).toContainEqual(expect.objectContaining({kind: 'state', reason: 'out of time'}))
-  })
-
-  it('has none with `allowPartial`', {tags: 'long'}, async () => {
-    const {home} = newHome()
-    const slow = {run: 'for n in $(seq 99); do echo $n >> f; done', check: 'sleep 0.2', forMs: 15_000, jobs: 1}
-    const ended = await crashCommand({...slow, allowPartial: true, cwd: home.dir, env: home.env})
-    expect(ended).toMatchObject({result: 'unknown', partial: true, exitCode: 0, problems: []})
   })
 
   it('gets the environment, and keeps secrets out of the run folder', async () => {
@@ -130,13 +93,5 @@ describe.runIf(canTrace)('verify crash-points --run', () => {
     ['all', ...flagsOf(COMMAND)],
   ])('refuses %s %s …', async (...args) => {
     expect((await newHome().verify(args)).code).toBe(2)
-  })
-
-  it.each([
-    ['git', 1],
-    ['sqlite', 0],
-  ])('runs the example %s', {tags: 'long'}, async (name, code) => {
-    const example = join(projectRoot, 'examples', 'commands', `${name}.ts`)
-    expect((await newHome().verify([example, '--fail-fast', '--for', '30s', '--allow-partial'])).code).toBe(code)
   })
 })

@@ -1,7 +1,6 @@
 import {existsSync, readdirSync, readFileSync} from 'node:fs'
 import {join} from 'node:path'
 import {afterAll, describe, expect, it} from 'vitest'
-import type {SummaryReport} from '../../../src/report/report.ts'
 import {Home} from '../../helpers/chronik.ts'
 import {SCREENED_STORE, STORE, verifyIn} from '../../helpers/crash-points.ts'
 
@@ -30,15 +29,5 @@ describe.runIf(process.platform === 'linux')('crash-points', () => {
       .map(name => join(out, 'crash-states', name))
     expect(existsSync(join(disks, 'n1/data/manifest'))).toBe(true)
     expect(await verify(lab, ...STORE, ...bug)).toMatchObject({code: 1, bugs: [{cause: 'rewritten-in-place'}]})
-  })
-
-  it('ends verify all at the first failure, and says what it has reached', {tags: 'long'}, async () => {
-    const out = join(home.dir, 'all')
-    const words = ['all', ...STORE, '--set', 'mode=no-fsync', '--for', '5m', '--fail-fast', '--out', out]
-    const {code, stdout} = await home.run(['verify', ...words])
-    const summary: SummaryReport = JSON.parse(readFileSync(join(out, 'report.json'), 'utf8'))
-    expect([code, summary.result, summary.missing], stdout).toEqual([1, 'fail', undefined])
-    const rows = new Set(summary.reach?.map(({of, isReached}) => `${of} ${isReached}`))
-    expect([...rows]).toEqual(expect.arrayContaining(['faults false', 'suites true', 'suites false']))
   })
 })

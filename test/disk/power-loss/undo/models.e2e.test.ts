@@ -1,9 +1,8 @@
 // Which states each file system model leaves, and what a power loss says about them.
 import {beforeEach, describe, expect, it} from 'vitest'
-import {Machine, type Tree, UNAVAILABLE} from './machine.ts'
+import {Machine, UNAVAILABLE} from './machine.ts'
+import {after} from './models.setup.ts'
 
-/** For tests that try enough seeds to reach every state. */
-const LONG = {tags: 'long'}
 const RENAME = `os.rename('vote.tmp', 'vote')`
 
 describe.each(['ptrace', 'preload'] as const)('commits of ext4, by %s', mechanism => {
@@ -45,12 +44,6 @@ describe.each(['ptrace', 'preload'] as const)('commits of ext4, by %s', mechanis
 })
 
 describe.skipIf(UNAVAILABLE.preload)('crash states', () => {
-  async function after(files: Tree, code: string): Promise<Machine> {
-    const m = new Machine('preload', files)
-    await m.run(code)
-    return m
-  }
-
   it('ext4 commits a rename after 5 s, and other file systems may take longer', async () => {
     const m = await after({vote: 'A', 'vote.tmp': 'B'}, RENAME)
     const later = {all: true, nowMs: Date.now() + 10_000}
@@ -59,23 +52,11 @@ describe.skipIf(UNAVAILABLE.preload)('crash states', () => {
     expect(m.states({...later, fileSystem: 'posix'}, 1)).toEqual({'vote=A1, vote.tmp=B1': 'posix'})
   })
 
-  it('a file rewritten with O_TRUNC can be empty, and on ext4 holds no mixture', LONG, async () => {
-    const m = await after({f: 'AAAA'}, `os.write(rw('f', os.O_TRUNC), b'BB')`)
-    const ext4 = {'f=A4': 'ext4', 'f=': 'ext4', 'f=_2': 'ext4', 'f=B2': 'ext4'}
-    expect(m.states({}, 200)).toEqual(ext4)
-    expect(m.states({fileSystem: 'posix'}, 120)).toMatchObject({...ext4, 'f=A2': 'posix'})
-  })
-
   it('on ext4, the fsync of a new file commits an earlier truncation', async () => {
     const m = await after({f: 'AA'}, `os.write(rw('f', os.O_TRUNC), b'BB'); os.fsync(rw('g', os.O_CREAT))`)
     expect(m.states({all: true, fileSystem: 'ext4'}, 1)).toEqual({'f=, g=': 'ext4'})
     expect(m.cut({fileSystem: 'posix'})).toMatchObject({fileSystem: 'posix', notOnExt4: ['f', 'g']})
     expect(m.tree).toEqual({f: 'AA'})
-  })
-
-  it('the last block can be written although its truncation is lost', LONG, async () => {
-    const m = await after({f: 'AAAA'}, `fd = rw('f'); os.ftruncate(fd, 1); os.pwrite(fd, b'B', 1)`)
-    expect(m.states({}, 100)).toHaveProperty(['f=A1 B1 _2'])
   })
 
   it('data can be lost until the flusher and a commit have followed its expiry', async () => {
@@ -89,29 +70,6 @@ describe.skipIf(UNAVAILABLE.preload)('crash states', () => {
     expect(m.cut({fileSystem: 'posix'}).lost).toEqual([])
   })
 
-  it('an append loses whole pages on ext4 and XFS, and on XFS never leaves a zero-filled tail', LONG, async () => {
-    const m = await after({f: 'A'}, `os.write(rw('f', os.O_APPEND), b'B' * 8191)`)
-    const onXfs = ['f=A1', 'f=A1 B4095', 'f=A1 B8191', 'f=A1 _4095 B4096']
-    const tails = ['f=A1 _4095', 'f=A1 _8191', 'f=A1 B4095 _4096']
-    expect(onXfs).toEqual(expect.arrayContaining(Object.keys(m.states({fileSystem: 'xfs'}, 100))))
-    const onExt4 = Object.keys(m.states({}, 100))
-    expect([...onXfs, ...tails]).toEqual(expect.arrayContaining(onExt4))
-    expect(onExt4.filter(state => tails.includes(state))).not.toEqual([])
-    const states = Object.entries(m.states({fileSystem: 'posix'}, 80))
-    expect(states).toContainEqual([expect.stringMatching(/^f=A1 B\d+ _\d+$/), 'posix'])
-    expect(states).toContainEqual([expect.stringMatching(/_\d+ B/), expect.any(String)])
-  })
-
-  it('an overwritten page can be torn at its sectors, also on ext4', LONG, async () => {
-    const m = await after({f: 'A'.repeat(1_024)}, `os.write(rw('f'), b'B' * 1024)`)
-    expect(m.states({fileSystem: 'ext4'}, 120)).toEqual({
-      'f=A1024': 'ext4',
-      'f=A512 B512': 'ext4',
-      'f=B512 A512': 'ext4',
-      'f=B1024': 'ext4',
-    })
-  })
-
   it('on ext4, a file that replaces another has its length, and a new one may be empty', async () => {
     const write = (name: string): string => `os.write(rw('t', os.O_CREAT), b'B'); os.rename('t', '${name}')`
     const m = await after({f: 'A'}, `${write('f')}; os.write(rw('f', os.O_APPEND), b'C'); sync('.')`)
@@ -119,23 +77,6 @@ describe.skipIf(UNAVAILABLE.preload)('crash states', () => {
     expect(m.states({all: true, fileSystem: 'posix'}, 1)).toEqual({'f=': 'posix'})
     const created = await after({}, `${write('f')}; sync('.')`)
     expect(created.states({all: true}, 1)).toEqual({'f=': 'ext4'})
-  })
-
-  it('on ext4, an append does not outlive an earlier change of a name', LONG, async () => {
-    const m = await after({f: '', g: ''}, `fd = rw('f'); os.write(fd, b'A'); os.unlink('g'); os.write(fd, b'B')`)
-    expect(m.states({fileSystem: 'ext4'})).not.toHaveProperty(['f=A1 B1, g='])
-    expect(m.states({fileSystem: 'posix'}, 80)).toMatchObject({
-      'f=A1 B1, g=': 'posix',
-      'f=A1, g=': 'ext4',
-      'f=A1 B1': 'ext4',
-    })
-  })
-
-  it('only by POSIX can a deletion outlive an earlier rename', LONG, async () => {
-    const m = await after({a: '', old: ''}, `os.rename('a', 'b'); os.unlink('old')`)
-    const inOrder = {'a=, old=': 'ext4', 'b=, old=': 'ext4', 'b=': 'ext4'}
-    expect(m.states({})).toEqual(inOrder)
-    expect(m.states({fileSystem: 'posix'}, 120)).toEqual({...inOrder, 'a=': 'posix'})
   })
 
   it.each(['ext4', 'xfs', 'posix'] as const)('the model %s keeps what was synced', async fileSystem => {

@@ -3,15 +3,13 @@ import {once} from 'node:events'
 import {statSync} from 'node:fs'
 import {join} from 'node:path'
 import {execa} from 'execa'
-import {beforeEach, expect, it, onTestFinished} from 'vitest'
+import {beforeEach, expect, it} from 'vitest'
 import {kernelText} from '../../../../src/base/io/node/kernel-text.ts'
 import {onPath} from '../../../../src/base/io/node/on-path.ts'
 import {signalTree} from '../../../../src/base/io/node/signal-tree.ts'
 import {isStopped, startTimeOf} from '../../../../src/cluster/supervisor/processes/process-id.ts'
-import {writerHasEnded} from '../../../../src/disk/power-loss/undo/completeness.ts'
 import {readHeader} from '../../../../src/disk/power-loss/undo/journal.ts'
 import {TraceControl} from '../../../../src/disk/tracer/control.ts'
-import {programAt} from '../../../../src/disk/tracer/program.ts'
 import {tracerPath} from '../../../../src/disk/tracer/tracer.ts'
 import {Machine, UNAVAILABLE} from './machine.ts'
 
@@ -88,16 +86,6 @@ it('does not outlive its tracer', async () => {
   expect(await once(child, 'exit')).toEqual([null, 'SIGKILL'])
 })
 
-it.for([
-  ['that wrote last prevents', `sh -c 'echo x >f; echo $$; exec sleep 600' &`, false],
-  ['that did not write allows', 'echo x >f; sleep 600 & echo $!', true],
-] as const)('a surviving child %s the undo', {tags: 'long'}, async ([, script, hasEnded]) => {
-  const m = new Machine('ptrace')
-  const [pid] = await once((await m.start(['sh', '-c', script])).stdout!, 'data')
-  onTestFinished(() => void process.kill(Number.parseInt(pid, 10), 'SIGKILL'))
-  expect(await writerHasEnded(m.side)).toBe(hasEnded)
-})
-
 it('a Node.js program is not refused for the io_uring with which libuv batches epoll_ctl', async () => {
   const m = new Machine(undefined, {f: 'old'})
   const script = `fs.appendFile('f', 'new', () => console.log('done')); setInterval(() => {}, 1000)`
@@ -123,27 +111,4 @@ it.for([
   await execa('cc', ['-rdynamic', '-o', program, '-xc', '-'], {input})
   await once(await m.start([program]), 'close')
   expect(new TraceControl(m.side).hasRefusedIoUring).toBe(isRefused)
-})
-
-it('a Go program that is killed at any moment keeps what it synced', {tags: 'long'}, async ({skip}) => {
-  skip(!onPath('go'), 'needs Go')
-  const m = new Machine(undefined)
-  const ledger = `${m.root}.ledger`
-  await execa('go', ['build', '-o', ledger, join(import.meta.dirname, 'ledger.go')], {env: {CGO_ENABLED: '0'}})
-  expect(programAt(ledger).kind).toBe('Go')
-  let acknowledged = ''
-  for (let round = 0; round < 30; round++) {
-    const before = acknowledged.length
-    const child = await m.start([ledger])
-    child.stdout!.on('data', text => {
-      acknowledged += text
-    })
-    await expect.poll(() => acknowledged.length, SOON).toBeGreaterThan(before + 1_000)
-    expect(m.refusal()).toBeUndefined()
-    await m.kill(child)
-    m.cut()
-    const kept = new Set(m.tree.synced.split('\n'))
-    expect(acknowledged.split('\n').filter(record => !kept.has(record))).toEqual([])
-    expect(m.tree.unsynced).toBe('')
-  }
 })

@@ -1,11 +1,7 @@
-import {writeFileSync} from 'node:fs'
-import {join} from 'node:path'
 import {describe, expect, it} from 'vitest'
 import type {AcceptedList} from '../../../../../src/base/contracts/accepted-findings.ts'
-import type {CrashCommand} from '../../../../../src/base/contracts/crash-search.ts'
-import {shellWord} from '../../../../../src/base/shell-word.ts'
 import {acceptedReport} from '../../../../../src/report/accepted-findings.ts'
-import {tempDir} from '../../../../helpers/temp-dir.ts'
+import {listOf} from './accepted.setup.ts'
 import {canTrace, searched} from './search.ts'
 
 const SAVE = {
@@ -13,19 +9,6 @@ const SAVE = {
   check: 'read -r v < f; if read -r _; then [ "$v" = new ]; else [ "$v" = new ] || [ "$v" = old ]; fi',
 }
 const IN_PLACE = {...SAVE, run: 'set -e; echo new > f; sync f; echo saved'}
-
-const lists = new Map<CrashCommand, AcceptedList>()
-
-/** Accepts all that this command has. */
-async function listOf(command: CrashCommand) {
-  const empty = {file: 'accepted.json', scope: {}, entries: []}
-  if (!lists.has(command)) {
-    const {verdicts} = await searched(command, {accepted: {...empty, isWritten: true}, failFast: false})
-    const entries = verdicts.flatMap(({signature}) => (signature ? {...signature, reason: 'known'} : []))
-    lists.set(command, {...empty, entries})
-  }
-  return lists.get(command)!
-}
 
 describe.runIf(canTrace)('a search with accepted findings', () => {
   it('does all required work, and passes', async () => {
@@ -76,25 +59,6 @@ describe.runIf(canTrace)('a search with accepted findings', () => {
     const failed = verdicts.find(one => one.result === 'fail')
     expect([result, failed?.signature]).toMatchObject(['fail', {cause: 'rewritten-in-place', during: ['put']}])
     expect((await searched(safe, {accepted})).result).toBe('pass')
-  })
-
-  it('fails once it is made through another function of Node.js, in the same request', {tags: 'long'}, async () => {
-    const file = join(tempDir(), 'store.cjs')
-    const command = {setup: 'echo a > db', run: `${shellWord(process.execPath)} ${file}`, check: 'grep -q a db'}
-    const use = (calls: string): void =>
-      writeFileSync(
-        file,
-        `function rewrite() { require('fs').writeFileSync('db', 'a', {flush: true}) }
-         function repair() { rewrite() }
-         function put() { rewrite() }
-         ${calls}; console.log('saved')`,
-      )
-    use('repair()')
-    const accepted = await listOf(command)
-    expect(accepted.entries[0]).toMatchObject({callPaths: [expect.stringMatching(/^rewrite < repair/)]})
-    expect((await searched(command, {accepted})).result).toBe('pass')
-    use('repair(); put()')
-    expect((await searched(command, {accepted})).result).toBe('fail')
   })
 
   it('checks a state again without the accepted loss', async () => {

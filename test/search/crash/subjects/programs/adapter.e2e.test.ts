@@ -27,12 +27,6 @@ describe.runIf(canTrace)('an adapter', {timeout: 120_000}, () => {
     for (const text of quoted) expect(verdicts[0].seen).toContain(text)
   })
 
-  it('passes with smaller values if a write refuses a large one', {tags: ['long']}, async () => {
-    const only = {script: 'main', call: 'rename', fault: 'kill'} as const
-    const {verdicts} = await searched({adapter: `${STORE} refuses-large`}, {only})
-    expect(verdicts[0].result).toBe('pass')
-  })
-
   it('loses a write without an fsync of the directory, and the folder repeats that without chronik', async () => {
     const only = {script: 'main', call: 'rename', fault: 'power-loss'} as const
     const {findings, verdicts, runDir} = await searched({adapter: `${STORE} no-directory-sync`}, {only})
@@ -41,13 +35,5 @@ describe.runIf(canTrace)('an adapter', {timeout: 120_000}, () => {
     const [, key, number] = /^(\w+) .*\(request (\d+)\)/.exec(verdicts.find(({crash}) => crash)!.seen)!
     expect(readFileSync(join(dir, 'history.txt'), 'utf8')).toMatch(new RegExp(` ${number}  put ${key} .* -> ok\n`))
     expect(spawnSync(join(dir, 'start.sh')).status).toBe(1)
-  })
-
-  it.each([
-    ['in-place', {cause: expect.stringMatching(/-in-place$/)}],
-    ['stale-file', {harm: 'unavailable'}],
-  ])('fails with the bug %s', {tags: ['long']}, async (flaw, finding) => {
-    const {findings} = await searched({adapter: `${STORE} ${flaw}`}, {only: {script: 'main', fault: 'kill'}})
-    expect(findings).toMatchObject([finding])
   })
 })

@@ -1,0 +1,55 @@
+import {readFileSync} from 'node:fs'
+import {join} from 'node:path'
+import {expect, it} from 'vitest'
+import type {SummaryReport} from '../../src/report/report.ts'
+import {findMistake, home, verify} from './rapid-faults.setup.ts'
+
+const PROTOCOL_MISTAKES = [
+  'vote-by-length',
+  'acknowledge-by-index',
+  'match-own-last-index',
+  'no-previous-term-check',
+  'commit-earlier-term',
+  'count-stale-vote',
+  'truncate-always',
+  'commit-beyond-request',
+  'read-before-commit',
+]
+
+for (const mistake of PROTOCOL_MISTAKES)
+  it(`the mistake ${mistake} is found`, {timeout: 900_000}, async () => {
+    expect((await findMistake(mistake)).code).toBe(1)
+  })
+
+it.for(['3', '5'])('the same server passes without a mistake on %s nodes', {timeout: 900_000}, async nodes => {
+  const {code, failed} = await verify('raft', '-e', './reordering.ts', '-n', nodes, '--leader-changes', '60')
+  expect({code, failed}).toEqual({code: 0, failed: []})
+})
+
+it('verify all --for requires leader changes, and counts them', {timeout: 900_000}, async () => {
+  const out = join(home.dir, 'out')
+  // In less time, the crash search may not get through its first trace beside other tests, and the result is unknown.
+  const {code, stdout} = await home.run([
+    'verify',
+    'all',
+    '-e',
+    './engine.ts',
+    '--for',
+    '4m',
+    '--allow-partial',
+    '--out',
+    out,
+  ])
+  const {
+    reach = [],
+    open = [],
+    requiredDoneMs,
+  }: SummaryReport = JSON.parse(readFileSync(join(out, 'report.json'), 'utf8'))
+  const rows = reach.filter(({of}) => of === 'leaders')
+  expect(code, stdout).toBe(0)
+  expect(rows[0].isReached).toBe(true)
+  // On a slow machine the count stays open, and the required work is then not complete.
+  const isOpen = open.some(({kind}) => kind === 'fault')
+  expect(rows.some(({isReached}) => !isReached)).toBe(isOpen)
+  expect(isOpen && requiredDoneMs !== undefined).toBe(false)
+})

@@ -1,0 +1,16 @@
+import type {AcceptedList} from '../../../../../src/base/contracts/accepted-findings.ts'
+import type {CrashCommand} from '../../../../../src/base/contracts/crash-search.ts'
+import {searched} from './search.ts'
+
+const lists = new Map<CrashCommand, AcceptedList>()
+
+/** Accepts all that this command has. */
+export async function listOf(command: CrashCommand) {
+  const empty = {file: 'accepted.json', scope: {}, entries: []}
+  if (!lists.has(command)) {
+    const {verdicts} = await searched(command, {accepted: {...empty, isWritten: true}, failFast: false})
+    const entries = verdicts.flatMap(({signature}) => (signature ? {...signature, reason: 'known'} : []))
+    lists.set(command, {...empty, entries})
+  }
+  return lists.get(command)!
+}
