@@ -1,5 +1,5 @@
-import {type Finding, PROGRAM_RUNNER} from '../findings/finding.ts'
-import {FINDINGS} from '../findings/index.ts'
+import {type Finding, PROGRAM_RUNNER} from '../../src/engines/findings/finding.ts'
+import {FINDINGS} from '../../src/engines/findings/index.ts'
 import {code, table} from './markdown.ts'
 
 const SECTIONS: ReadonlyArray<[Finding['kind'], string, string]> = [
@@ -30,6 +30,16 @@ export function findingsReference(): string[] {
   ])
 }
 
+/** The labs in examples/findings, by their paths. Each has its command in a comment. */
+export function findingLabs(read: (path: string) => string): Record<string, () => string> {
+  const labs = FINDINGS.flatMap(({id, reproduction}) => {
+    const path = `examples/findings/${id}.ts`
+    if (!reproduction?.command.includes(path)) return []
+    return [[path, () => read(path).replace(/^\/\/ chronik .*$/m, () => `// chronik ${reproduction.command}`)]]
+  })
+  return Object.fromEntries(labs)
+}
+
 function commandOf(finding: Finding): string {
   const {id, reproduction, programLab, search} = finding
   if (programLab) return code(`node ${PROGRAM_RUNNER} ${id}`)
@@ -39,6 +49,7 @@ function commandOf(finding: Finding): string {
   return code(`${variables.join('')}chronik ${reproduction.command}`)
 }
 
-function requirementOf({reproduction, programLab}: Finding): string {
+function requirementOf({reproduction, programLab, recognition}: Finding): string {
+  if (recognition) return 'Every run; recognised'
   return reproduction || programLab ? 'Every run' : 'No test: only some runs'
 }

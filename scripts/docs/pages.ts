@@ -2,7 +2,7 @@ import {readFileSync} from 'node:fs'
 import {enginePage, labPage, libraryPage, reportReference} from './api.ts'
 import {checksPage} from './checks.ts'
 import {commandsPage} from './commands.ts'
-import {findingsReference} from './findings.ts'
+import {findingLabs, findingsReference} from './findings.ts'
 import {codeBlock, withGeneratedPart} from './markdown.ts'
 
 const read = (path: string): string => readFileSync(new URL(`../../${path}`, import.meta.url), 'utf8')
@@ -24,3 +24,5 @@ export const GENERATED_PAGES: Record<string, () => string> = {
   ...partly('docs/report.md', reportReference),
   ...partly('docs/your-program.md', () => [codeBlock(read(SERVER_ENGINE), `ts ${SERVER_ENGINE}`)]),
 }
+
+export const GENERATED_FILES = {...GENERATED_PAGES, ...findingLabs(read)}

@@ -41,7 +41,7 @@ export function searchHostOf(
   signal: AbortSignal,
   recorder: () => StepRecorder,
   command?: CrashProgram,
-): Omit<SearchHost, 'known'> {
+): SearchHost {
   const {request, runDir, endsAtWallMs, jobs, shard, failFast, passedSearches} = run
   return {
     signal,

@@ -12,7 +12,7 @@ import {expectIntact} from '../helpers/intact-files.ts'
 
 const MINUTES = 60_000
 
-/** A bug of the release, besides those that the crash search recognises itself. */
+/** A bug of the release. */
 export interface KnownBug {
   /** Its id in docs/findings.md, or its upstream report. */
   name: string
@@ -20,6 +20,11 @@ export interface KnownBug {
   explains(failure: NumberedVerdict, run: {failures: readonly NumberedVerdict[]; logs: string}): boolean
   /** The keys of the findings by which `explore` reports it. */
   exploreKeys?: readonly string[]
+}
+
+/** A bug that the crash search finds. The search itself labels it only in the release that docs/findings.md names. */
+export function crashBug(name: string, cause: string, file: RegExp): KnownBug {
+  return {name, explains: ({crash}) => crash?.cause === cause && file.test(crash.file ?? '')}
 }
 
 export interface Release {
@@ -57,7 +62,7 @@ export function testRelease(name: string, {install, searchFor, bugs, explainsHar
       expect(report.error, output).toBeUndefined()
       const failures = checksOf(report).filter(check => check.result === 'fail')
       const run = {failures, logs: logsIn(out)}
-      const unexplained = failures.filter(one => !one.crash?.known && !bugs.some(bug => bug.explains(one, run)))
+      const unexplained = failures.filter(one => !bugs.some(bug => bug.explains(one, run)))
       expect(unexplained.map(titleOf), output).toEqual([])
       // With --fail-fast, the differences that follow the first finding are not investigated.
       const isCutShort = ({kind, reason}: OpenItem): boolean =>

@@ -1,4 +1,4 @@
-import type {Finding} from '../../scripts/findings/finding.ts'
+import type {Finding} from '../../src/engines/findings/finding.ts'
 
 /** Each group has a test file of its name in this folder, so that the groups of a part run in parallel. */
 export type Group =

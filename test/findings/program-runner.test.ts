@@ -2,8 +2,8 @@
 import {join} from 'node:path'
 import {execa} from 'execa'
 import {expect, it, onTestFinished} from 'vitest'
-import {PROGRAM_RUNNER} from '../../scripts/findings/finding.ts'
 import {EXIT} from '../../src/base/errors.ts'
+import {PROGRAM_RUNNER} from '../../src/engines/findings/finding.ts'
 import {Home, projectRoot} from '../helpers/chronik.ts'
 
 /** Runs the script with an empty cache, and without any toolchain. */

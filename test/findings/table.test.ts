@@ -2,8 +2,8 @@
 import {readdirSync, readFileSync} from 'node:fs'
 import {basename, join} from 'node:path'
 import {expect, it} from 'vitest'
-import {PROGRAM_RUNNER} from '../../scripts/findings/finding.ts'
-import {FINDINGS} from '../../scripts/findings/index.ts'
+import {PROGRAM_RUNNER} from '../../src/engines/findings/finding.ts'
+import {FINDINGS} from '../../src/engines/findings/index.ts'
 import {projectRoot} from '../helpers/chronik.ts'
 import {groupOf} from './groups.ts'
 

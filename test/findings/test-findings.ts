@@ -2,10 +2,10 @@
 import {homedir} from 'node:os'
 import {delimiter, dirname} from 'node:path'
 import {afterAll, expect, it} from 'vitest'
-import type {Control, Reproduction} from '../../scripts/findings/finding.ts'
-import {FINDINGS} from '../../scripts/findings/index.ts'
 import {EXIT} from '../../src/base/errors.ts'
 import {onPath} from '../../src/base/io/node/on-path.ts'
+import type {Finding, Reproduction} from '../../src/engines/findings/finding.ts'
+import {FINDINGS} from '../../src/engines/findings/index.ts'
 import {cacheDir} from '../../src/engines/releases.ts'
 import {Home, type Outcome, projectRoot} from '../helpers/chronik.ts'
 import {installRabbitMq, RABBITMQ_SERVER} from '../helpers/installed-rabbitmq.ts'
@@ -21,12 +21,13 @@ export function testFindings(group: Group, {concurrent = false} = {}): void {
   const commands = new Commands()
   afterAll(() => commands.remove())
 
-  for (const {id, reproduction, control} of FINDINGS.filter(finding => groupOf(finding) === group)) {
+  for (const finding of FINDINGS.filter(one => groupOf(one) === group)) {
+    const {id, reproduction} = finding
     if (!reproduction) continue
     it(id, {concurrent, timeout: RUNS * RUN_MS}, async ({skip}) => {
       const {needs} = reproduction
       skip(needs !== undefined && !onPath(needs), `needs ${needs} on PATH`)
-      for (let nth = 0; nth < RUNS; nth++) await expectFinding(commands, nth, reproduction, control)
+      for (let nth = 0; nth < RUNS; nth++) await expectFinding(commands, nth, reproduction, finding)
     })
   }
 }
@@ -35,11 +36,13 @@ async function expectFinding(
   commands: Commands,
   nth: number,
   {command, env, shows, exitCode}: Reproduction,
-  control: Control | undefined,
+  {id, control, recognition}: Finding,
 ): Promise<void> {
   const found = await commands.run(command, nth, env)
   expect(found.code, transcript(command, found)).toBe(exitCode ?? EXIT.failed)
   expect(found.stdout, transcript(command, found)).toMatch(shows)
+  const labels = [...found.stdout.matchAll(/^ +known .* (\S+)$/gm)].map(([, label]) => label)
+  expect([...new Set(labels)], transcript(command, found)).toEqual(recognition ? [id] : [])
   if (control?.inSameRun) expect(found.stdout, transcript(command, found)).toMatch(control.inSameRun)
   if (!control?.command) return
 

@@ -35,6 +35,22 @@ export interface CrashSignature {
   beforeFirstAcknowledgement?: true
 }
 
+/** The parts of a signature that are the same in every script of the search. An absent part must be absent. */
+export interface KnownSignature
+  extends Required<Pick<CrashSignature, 'cause' | 'call' | 'file' | 'fault'>>,
+    Pick<CrashSignature, 'beforeFirstAcknowledgement'> {
+  harms: readonly Harm[]
+  /** The innermost functions of the call path. Absent only if the program's functions are unknown, as in a JVM. */
+  callPath?: string
+}
+
+/** A bug that docs/findings.md lists, in the program under test. */
+export interface KnownFinding {
+  id: string
+  text: string
+  signature: KnownSignature
+}
+
 /** What identifies a finding of `verify restart`. */
 export interface RestartSignature {
   /** Their kinds, without names and numbers. */

@@ -311,19 +311,3 @@ export interface CrashFinding {
   /** For an adapter: the number of requests before the first crash, besides the first `open` and the reads. */
   requests?: number
 }
-
-/** A bug that docs/findings.md lists. A finding must match each field that is present. */
-export interface KnownFinding {
-  id: string
-  title: string
-  /** A glob for a file that identifies the program, which may be a library behind any engine file. */
-  programWrites: string
-  causes?: readonly string[]
-  /** A glob for the file of the guilty operation. */
-  file?: string
-  /** The phase of that operation. */
-  during?: string
-  workload?: string
-  /** The kinds of anomaly that it causes in that workload. */
-  anomalies?: readonly string[]
-}

@@ -5,6 +5,7 @@ import {brokersOf} from '../../base/contracts/layout.ts'
 import {timeoutClock} from '../../base/io/node/timeout-clock.ts'
 import type {Address} from '../../base/io/ports.ts'
 import type {About} from '../../checks/evidence.ts'
+import {knownFindingsOf} from '../../engines/findings/index.ts'
 import type {Lab} from '../../lab/api.ts'
 import {LabConformanceClient} from '../../lab/conformance.ts'
 import type {CreatedTopics} from '../../lab/created-topics.ts'
@@ -238,7 +239,7 @@ export class LabParts {
 
   #newCrashStates(workloads: TracedWorkloads): LabCrashStates {
     const {run, lab, signal} = this
-    const {given} = this.opened.inForce
+    const {given, release} = this.opened.inForce
     let tracedClusters = 0
     const newTracedCluster = async (variant?: ClusterVariant): Promise<NewCluster> => {
       const traced = await tracedCluster(run, lab, variant, signal)
@@ -249,6 +250,8 @@ export class LabParts {
       newCluster: run.cluster ? undefined : newTracedCluster,
       about: () => this.about(),
       workloads,
+      // An engine file may have the name of a built-in engine.
+      known: run.engineOptions?.file ? [] : knownFindingsOf(this.opened.snapshot.engine, release),
       ...searchHostOf(run, signal, () => this.context),
       recorded: run.lab.isCrashSearch ? {continuation: run.continuation, promise: run.request.promise} : undefined,
     })

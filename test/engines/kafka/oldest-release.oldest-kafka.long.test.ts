@@ -1,5 +1,5 @@
 import {installKafka} from '../../../src/engines/kafka/install.ts'
-import {testRelease} from '../test-release.ts'
+import {crashBug, testRelease} from '../test-release.ts'
 
 const RELEASE = '3.5.0'
 
@@ -10,6 +10,7 @@ testRelease(`Kafka ${RELEASE}`, {
   },
   searchFor: '180s',
   bugs: [
+    crashBug('kafka-time-index', 'not-synced', /\.timeindex$/),
     {name: 'kafka-isolated-leader', explains: ({title}) => title === 'the isolated leader steps down'},
     {
       name: 'KAFKA-16310: a recovery changes the offset of the highest timestamp',

@@ -1,9 +1,9 @@
 import {readdirSync, readFileSync} from 'node:fs'
 import {join} from 'node:path'
 import {beforeEach, expect, it, vi} from 'vitest'
+import type {CrashSignature} from '../../../src/base/contracts/accepted-findings.ts'
 import type {CrashSelector} from '../../../src/base/contracts/crash-search.ts'
 import type {Judgement} from '../../../src/checks/verdict.ts'
-import {KNOWN_FINDINGS} from '../../../src/engines/known-findings.ts'
 import {CrashSearch, type SearchHost} from '../../../src/search/crash/search.ts'
 import {tempDir} from '../../helpers/temp-dir.ts'
 import {type FakeProgram, FakeSubject, store} from './fake-program.ts'
@@ -17,7 +17,7 @@ beforeEach(() => {
 async function verdictsOf(program: FakeProgram, host: Partial<SearchHost> = {}, only?: CrashSelector) {
   const verdicts: Judgement[] = []
   const ignored = {note() {}, time() {}, emit() {}}
-  const usual = {runDir, known: [], rerun: String, jobs: 2, signal: new AbortController().signal}
+  const usual = {runDir, rerun: String, jobs: 2, signal: new AbortController().signal}
   await new CrashSearch(async () => new FakeSubject(program), {
     ...ignored,
     ...usual,
@@ -93,21 +93,13 @@ it('keeps an undiagnosed failure when it is interrupted', async () => {
 })
 
 it.each([
-  [{}, 'listed'],
-  [{programWrites: 'another-program'}, undefined],
-  [{causes: ['not-synced']}, undefined],
-  [{file: 'log'}, undefined],
-  [{during: 'another phase'}, undefined],
-])('with the entry %j, marks a finding as %s, and fails', async (change, id) => {
-  const known = [
-    {id: 'listed', title: '', programWrites: 'notes', causes: ['rewritten-in-place'], file: 'manifest', ...change},
-  ]
+  ['manifest', 'listed'],
+  ['log', undefined],
+])('with a known bug in the file %s, labels the finding as %s, and fails', async (file, id) => {
+  const [{signature}] = await verdictsOf(store('manifest in place'), {failFast: true})
+  const {harm, ...site} = signature as Required<CrashSignature>
+  const known = [{id: 'listed', text: '', signature: {...site, harms: [harm], file}}]
   expect(await verdictsOf(store('manifest in place'), {known, failFast: true})).toMatchObject([
     {result: 'fail', crash: {known: id}},
   ])
-})
-
-it('knows only the bugs that docs/findings.md lists', () => {
-  const page = readFileSync(new URL('../../../docs/findings.md', import.meta.url), 'utf8')
-  expect(KNOWN_FINDINGS.filter(({id}) => !page.includes(`\`${id}\``)).map(({id}) => id)).toEqual([])
 })

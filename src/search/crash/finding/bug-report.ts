@@ -1,6 +1,6 @@
 // A finding as a bug report for the program's maintainers, who need not know chronik.
 
-import type {KnownFinding} from '../../../base/contracts/crash-search.ts'
+import type {KnownFinding} from '../../../base/contracts/accepted-findings.ts'
 import {withoutLocalPaths} from '../../../base/local-paths.ts'
 import {codeBlock, markdownDocument, text} from '../../../base/markdown-text.ts'
 import {packageVersion} from '../../../base/package-root.ts'
@@ -61,7 +61,7 @@ export function bugReport(findings: SameFix, {program, known, redact = String, t
       losses.length > 0 && `Changes that have not reached the disk: ${losses.join('; ')}.`,
       `Result: ${harm}.`,
       isBeforeFirstAcknowledgement(state) && violation.harm !== 'loss' && 'No write had been acknowledged yet.',
-      known && `It matches a known bug: ${known.title}.`,
+      known && `It matches the known bug \`${known.id}\`: ${known.text}`,
     ]),
     requests.length > 0 && `The requests to the adapter, without reads:\n\n${block(requests)}`,
     output.length > 0 && `The output after the crash:\n\n${block(output)}`,

@@ -1,24 +1,24 @@
-// Recognises the bugs that docs/findings.md lists. That marks a finding, and never changes its verdict.
-import type {KnownFinding} from '../../../base/contracts/crash-search.ts'
-import {pathMatcher} from '../../../disk/tracer/sites.ts'
-import {firstRunOf} from '../diagnosis/same-faults.ts'
-import type {Timeline} from '../trace/timeline.ts'
-import type {Finding} from './finding.ts'
+// Recognises the bugs that docs/findings.md lists. That labels a finding, and never changes its verdict.
+import {
+  CALLER_SEPARATOR,
+  type CrashSignature,
+  type KnownFinding,
+  type KnownSignature,
+} from '../../../base/contracts/accepted-findings.ts'
 
+const EXACT = ['cause', 'call', 'file', 'fault', 'beforeFirstAcknowledgement'] as const
+
+/** `signatures`: those of one verdict. A verdict that also has any other bug gets no label. */
 export function knownAs(
-  {state, culprit, violation}: Finding,
-  table: readonly KnownFinding[],
+  signatures: readonly CrashSignature[],
+  known: readonly KnownFinding[],
 ): KnownFinding | undefined {
-  const matches = ({causes, file, during, workload, anomalies}: KnownFinding): boolean =>
-    (!causes || causes.includes(culprit?.cause ?? '')) &&
-    (!file || (culprit !== undefined && pathMatcher(file)(culprit.step.operation))) &&
-    (!during || (culprit !== undefined && state.timeline.phaseOf(culprit.step) === during)) &&
-    (!workload || workload === violation.workload) &&
-    (!anomalies || violation.anomalies?.every(kind => anomalies.includes(kind)) === true)
-  return table.find(known => matches(known) && writes(firstRunOf(state.timeline), known.programWrites))
+  return known.find(({signature}) => signatures.length > 0 && signatures.every(found => matches(found, signature)))
 }
 
-function writes({disks}: Timeline, pattern: string): boolean {
-  const matches = pathMatcher(pattern)
-  return [...disks.values()].some(({steps}) => steps.some(({operation}) => matches(operation)))
+function matches(found: CrashSignature, known: KnownSignature): boolean {
+  const {callPath} = known
+  const isOnPath = (path: string): boolean => (path + CALLER_SEPARATOR).startsWith(callPath + CALLER_SEPARATOR)
+  const hasSameCallers = callPath === undefined || found.callPaths?.every(isOnPath) === true
+  return hasSameCallers && known.harms.includes(found.harm) && EXACT.every(part => found[part] === known[part])
 }

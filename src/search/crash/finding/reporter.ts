@@ -3,13 +3,8 @@
 import {existsSync} from 'node:fs'
 import {join} from 'node:path'
 import {isDeepStrictEqual} from 'node:util'
-import type {AcceptedList} from '../../../base/contracts/accepted-findings.ts'
-import {
-  CRASH_STATES_DIR,
-  type FileAtCrash,
-  type KnownFinding,
-  type OriginalProgram,
-} from '../../../base/contracts/crash-search.ts'
+import type {AcceptedList, KnownFinding} from '../../../base/contracts/accepted-findings.ts'
+import {CRASH_STATES_DIR, type FileAtCrash, type OriginalProgram} from '../../../base/contracts/crash-search.ts'
 import {systemCode} from '../../../base/errors.ts'
 import {regressionTestOf, removeFinding} from '../../../base/io/node/finding-files.ts'
 import {some} from '../../../base/lists.ts'
@@ -21,11 +16,13 @@ import {writeFinding, writeLab} from './folder.ts'
 import {knownAs} from './known.ts'
 import {groupedByEntry, groupedByFix, type SameFix} from './same-fix.ts'
 import type {Severity} from './severity.ts'
+import {signaturesOf} from './signature.ts'
 import {type TitledJudgement, verdictOf} from './verdict.ts'
 
 export interface ReporterOptions {
   runDir: string
-  known: readonly KnownFinding[]
+  /** The listed bugs of this program and release. */
+  known?: readonly KnownFinding[]
   accepted?: AcceptedList
   /** The command that runs a lab. */
   rerun(lab: string): string
@@ -142,7 +139,7 @@ export class FindingReporter {
   }
 
   #knownAs(findings: SameFix): KnownFinding | undefined {
-    return findings.map(finding => knownAs(finding, this.#options.known)).find(Boolean)
+    return knownAs(signaturesOf(findings), this.#options.known ?? [])
   }
 
   /** The lab is written again whenever the search has learnt more about the program. */

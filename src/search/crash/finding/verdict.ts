@@ -1,13 +1,7 @@
 // Presents a finding as a verdict.
 import {isDeepStrictEqual} from 'node:util'
-import type {AcceptedList} from '../../../base/contracts/accepted-findings.ts'
-import type {
-  CrashFinding,
-  FailedCell,
-  FileAtCrash,
-  KnownFinding,
-  OriginalProgram,
-} from '../../../base/contracts/crash-search.ts'
+import type {AcceptedList, KnownFinding} from '../../../base/contracts/accepted-findings.ts'
+import type {CrashFinding, FailedCell, FileAtCrash, OriginalProgram} from '../../../base/contracts/crash-search.ts'
 import {fileSystemWords} from '../../../base/contracts/power-loss.ts'
 import {count} from '../../../base/plural.ts'
 import {withAcceptance} from '../../../checks/accepted-findings.ts'
@@ -79,7 +73,7 @@ export function verdictOf(findings: SameFix, presentation: Presentation): Titled
     ...labelled('fix', explanation && [explanation.advice]),
     ...labelled('where', finding.undecided === 'no crash' || !hasCrash ? [] : [describeFileSystems(finding)]),
     ...labelled('when', isEarly ? ['nothing had been acknowledged yet'] : []),
-    ...labelled('known', known && [`${known.title}; see docs/findings.md`]),
+    ...labelled('known', known && [`docs/findings.md lists this bug as ${known.id}`]),
     ...labelled('note', whyWarning && [describeWarning(whyWarning, finding)]),
     ...labelled('proof', [describeRepeats(finding)]),
     ...labelled('files', saved && [`bug report and disks: ${saved.dir}; regression test:`]),

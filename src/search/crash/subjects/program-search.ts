@@ -3,7 +3,6 @@
 import type {Continuation, CrashProgram, CrashSelector} from '../../../base/contracts/crash-search.ts'
 import {optimiseNow} from '../../../base/tuning/optimise-later.ts'
 import {whyNoTracing} from '../../../disk/tracer/tracer.ts'
-import {KNOWN_FINDINGS} from '../../../engines/known-findings.ts'
 import type {CrashStates} from '../../../lab/crash-states-api.ts'
 import {CrashSearch, type SearchHost} from '../search.ts'
 import {Untraceable} from '../subject.ts'
@@ -15,7 +14,7 @@ import type {Calibration} from './directory/directory-subject.ts'
 import {identityOf} from './directory/program.ts'
 import {TracedDirectory} from './directory/traced-directory.ts'
 
-export interface CommandContext extends Omit<SearchHost, 'known'> {
+export interface CommandContext extends SearchHost {
   env: NodeJS.ProcessEnv
   /** Present if the search stores its progress for later runs. */
   recorded?: {continuation?: Continuation}
@@ -39,7 +38,6 @@ export class CommandCrashStates implements CrashStates {
     this.#context = context
     this.#search = new CrashSearch(() => this.#newSubject(), {
       ...context,
-      known: KNOWN_FINDINGS,
       // The user's check has taken the place of a client history.
       judged: (title, judgement, number) => context.judged(title, {...judgement, source: undefined}, number),
     })

@@ -3,7 +3,6 @@
 import type {Continuation} from '../../../../base/contracts/crash-search.ts'
 import {ChronikError, EXIT, UsageError} from '../../../../base/errors.ts'
 import type {About} from '../../../../checks/evidence.ts'
-import {KNOWN_FINDINGS} from '../../../../engines/known-findings.ts'
 import type {CrashSelector, CrashStates} from '../../../../lab/crash-states-api.ts'
 import type {NewCluster} from '../../../../lab/new-cluster.ts'
 import {loadWorkload} from '../../../../lab/own-workload.ts'
@@ -19,7 +18,7 @@ import {allScripts, EVENT_SCRIPTS} from './scripts.ts'
 import {TraceExits} from './trace-exits.ts'
 import {TracedCluster} from './traced-cluster.ts'
 
-export interface CrashStatesContext extends Omit<SearchHost, 'known'> {
+export interface CrashStatesContext extends SearchHost {
   /** Absent on an existing cluster. */
   newCluster?(variant?: ClusterVariant): Promise<NewCluster>
   /** The user's own, with the files that define them. */
@@ -50,7 +49,7 @@ export class LabCrashStates implements CrashStates {
   constructor(context: CrashStatesContext) {
     this.#context = context
     this.#exits = new TraceExits(context)
-    this.#search = new CrashSearch(() => this.#newSubject(), {...context, known: KNOWN_FINDINGS})
+    this.#search = new CrashSearch(() => this.#newSubject(), context)
   }
 
   /** Observations for the report that are no verdicts. */

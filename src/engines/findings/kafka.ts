@@ -60,6 +60,17 @@ export const KAFKA: readonly Finding[] = [
       command: example('kafka-time-index', 'kafka@4.4.0 --set flush.messages=1'),
       shows: /^ +cause .*\.timeindex/m,
     },
+    recognition: {
+      engine: 'kafka',
+      releases: ['4.4.0'],
+      signature: {
+        cause: 'not-synced',
+        call: 'write',
+        file: 'crash-states-*/*.timeindex',
+        fault: 'power-loss',
+        harms: ['loss'],
+      },
+    },
   },
   {
     id: 'kafka-reused-offsets',

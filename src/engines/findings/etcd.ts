@@ -9,7 +9,19 @@ export const ETCD: readonly Finding[] = [
     upstream: 'Like etcd 22340 and 22314 (gyuho), for the rename just before this one',
     reproduction: {
       command: example('etcd-snapshot-rename', 'etcd@3.7.5'),
-      shows: /^ +known .*installs a received database/m,
+      shows: /^ +code +rename .* in storage\.OpenSnapshotBackend/m,
+    },
+    recognition: {
+      engine: 'etcd',
+      releases: ['3.7.5'],
+      signature: {
+        cause: 'directory-not-synced',
+        call: 'rename',
+        file: 'member/snap/db',
+        fault: 'power-loss',
+        harms: ['loss', 'wrong-data'],
+        callPath: 'storage.OpenSnapshotBackend < etcdserver.(*EtcdServer).applySnapshot',
+      },
     },
   },
   {
@@ -64,7 +76,23 @@ export const ETCD: readonly Finding[] = [
     kind: 'known',
     text: 'A single member that is killed in its first start, once its WAL exists, has no voters and never serves.',
     upstream: 'etcd 12578 (explained by ptabor)',
-    reproduction: {command: example('etcd-empty-wal', 'etcd@3.7.5'), shows: /^ +known .*no members after a kill/m},
+    reproduction: {
+      command: example('etcd-empty-wal', 'etcd@3.7.5'),
+      shows: /^FAIL .*kill after rename of member\/wal, during first start/m,
+    },
+    recognition: {
+      engine: 'etcd',
+      releases: ['3.7.5'],
+      signature: {
+        cause: 'not-atomic',
+        call: 'rename',
+        file: 'member/wal',
+        fault: 'kill',
+        harms: ['unavailable'],
+        beforeFirstAcknowledgement: true,
+        callPath: 'wal.(*WAL).renameWAL < wal.Create < etcdserver.bootstrapNewWAL',
+      },
+    },
   },
   {
     id: 'etcd-torn-database',
@@ -72,7 +100,23 @@ export const ETCD: readonly Finding[] = [
     kind: 'documented',
     text: 'A member cannot start again if the power fails while bbolt writes the first pages of its database.',
     upstream: "bbolt's README, and etcd 16596",
-    reproduction: {command: example('etcd-torn-database', 'etcd@3.7.5'), shows: /^ +known .*while it is created/m},
+    reproduction: {
+      command: example('etcd-torn-database', 'etcd@3.7.5'),
+      shows: /^ +code +write .* in bbolt\.Open/m,
+    },
+    recognition: {
+      engine: 'etcd',
+      releases: ['3.7.5'],
+      signature: {
+        cause: 'incomplete-write',
+        call: 'write',
+        file: 'member/snap/db',
+        fault: 'power-loss',
+        harms: ['exit'],
+        beforeFirstAcknowledgement: true,
+        callPath: 'bbolt.(*DB).init < bbolt.Open < backend.newBackend',
+      },
+    },
   },
   {
     id: 'etcd-flipped-bit',

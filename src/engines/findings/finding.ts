@@ -1,8 +1,8 @@
-import type {CrashFault, Harm} from '../../src/base/contracts/crash-search.ts'
+import type {KnownSignature} from '../../base/contracts/accepted-findings.ts'
+import type {CrashFault, Harm} from '../../base/contracts/crash-search.ts'
 
 /** A row of docs/findings.md. The files in test/findings run each row that has a `reproduction` or a `programLab`. */
 export interface Finding {
-  /** `crash-points` prints the same id if src/engines/known-findings.ts has it. */
   id: string
   /** With the release that shows it. */
   program: string
@@ -19,6 +19,18 @@ export interface Finding {
   /** Where no such command is known: what follows `chronik` in a search that shows the finding in some runs. */
   search?: string
   control?: Control
+  /** Present if the crash search labels this bug as known. The finding then needs a `reproduction`. */
+  recognition?: Recognition
+}
+
+/**
+ * Only a built-in engine reports its release, so only its bugs can be recognised. Copy the signature from the
+ * `report.json` of the reproduction, and list only releases on which it was seen.
+ */
+export interface Recognition {
+  engine: string
+  releases: readonly string[]
+  signature: KnownSignature
 }
 
 export interface Reproduction {

@@ -1,2 +1,0 @@
-// Release 0.5.0 documented this path.
-export {default} from './findings/kafka-lost-truncation.ts'
