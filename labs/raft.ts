@@ -6,7 +6,6 @@ import {type ClusterState, DISK_CHECKS, HISTORY_CHECKS, type LabContext, type Lo
 const RAPID_FAULTS = {leaderChanges: 5, atLeastMs: 8_000}
 /** Rapid faults add requests of their own, so this load only has to show that the cluster recovers. */
 const LIGHT_LOAD: LoadSpec = {acks: 'all', partitions: 1, rate: 20, workloads: ['kv']}
-const OLD_SUPERVISOR = 'an earlier release of chronik has started this cluster; run cluster down and cluster up'
 
 /** Has a node reported after this moment that it is a candidate or leads? */
 function campaigns(sinceMs: number, not: number) {
@@ -158,15 +157,8 @@ export default lab(
 
     let acceptsWrites = true
     await step({id: 'rapid-faults', title: 'rapid faults', needs: ['links']}, async () => {
-      try {
-        const result = await rapidFaults(isOnlyRapid ? {leaderChanges} : RAPID_FAULTS)
-        acceptsWrites = result.acceptsWrites
-      } catch (error) {
-        // The other steps work on such a cluster. With `--leader-changes`, nothing would have been tested.
-        const isRejected = !cluster.isTemporary && (error as {code?: string}).code === 'CHRONIK_PROTOCOL'
-        if (!isRejected || isOnlyRapid) throw error
-        check.notApplicable('rapid faults', OLD_SUPERVISOR)
-      }
+      const result = await rapidFaults(isOnlyRapid ? {leaderChanges} : RAPID_FAULTS)
+      acceptsWrites = result.acceptsWrites
     })
     if (!acceptsWrites) return
 

@@ -196,8 +196,6 @@ async function buildWithLauncher(name, options) {
   writeFileSync(file, readFileSync(file, 'utf8').replace(/(?<![.\w$])import\(/g, '__load('))
   const entryPoints = {[name]: 'src/base/tuning/launch.ts'}
   await build({...common, format: 'cjs', outExtension: {'.js': '.cjs'}, banner: {}, entryPoints})
-  // A supervisor that outlives an upgrade starts its nodes by this name.
-  if (name.startsWith('node')) writeFileSync(`dist/${name}.mjs`, `import './${name}.cjs'\n`)
 }
 
 // `require('chronik')`, for loaders without ES modules, such as Jest's. They have no import() either.

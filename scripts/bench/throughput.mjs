@@ -28,7 +28,7 @@ export function measureThroughput(setups, samples, {jars, runs, warmup, ...load}
           const {perSecond} = await measureWindow(produce, here, {...load, topic: 'warm-up', rate: 0, seconds})
           samples.add(setup, 'warm-up', perSecond)
           if (isKafka) cases.push({setup, here, metric: 'unsynced'})
-          cases.push({setup, here, metric: 'synced', config: isKafka ? ['--config', 'flush.messages=1'] : []})
+          cases.push({setup, here, metric: 'synced', config: isKafka ? ['--set', 'flush.messages=1'] : []})
         })
       for (const [n, {setup, here, metric, config}] of interleaved(cases, runs).entries())
         await samples.attempt(setup, async () => {

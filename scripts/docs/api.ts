@@ -75,7 +75,7 @@ export function reportReference(): string[] {
 
 /** `first` names the interfaces that a reader needs most. */
 function apiPage(title: string, intro: string, path: string, first: readonly string[], more: string[] = []): string {
-  const all = exportsOf(path).filter(isCurrent)
+  const all = exportsOf(path)
   const objects = withBases([
     ...first.map(name => declarationOf(path, name)),
     ...all.filter(({kind, name}) => kind === 'object' && !first.includes(name)),
@@ -99,7 +99,7 @@ function withBases(objects: Declaration[]): Declaration[] {
   // The iteration also reaches the entries that it adds.
   for (const {bases = []} of byName.values())
     for (const base of bases)
-      if (!byName.has(base.name) && base.kind === 'object' && base.members.some(isCurrent)) byName.set(base.name, base)
+      if (!byName.has(base.name) && base.kind === 'object' && base.members.length > 0) byName.set(base.name, base)
   return [...byName.values()]
 }
 
@@ -107,14 +107,10 @@ function objectSection({name, signature, comment, members}: Declaration, heading
   return [
     `${heading} ${name}`,
     [prose(comment), signature && code(signature)].filter(Boolean).join('\n'),
-    table(['Member', 'Description'], members.filter(isCurrent).map(row)),
+    table(['Member', 'Description'], members.map(row)),
   ]
 }
 
 function row({signature, comment}: Documented): string[] {
   return [signature.includes('`') ? `\`\` ${signature} \`\`` : code(signature), prose(comment)]
-}
-
-function isCurrent({deprecated}: Documented): boolean {
-  return deprecated === undefined
 }

@@ -8,8 +8,6 @@ export interface Documented {
   /** On one line, without comments or a body. */
   signature: string
   comment: string
-  /** The text of its `@deprecated` tag. */
-  deprecated?: string
 }
 
 export interface Declaration extends Documented {
@@ -143,12 +141,9 @@ function callOf(name: string, {parameters, type}: ts.SignatureDeclaration): stri
   return `${name}(${parameters.map(oneLine).join(', ')})${type ? `: ${oneLine(type)}` : ''}`
 }
 
-function commentOf(node: ts.Node): Pick<Documented, 'comment' | 'deprecated'> {
-  const textOf = (comment: ts.JSDoc['comment']): string =>
-    collapsed(ts.getTextOfJSDocComment(comment) ?? '').replace(/\{@link (\w+) ?\}/g, '`$1`')
-  const tag = ts.getJSDocDeprecatedTag(node)
-  const comment = textOf(ts.getJSDocCommentsAndTags(node).findLast(ts.isJSDoc)?.comment)
-  return tag ? {comment, deprecated: textOf(tag.comment)} : {comment}
+function commentOf(node: ts.Node): Pick<Documented, 'comment'> {
+  const text = ts.getTextOfJSDocComment(ts.getJSDocCommentsAndTags(node).findLast(ts.isJSDoc)?.comment) ?? ''
+  return {comment: collapsed(text).replace(/\{@link (\w+) ?\}/g, '`$1`')}
 }
 
 function oneLine(node: ts.Node): string {

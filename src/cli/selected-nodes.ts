@@ -1,10 +1,9 @@
 // Resolves a selector for a command that only reads, such as `logs` or `wal dump`.
 
 import type {Selector} from '../base/contracts/action.ts'
-import {brokersOf, controllersOf, type Layout} from '../base/contracts/layout.ts'
-import {snapshotForGroup} from '../base/contracts/snapshot-for-group.ts'
+import {brokersOf, controllersOf} from '../base/contracts/layout.ts'
 import {ChronikError, EXIT} from '../base/errors.ts'
-import {METADATA_GROUP, type NodeId} from '../base/ids.ts'
+import type {NodeId} from '../base/ids.ts'
 import type {SupervisorClient} from '../cluster/supervisor/client.ts'
 import type {ClusterSpec} from '../cluster/supervisor/files/spec.ts'
 
@@ -21,7 +20,7 @@ export async function selectedNodes(
   if (who.role === 'controllers') return controllersOf(layout)
   const client = await connect()
   try {
-    const nodes = await client.select(who).catch(error => fromSnapshot(who, layout, client, error))
+    const nodes = await client.select(who)
     if (nodes.length > 0) return nodes
     throw new ChronikError('CHRONIK_NOT_APPLICABLE', EXIT.labState, `--${who.role} selects no node.`, {
       next: 'chronik status',
@@ -29,17 +28,4 @@ export async function selectedNodes(
   } finally {
     client.close()
   }
-}
-
-/** The supervisor of an earlier release cannot select nodes, but its snapshot shows the leader and the followers. */
-async function fromSnapshot(
-  {group = METADATA_GROUP, role}: Extract<Selector, {role: string}>,
-  layout: Layout & {nodes: NodeId[]},
-  client: SupervisorClient,
-  error: Partial<ChronikError>,
-): Promise<NodeId[]> {
-  if (error.code !== 'CHRONIK_PROTOCOL' || (role !== 'leader' && role !== 'followers')) throw error
-  const {leader} = snapshotForGroup(await client.snapshot(), await client.ask(), group)
-  const replicas = group === METADATA_GROUP ? controllersOf(layout) : brokersOf(layout)
-  return replicas.filter(id => (id === leader) === (role === 'leader'))
 }

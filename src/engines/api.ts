@@ -20,7 +20,6 @@ import type {NodeSettings} from '../base/contracts/node-config.ts'
 import type {GroupState, LoggedState, LogLine, PartitionState, RoleWord} from '../base/contracts/node-state.ts'
 import type {TopicSeen} from '../protocol/client/agreed-topics.ts'
 import type {WorkloadClients} from '../workloads/client-interfaces.ts'
-import type {DeprecatedFields} from './deprecated-fields.ts'
 
 export {NODE_NUMBER_MAX} from '../base/contracts/first-members.ts'
 export * from '../base/contracts/generated-calls.ts'
@@ -345,14 +344,14 @@ export interface LoneNode<Port extends string = never> {
   read(node: EngineNode<Port>, options: {signal: AbortSignal; output(): string}): Awaitable<readonly RecoveredLog[]>
 }
 
-export interface EngineDefinition<Port extends string = never> extends DeprecatedFields {
+export interface EngineDefinition<Port extends string = never> {
   /**
    * The program and its arguments. It must stay in the foreground. No shell is involved; a word that starts with `./`
    * or `../` is relative to the engine file.
    */
   command(node: EngineNode<Port>): Awaitable<ReadonlyArray<string | number | Address>>
-  /** Required. The type allows its absence only for files that still use `acknowledged`. */
-  durability?: Durability
+  /** Where a write is when the program acknowledges it. */
+  durability: Durability
 
   /** Limits and permitted behaviour. By default, `leaderWithinMs` is 30,000, and `leadsWithoutQuorum` is true. */
   rules?: Partial<BrokerRules>

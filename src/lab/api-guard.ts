@@ -1,4 +1,5 @@
 import {ChronikError, EXIT} from '../base/errors.ts'
+import {nearest} from '../base/nearest.ts'
 import {CHECKS, findCheck} from '../checks/definitions/index.ts'
 import type {Check, LabContext} from './api.ts'
 import {type Arguments, RULES} from './argument-schemas.ts'
@@ -8,6 +9,14 @@ import {isPromise, notAValue, shown} from './values.ts'
 
 type Kind = keyof typeof RULES
 type AnyFunction = (...given: unknown[]) => unknown
+
+type ClusterPart = 'cluster' | 'app' | 'load' | 'logs' | 'topics' | 'conformance' | 'lateRequests' | 'crashStates'
+
+/** What a host offers to a lab. A host that starts no cluster leaves out the parts that need one, and says why. */
+export interface HostContext extends Omit<LabContext, ClusterPart>, Partial<Pick<LabContext, ClusterPart>> {
+  /** It completes "this lab …", as in "tests a command". */
+  readonly whyNoCluster?: string
+}
 
 /** An asynchronous call that the lab has not awaited yet. */
 interface PendingCall {
@@ -33,14 +42,16 @@ const PARTS: Partial<Record<string, Kind>> = {
   lateRequests: 'lateRequests',
   topics: 'topics',
   conformance: 'conformance',
-  visitor: 'conformance',
   files: 'files',
   app: 'app',
 }
 
+/** The language reads these from any object, in `await` and `JSON.stringify`. */
+const OPTIONAL_MEMBERS: ReadonlySet<string> = new Set(['then', 'toJSON'])
+
 /**
- * Wraps the lab API. A lab is not type-checked when it runs, so all its arguments are validated here, and an invalid
- * one is rejected with the lab's file and line. It also tracks calls that the lab never awaits.
+ * Wraps the lab API. A lab is not type-checked when it runs, so an invalid argument or an unknown member is rejected
+ * here, with the lab's file and line. It also tracks calls that the lab never awaits.
  */
 export class ApiGuard {
   readonly #pendingCalls: PendingCall[] = []
@@ -49,13 +60,15 @@ export class ApiGuard {
   readonly #originals = new WeakMap<object, object>()
 
   readonly #slowCalls: SlowCalls
+  #whyNoCluster: string | undefined
 
   constructor(slowCalls = new SlowCalls(() => undefined)) {
     this.#slowCalls = slowCalls
   }
 
   /** The context that the lab receives. */
-  guard(context: LabContext): LabContext {
+  guard(context: HostContext): LabContext {
+    this.#whyNoCluster = context.whyNoCluster
     const {check} = context
     const byIds: AnyFunction = (...ids) => {
       const wrong = ids.findIndex(id => typeof id !== 'string' || !findCheck(id))
@@ -65,7 +78,8 @@ export class ApiGuard {
     const checks = this.#guarded(check, 'check', 'check')
     const {equal, that, history, notApplicable, replicas, workloads} = checks
     const guardedCheck = Object.assign(byIds, {equal, that, history, notApplicable, replicas, workloads})
-    return this.#guarded({...this.#methodsOf(context), check: guardedCheck as unknown as Check}, 'context', '')
+    const members = {...this.#methodsOf(context), check: guardedCheck as unknown as Check}
+    return this.#guarded(members, 'context', '') as LabContext
   }
 
   /** Calls that were never awaited, so their outcome is unknown. */
@@ -74,10 +88,10 @@ export class ApiGuard {
   }
 
   /** The context's own fields and its methods, which labs destructure. */
-  #methodsOf(context: LabContext): LabContext {
-    const {cluster, app, load, logs, topics, conformance, visitor, check, seed, signal} = context
+  #methodsOf(context: HostContext): HostContext {
+    const {cluster, app, load, logs, topics, conformance, check, seed, signal} = context
     const {crashStates, restarts, lateRequests, step, isBrief, fitting, note, missed, impact, time, now} = context
-    const parts = {cluster, app, load, logs, topics, conformance, visitor, crashStates, restarts, lateRequests}
+    const parts = {cluster, app, load, logs, topics, conformance, crashStates, restarts, lateRequests}
     const {leaderChanges, rapidFaults} = context
     return {
       ...parts,
@@ -97,20 +111,27 @@ export class ApiGuard {
     }
   }
 
-  #guarded<T extends object>(target: T, kind: Kind, name: string): T {
+  /** `whyEmpty` is the error for every member of a part that the host does not offer. */
+  #guarded<T extends object>(target: T, kind: Kind, name: string, whyEmpty?: string): T {
     const known = this.#wrappers.get(target)
     if (known) return known as T
     const rules = RULES[kind] as Record<string, Arguments | undefined>
     const proxy = new Proxy(target, {
       get: (_, key) => {
         const value: unknown = Reflect.get(target, key, target)
-        const takes = typeof key === 'string' && Object.hasOwn(rules, key) ? rules[key] : undefined
-        if (typeof value === 'function' && takes) {
-          const called = `${name === '' ? '' : `${name}.`}${String(key)}`
-          return (...given: unknown[]) => this.#called(called, takes, given, args => value.apply(target, args))
-        }
-        const part = typeof key === 'string' ? PARTS[key] : undefined
-        return part ? this.#guarded(value as object, part, part) : this.#wrap(value)
+        if (typeof key === 'symbol') return value
+        const member = name === '' ? key : `${name}.${key}`
+        // A misspelt field would be undefined, and a condition on it would silently skip the lab's checks.
+        if (!(key in target || OPTIONAL_MEMBERS.has(key)))
+          throw refused(member, whyEmpty ?? unknownMember(key, [...Object.keys(rules), ...Object.keys(target)]))
+        const takes = Object.hasOwn(rules, key) ? rules[key] : undefined
+        if (typeof value === 'function' && takes)
+          return (...given: unknown[]) => this.#called(member, takes, given, args => value.apply(target, args))
+        const part = Object.hasOwn(PARTS, key) ? PARTS[key] : undefined
+        if (!part) return this.#wrap(value)
+        if (value) return this.#guarded(value, part, part)
+        // The lab may still destructure the part, and use it only when it runs on a cluster.
+        return this.#guarded({}, part, part, `it needs a cluster, and this lab ${this.#whyNoCluster}`)
       },
     })
     this.#wrappers.set(target, proxy)
@@ -184,6 +205,11 @@ class Awaitable<T> extends Promise<T> {
     this.#pending.awaited = true
     return super.then(resolved, rejected)
   }
+}
+
+function unknownMember(name: string, known: readonly string[]): string {
+  const like = nearest(name, known)
+  return like ? `there is no such member; did you mean ${like}?` : 'there is no such member'
 }
 
 function kindOf(value: unknown): Kind | undefined {

@@ -115,8 +115,7 @@ export interface Lab {
 export function lab(nameOrOptions: string | LabOptions, run: (context: LabContext) => Promise<void>): Lab {
   const options: LabOptions =
     typeof nameOrOptions === 'string' ? {name: nameOrOptions, proves: nameOrOptions} : nameOrOptions
-  const {name, proves, goesOn, continueOnFailure = goesOn} = options
-  return {chronikLab: 1, about: {...options, proves: proves ?? name, continueOnFailure}, run}
+  return {chronikLab: 1, about: {...options, proves: options.proves ?? options.name}, run}
 }
 
 /** The cluster at one point in time: the supervisor's snapshot and the state of each node that responded. */
@@ -165,8 +164,6 @@ export interface NodeHandle {
    * be reached. Returns undefined on timeout; the node then keeps running and the crash point is disarmed.
    */
   crashAt(point: string, o: {withinMs: number; powerLoss?: boolean}): Promise<CompletedAction | undefined>
-  /** @deprecated Use `crashAt`. */
-  dieAt: NodeHandle['crashAt']
   /** Sends SIGTERM, then SIGKILL after a grace period. */
   stop(): Promise<CompletedAction>
   pause(): Promise<Undoable>
@@ -218,8 +215,6 @@ export interface NemesisResult {
     command: string
     /** True if the fault was observed to take effect. */
     applied: boolean
-    /** @deprecated Use `applied`. */
-    landed: boolean
     lines: string[]
   }>
   /** The final action, which heals all faults and starts all nodes. */
@@ -234,19 +229,13 @@ export interface Cluster {
   readonly controllers: readonly NodeHandle[]
   /** True if the cluster was created for this run. A lab must leave an existing cluster (`-c`) as it found it. */
   readonly isTemporary: boolean
-  /** @deprecated Use `isTemporary`. */
-  readonly isScratch: boolean
   /** How long to allow for an operation that needs an election. Depends on the engine: 5 s for the embedded broker. */
   readonly failoverTimeoutMs: number
-  /** @deprecated Use `failoverTimeoutMs`. */
-  readonly patienceMs: number
   /**
    * True if an isolated node keeps advertising the last leaders it knew, as Kafka brokers do. Clients that use its
    * metadata may be unable to write until the partition heals.
    */
   readonly servesStaleMetadata: boolean
-  /** @deprecated Use `servesStaleMetadata`. */
-  readonly cutOffNodesMislead: boolean
   /** True if a leader steps down when it loses contact with a majority (CheckQuorum). Raft does not require this. */
   readonly checksQuorum: boolean
   /** The same as `has('raft-state')`. */
@@ -261,11 +250,9 @@ export interface Cluster {
    * With power loss: the setting that the cluster needs to fsync before it acknowledges, such as `flush.messages=1`.
    * Undefined if it already does.
    */
-  readonly syncsOnlyWith?: string | undefined
+  readonly syncsOnlyWith: string | undefined
   /** The `min.insync.replicas` in force. Undefined if the engine acknowledges with a majority instead of an ISR. */
-  readonly minInSyncReplicas?: number | undefined
-  /** @deprecated Use `minInSyncReplicas`. */
-  readonly inSyncMin?: number | undefined
+  readonly minInSyncReplicas: number | undefined
   /** The named crash points of the embedded broker. Empty for external engines. */
   readonly crashPoints: readonly CrashPoint[]
   /** Whether this cluster offers a capability or supports a fault. Do not wait for something that it does not offer. */
@@ -369,8 +356,6 @@ export interface LoadSpec {
    * single records and large batches, and deletes records. See `Load.whyNoBackground`.
    */
   background?: boolean
-  /** @deprecated Use `background`. */
-  crowd?: boolean
   /** Further workloads, each with its own topics and check: built-in ones by name, and those of `defineWorkload`. */
   workloads?: 'all' | ReadonlyArray<WorkloadName | AnyWorkload>
 }
@@ -389,8 +374,6 @@ export interface History {
   singleTopic?: true
   /** The checks that the background workload needs in addition to `HISTORY_CHECKS`. Empty if it did not run. */
   backgroundChecks: readonly CheckName[]
-  /** @deprecated Use `backgroundChecks`. */
-  crowdChecks: readonly CheckName[]
 }
 
 export interface NodeReader {
@@ -401,16 +384,12 @@ export interface NodeReader {
 export interface Load {
   /** Why the background workload cannot run on this cluster; undefined if it can. */
   readonly whyNoBackground: string | undefined
-  /** @deprecated Use `whyNoBackground`. */
-  readonly whyNoCrowd: string | undefined
   /** The operations of the background workload that this cluster supports. */
   readonly operationTypes: readonly OperationType[]
   /** The Raft group of a partition of the load's topic (default: 0), for `cluster.leader`. */
   group(partition?: number): GroupName
   /** The Raft group of the compacted topic. */
   compactedGroup(): GroupName
-  /** @deprecated Use `compactedGroup`. */
-  table(): GroupName
   /** The current coordinator of the first consumer group. */
   coordinator(): Promise<NodeId>
   /** Starts the workloads. By default, each partition gets an idempotent producer, a plain producer and a reader. */
@@ -429,8 +408,6 @@ export interface Load {
   readerOf(node: NodeHandle, partition?: number): Promise<NodeReader>
   /** Waits until `n` more writes with acks=all have been sent, whatever their outcome. Returns how many were. */
   attempted(n: number, o: {withinMs: number}): Promise<number>
-  /** @deprecated Use `attempted`. */
-  tried: Load['attempted']
   /**
    * Suspends the next transaction that reaches this call until `run` has finished, so that a fault comes between two
    * calls. Returns false on timeout.
@@ -473,12 +450,8 @@ export interface Load {
   committed(n: number, o: {withinMs: number}): Promise<number>
   /** The time from `sinceMs` until every partition had acknowledged a later write; undefined if one has not. */
   unavailableMs(sinceMs: number): number | undefined
-  /** @deprecated Use `unavailableMs`. */
-  stoodMs: Load['unavailableMs']
   /** Stops the producers and readers of the load's topic. The other workloads continue until `stop`. */
   stopTopicClients(): Promise<void>
-  /** @deprecated Use `stopTopicClients`. */
-  stopSteady(): Promise<void>
   /**
    * Stops all workloads, reads every partition to its high watermark, and searches the disks for missing records. A
    * read that makes no progress for `withinMs` (default: `cluster.failoverTimeoutMs`, at least 8 s) leaves its records
@@ -505,7 +478,7 @@ export interface Check {
   /** Checks `LoadSpec.workloads` after `load.stop` or `load.readWorkloads`. Otherwise the end of the lab does. */
   workloads(): Verdict[]
   /** Runs all client history checks and combines them into one verdict. */
-  history(title: string, h: Omit<History, 'backgroundChecks' | 'crowdChecks' | 'lost' | 'summary'>): Verdict
+  history(title: string, h: Omit<History, 'backgroundChecks' | 'lost' | 'summary'>): Verdict
 }
 
 /** Topic administration. Each request goes to the given node and is recorded as evidence for `topics-as-requested`. */
@@ -524,8 +497,6 @@ export interface Topics {
   ): Promise<boolean>
   /** Increases the partition count to `partitions`. Returns true if the request was acknowledged. */
   addPartitions(name: string, through: NodeHandle, partitions: number): Promise<boolean>
-  /** @deprecated Use `addPartitions`. */
-  enlarge(name: string, through: NodeHandle, partitions: number): Promise<boolean>
   remove(name: string, through: NodeHandle): Promise<boolean>
   /** True if the lab or its background workload has requested deletion of this topic, whatever the response. */
   wasAskedToRemove(name: string): boolean
@@ -536,8 +507,6 @@ export interface Topics {
    * that was acknowledged.
    */
   writeAndTrim(name: string, o?: {records?: number}): Promise<boolean>
-  /** @deprecated Use `writeAndTrim`. */
-  shorten(name: string, o?: {records?: number}): Promise<boolean>
   /**
    * Writes `records` records to partition 0 with acks=all. Returns the offset of the first, or undefined if not all
    * were acknowledged in time. With `tracked`, the records are unique and are added to the client history for
@@ -550,8 +519,6 @@ export interface Topics {
   readBack(name: string, o: {withinMs: number}): Promise<History>
   /** Whether this node's Metadata response lists the topic. Undefined if the node did not respond. */
   listedBy(node: NodeHandle, name: string): Promise<boolean | undefined>
-  /** @deprecated Use `listedBy`. */
-  toldBy(node: NodeHandle, name: string): Promise<boolean | undefined>
 }
 
 /** The argument passed to a lab. */
@@ -561,8 +528,6 @@ export interface LabContext {
   app: App
   topics: Topics
   conformance: ConformanceClient
-  /** @deprecated Use `conformance`. */
-  visitor: ConformanceClient
   crashStates: CrashStates
   restarts: Restarts
   lateRequests: LateRequests
@@ -615,33 +580,3 @@ export interface LabContext {
   /** Reads the lab's monotonic clock, in milliseconds. */
   now(): number
 }
-
-/** @deprecated Use `LabContext`. */
-export type Trial = LabContext
-
-/** @deprecated Use `LabOptions`. */
-export type About = LabOptions
-
-/** @deprecated Use `CompletedAction`. */
-export type Ordered = CompletedAction
-
-/** @deprecated Use `Condition`. */
-export type Fact<T> = Condition<T>
-
-/** @deprecated Use `PartitionOptions`. */
-export type CutHow = PartitionOptions
-
-/** @deprecated Use `NemesisResult`. */
-export type NemesisDone = NemesisResult
-
-/** @deprecated Use `ConformanceClient`. */
-export type Visitor = ConformanceClient
-
-/** @deprecated Use `OperationType`. */
-export type Deed = OperationType
-
-/**
- * @deprecated Use `OPERATION_TYPES`.
- * @alias
- */
-export const DEEDS = OPERATION_TYPES

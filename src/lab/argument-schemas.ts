@@ -8,12 +8,12 @@ import {NEMESIS_FAULTS} from '../cluster/faults/nemesis.ts'
 import {OPERATION_TYPES} from '../workloads/background/operation-types.ts'
 import {TEST_CASES} from '../workloads/conformance/test-cases.ts'
 import type {
-  About,
   App,
   ArmedFault,
   Cluster,
   ConformanceClient,
   LabContext,
+  LabOptions,
   LateRequests,
   Load,
   Logs,
@@ -95,7 +95,6 @@ export const LAB_OPTIONS = z.strictObject({
   damages: flag.optional(),
   survivesOneNode: flag.optional(),
   needs,
-  goesOn: flag.optional(),
   continueOnFailure: flag.optional(),
   steps: count.optional(),
   typicalMs: ms.optional(),
@@ -117,7 +116,7 @@ export const LAB_OPTIONS = z.strictObject({
       disk: z.literal('lossy', 'must be "lossy"').optional(),
     })
     .optional(),
-}) satisfies z.ZodType<About>
+}) satisfies z.ZodType<LabOptions>
 
 /** Excludes conditions such as `caughtUp`, which are functions that labs do not call. */
 type MethodOf<T> = Exclude<
@@ -191,11 +190,9 @@ const cluster: Rules<Cluster> = {
   seen: {condition: call, options: within},
 }
 
-const crashAt = {point: text, options: withinAnd({powerLoss: flag.optional()})}
 const node: Rules<NodeHandle> = {
   kill: {},
-  crashAt,
-  dieAt: crashAt,
+  crashAt: {point: text, options: withinAnd({powerLoss: flag.optional()})},
   stop: {},
   pause: {},
   resume: {},
@@ -214,7 +211,6 @@ const files: Rules<NodeFiles> = {
   saveFile: {file: text},
   records: {},
   truncate: {file: text, at: count},
-  cut: {file: text, at: count},
   tear: {group: text, bytes: some},
   wipe: {},
   drop: {file: text},
@@ -252,7 +248,6 @@ const workloads = z.unknown().superRefine((list, context) => {
 const load: Rules<Load> = {
   group: {partition: count.optional()},
   compactedGroup: {},
-  table: {},
   start: {
     spec: z
       .strictObject({
@@ -268,7 +263,6 @@ const load: Rules<Load> = {
         keys: count.optional(),
         replicas: some.optional(),
         background: flag.optional(),
-        crowd: flag.optional(),
         workloads: workloads.optional(),
       })
       .optional(),
@@ -278,7 +272,6 @@ const load: Rules<Load> = {
   burst: {writes: count},
   readerOf: {node: handle, partition: count.optional()},
   attempted: {count, options: within},
-  tried: {count, options: within},
   before: {
     call: z.enum(CALLS, `must be one of ${CALLS.join(' ')}`),
     run: call,
@@ -294,10 +287,8 @@ const load: Rules<Load> = {
   leaveOpen: {},
   committed: {count, options: within},
   unavailableMs: {sinceMs: number},
-  stoodMs: {sinceMs: number},
   coordinator: {},
   stopTopicClients: {},
-  stopSteady: {},
   stop: {options: within.optional()},
 }
 
@@ -315,17 +306,14 @@ const topics: Rules<Topics> = {
       .optional(),
   },
   addPartitions: {name: text, through: handle, partitions: some},
-  enlarge: {name: text, through: handle, partitions: some},
   remove: {name: text, through: handle},
   wasAskedToRemove: {name: text},
   acknowledged: {name: text},
   writeAndTrim: {name: text, options: z.strictObject({records: some.optional()}).optional()},
-  shorten: {name: text, options: z.strictObject({records: some.optional()}).optional()},
   write: {name: text, options: withinAnd({records: some, tracked: flag.optional()})},
   writer: {name: text},
   readBack: {name: text, options: within},
   listedBy: {node: handle, name: text},
-  toldBy: {node: handle, name: text},
 }
 
 const partition = text.regex(/^.+\/\d+$/, 'must be TOPIC/PARTITION')
@@ -423,7 +411,7 @@ export const RULES = {
       }),
     },
   } satisfies Rules<Restarts>,
-  conformance: {run: {testCase}, visit: {testCase}} satisfies Rules<ConformanceClient>,
+  conformance: {run: {testCase}} satisfies Rules<ConformanceClient>,
   writer: {
     acknowledged: {count, options: within},
     commit: {options: within},

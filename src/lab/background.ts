@@ -12,12 +12,6 @@ export async function startWithBackground(context: LabContext, spec: LoadSpec = 
   await waitFor(context, 'offset')
 }
 
-/**
- * @deprecated Use `startWithBackground`.
- * @alias
- */
-export const startWithCrowd = startWithBackground
-
 /** Heals all faults, starts all nodes, stops the load, and checks the client history. */
 export async function checkClients(context: LabContext): Promise<void> {
   const {cluster, load, check} = context
@@ -33,12 +27,6 @@ export async function checkClients(context: LabContext): Promise<void> {
   const history = await load.stop()
   await check(...HISTORY_CHECKS, ...history.backgroundChecks)
 }
-
-/**
- * @deprecated Use `checkClients`.
- * @alias
- */
-export const judgeClients = checkClients
 
 /** A timeout is left to the checks: without an operation of their type they are unknown. */
 async function waitFor({cluster, load}: LabContext, type: OperationType): Promise<void> {

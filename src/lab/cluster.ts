@@ -23,7 +23,6 @@ import {lastingDamage} from '../checks/damage.ts'
 import type {DiskReading} from '../checks/evidence.ts'
 import {replicasOf} from '../checks/replicas.ts'
 import {type ActionRecord, actionRecord} from '../cluster/faults/action-record.ts'
-import {timeoutOf} from '../cluster/faults/action-timeout.ts'
 import type {Action} from '../cluster/faults/catalogue.ts'
 import {isFilePoint} from '../cluster/faults/file-point.ts'
 import type {RequestFault} from '../cluster/faults/kinds/request.ts'
@@ -66,17 +65,13 @@ const NO_LEADER_SEEN = 'neither the nodes nor their traffic show a leader'
 export class LabCluster implements Cluster {
   readonly acks: '1' | 'all'
   readonly isTemporary: boolean
-  readonly isScratch: boolean
   readonly failoverTimeoutMs: number
   readonly servesStaleMetadata: boolean
-  readonly patienceMs: number
-  readonly cutOffNodesMislead: boolean
   readonly checksQuorum: boolean
   readonly cannot: Cluster['cannot']
   readonly losesPower: boolean
   readonly syncsOnlyWith: string | undefined
   readonly minInSyncReplicas: number | undefined
-  readonly inSyncMin: number | undefined
   readonly crashPoints: readonly CrashPoint[]
   readonly waits: WaitLimits
   readonly nodeDisks: NodeDisks
@@ -118,7 +113,6 @@ export class LabCluster implements Cluster {
     this.#killTraces = o.killTraces
     this.#client = o.client
     this.isTemporary = o.isTemporary
-    this.isScratch = o.isTemporary
     this.#book = o.book
     this.#seed = o.seed
     this.#random = new SeededRandom(o.seed)
@@ -127,7 +121,6 @@ export class LabCluster implements Cluster {
     this.#fileSystem = o.fileSystem
     this.syncsOnlyWith = o.syncsOnlyWith
     this.minInSyncReplicas = o.inSyncMin
-    this.inSyncMin = o.inSyncMin
     const contract = contractOf(o.snapshot)
     const {cannot, rules} = contract
     this.#brokerLacks = withDisksOf(o.snapshot, lacksOfEngine(contract))
@@ -141,8 +134,6 @@ export class LabCluster implements Cluster {
     this.cannot = withDisksOf(o.snapshot, cannot)
     this.failoverTimeoutMs = rules.leaderWithinMs
     this.servesStaleMetadata = rules.cutOffNodesMislead
-    this.patienceMs = rules.leaderWithinMs
-    this.cutOffNodesMislead = rules.cutOffNodesMislead
     this.checksQuorum = !rules.leadsWithoutQuorum
     this.waits = new WaitLimits(rules.leaderWithinMs, () => this.#whyNoQuorumReturns())
     this.acks = rules.loadAcks
@@ -287,9 +278,8 @@ export class LabCluster implements Cluster {
     return leader
   }
 
-  /** Empty for the supervisor of an earlier release, which does not count the traffic. */
   traffic(): Promise<LinkTraffic[]> {
-    return this.#client.traffic().catch(() => [])
+    return this.#client.traffic()
   }
 
   /** Uses the best source that the engine offers: Raft state, then partition metadata, then a guess. */
@@ -487,7 +477,7 @@ export class LabCluster implements Cluster {
 
   /** The supervisor waits for an election after a kill, and for a restarted node. A failing run limits both. */
   async #send(action: Action): Promise<ActionResult> {
-    if (!this.waits.hasFailed || (action.do !== 'kill' && action.do !== 'restart') || timeoutOf(action) === 0)
+    if (!this.waits.hasFailed || (action.do !== 'kill' && action.do !== 'restart') || action.timeoutMs === 0)
       return this.#client.act(action)
     const send = async ({ms: timeoutMs}: Limit): Promise<{result: ActionResult; isLate: boolean}> => {
       const beganMs = this.#book.now()
@@ -496,7 +486,7 @@ export class LabCluster implements Cluster {
       const hasSlowNode = action.do === 'kill' || result.did.some(d => (d.afterMs ?? 0) >= timeoutMs)
       return {result, isLate: tookMs >= timeoutMs && hasSlowNode}
     }
-    return (await this.waits.wait(timeoutOf(action) ?? this.failoverTimeoutMs, send, done => !done.isLate)).result
+    return (await this.waits.wait(action.timeoutMs ?? this.failoverTimeoutMs, send, done => !done.isLate)).result
   }
 
   async ask(id: NodeId): Promise<NodeReading> {
@@ -547,7 +537,6 @@ export class LabCluster implements Cluster {
       id,
       kill: () => this.kill(one),
       crashAt: (point, o) => this.#crashAt(one, point, o),
-      dieAt: (point, o) => this.#crashAt(one, point, o),
       stop: () => this.act({do: 'stop', who: one}),
       start: () => this.start(one),
       resume: () => this.act({do: 'resume', who: one}),

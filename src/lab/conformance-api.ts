@@ -9,8 +9,4 @@ export interface ConformanceClient {
   readonly testCases: readonly string[]
   /** Starts stopped nodes, waits until all have caught up, runs the test case, and records its verdict. */
   run(testCase: string): Promise<void>
-  /** @deprecated Use `testCases`. */
-  readonly scenes: readonly string[]
-  /** @deprecated Use `run`. */
-  visit(testCase: string): Promise<void>
 }

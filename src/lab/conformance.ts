@@ -47,9 +47,6 @@ export interface ConformanceContext {
 /** Runs the conformance test cases, which the simulator runs too, on a cluster of real processes. */
 export class LabConformanceClient implements ConformanceClient {
   readonly testCases = TEST_CASES.map(({name}) => name)
-  // Deprecated names in `chronik/lab`.
-  readonly scenes = this.testCases
-  readonly visit = this.run
   readonly #context: ConformanceContext
   /** Each run has its own topic. */
   #runs = 0

@@ -24,7 +24,6 @@ const finding = z.strictObject({
     .strictObject({
       sites: z.array(z.string()),
       bugs: z.array(z.string()).optional(),
-      failing: z.array(z.string()).optional(),
     })
     .optional(),
   fileSystem: z.enum(FILE_SYSTEM_MODELS).optional(),

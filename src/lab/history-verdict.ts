@@ -30,5 +30,5 @@ export function labHistory(
 ): History {
   const {acknowledged, lost, readBack} = readHistory(operations)
   const summary = recordCountsLine(recordCounts(operations, lacks))
-  return {topic, operations, acknowledged, lost, readBack, summary, backgroundChecks, crowdChecks: backgroundChecks}
+  return {topic, operations, acknowledged, lost, readBack, summary, backgroundChecks}
 }

@@ -128,7 +128,6 @@ export class LabRun extends StepRecorder implements LabContext {
   readonly lateRequests: LateRequests
   readonly crashStates: CrashStates
   readonly restarts: Restarts = NO_RESTARTS
-  readonly visitor: ConformanceClient
   readonly seed: number
   readonly isBrief: boolean
   readonly leaderChanges: number | undefined
@@ -174,7 +173,6 @@ export class LabRun extends StepRecorder implements LabContext {
     this.logs = o.logs
     this.lateRequests = o.lateRequests
     this.crashStates = o.crashStates
-    this.visitor = o.conformance
     this.seed = o.seed
     this.isBrief = o.isBrief ?? false
     this.leaderChanges = o.leaderChanges

@@ -1,7 +1,7 @@
-import {ChronikError, EXIT} from '../base/errors.ts'
 import {runCheck} from '../checks/check.ts'
 import {type About, emptyEvidence} from '../checks/evidence.ts'
-import type {App, Check, Cluster, ConformanceClient, LabContext, LateRequests, Load, Logs, Topics} from './api.ts'
+import type {Check} from './api.ts'
+import type {HostContext} from './api-guard.ts'
 import type {CrashStates} from './crash-states-api.ts'
 import {lacks} from './evidence/lacking.ts'
 import {historyVerdict} from './history-verdict.ts'
@@ -23,16 +23,9 @@ export interface LabWithoutClusterOptions extends StepRecorderOptions {
 const NO_NODES: About = {nodes: [], quorum: 0, replicas: 1, leaderWithinMs: 0, losesUnsynced: true}
 
 /** The context of a lab that tests a command, or that starts servers of its own. */
-export class LabWithoutCluster extends StepRecorder implements LabContext {
-  readonly cluster: Cluster
-  readonly app: App
-  readonly load: Load
-  readonly logs: Logs
-  readonly topics: Topics
-  readonly conformance: ConformanceClient
-  readonly visitor: ConformanceClient
-  readonly lateRequests: LateRequests
-  readonly crashStates: CrashStates
+export class LabWithoutCluster extends StepRecorder implements HostContext {
+  readonly whyNoCluster: string
+  readonly crashStates: CrashStates | undefined
   readonly restarts: Restarts
   readonly check: Check = this.#checks()
   readonly seed: number
@@ -41,16 +34,8 @@ export class LabWithoutCluster extends StepRecorder implements LabContext {
 
   constructor(options: LabWithoutClusterOptions) {
     super(options)
-    const {reason} = options
-    this.cluster = needsCluster('cluster', reason)
-    this.app = needsCluster('app', reason)
-    this.load = needsCluster('load', reason)
-    this.logs = needsCluster('logs', reason)
-    this.topics = needsCluster('topics', reason)
-    this.conformance = needsCluster('conformance', reason)
-    this.visitor = this.conformance
-    this.lateRequests = needsCluster('lateRequests', reason)
-    this.crashStates = options.crashStates ?? needsCluster('crashStates', reason)
+    this.whyNoCluster = options.reason
+    this.crashStates = options.crashStates
     this.restarts = options.restarts ?? NO_RESTARTS
     this.seed = options.seed
   }
@@ -66,8 +51,6 @@ export class LabWithoutCluster extends StepRecorder implements LabContext {
 
   protected override async runStep(name: StepName, run: () => Promise<unknown>, options: StepOptions): Promise<void> {
     this.throwIfStopped()
-    // The choice between two titles is a use of the cluster, and gets the same error as any other.
-    if (options.titleIfGuessed !== undefined) await this.cluster.showsLeader()
     return super.runStep(name, run, options)
   }
 
@@ -80,13 +63,4 @@ export class LabWithoutCluster extends StepRecorder implements LabContext {
       history: (title: string) => this.add(historyVerdict(title, emptyEvidence(), NO_NODES, this.again)),
     })
   }
-}
-
-/** Stands for a part of the context that needs a cluster. A lab may destructure the part; only its use is an error. */
-function needsCluster<Part extends object>(name: string, reason: string): Part {
-  return new Proxy({} as Part, {
-    get() {
-      throw new ChronikError('CHRONIK_LAB', EXIT.usage, `${name} needs a cluster, and this lab ${reason}`)
-    },
-  })
 }

@@ -103,7 +103,6 @@ export class LabLoad implements Load {
   readonly #unsupported: Unsupported
   readonly operationTypes: readonly OperationType[]
   readonly whyNoBackground: string | undefined
-  readonly whyNoCrowd: string | undefined
   /** What `start` was called with. */
   spec: LoadSpec | undefined
   /** `stop` has been called. */
@@ -132,7 +131,6 @@ export class LabLoad implements Load {
     this.#unsupported = context.clients.unsupported
     this.operationTypes = operationTypesOf(this.#unsupported)
     this.whyNoBackground = this.#unsupported.background
-    this.whyNoCrowd = this.whyNoBackground
   }
 
   group(partition = 0): GroupName {
@@ -178,7 +176,7 @@ export class LabLoad implements Load {
         this.addWorkloads(spec.workloads ?? []),
         // A store or a queue runs its own workload in every lab.
         !hasLog && this.addWorkloads(['kv', 'queue']),
-        (spec.background ?? spec.crowd) && this.#beginBackground(),
+        spec.background && this.#beginBackground(),
       ])
     } catch (error) {
       throw error instanceof ChronikError && error.code !== 'CHRONIK_NO_LEADER' ? error : new LoadNotStarted(error)
@@ -310,10 +308,6 @@ export class LabLoad implements Load {
     return this.operationTypes.includes(type) && background.after(type, run, o.withinMs)
   }
 
-  table(): GroupName {
-    return this.compactedGroup()
-  }
-
   compactedGroup(): GroupName {
     return this.#needs(this.#compaction, 'compaction', 'keys: 8').group
   }
@@ -440,10 +434,6 @@ export class LabLoad implements Load {
     return reader
   }
 
-  tried(n: number, o: {withinMs: number}): Promise<number> {
-    return this.attempted(n, o)
-  }
-
   async attempted(n: number, o: {withinMs: number}): Promise<number> {
     const tried = (): number => this.#basic?.tried ?? 0
     const before = tried()
@@ -451,18 +441,10 @@ export class LabLoad implements Load {
     return tried() - before
   }
 
-  stoodMs(sinceMs: number): number | undefined {
-    return this.unavailableMs(sinceMs)
-  }
-
   unavailableMs(sinceMs: number): number | undefined {
     const {faults, history} = this.#context
     const partitions = this.#acknowledgedOn.length
     return writesBlockedMs({history: history.operations, faults: faults()}, {topic: this.#topic, partitions}, sinceMs)
-  }
-
-  stopSteady(): Promise<void> {
-    return this.stopTopicClients()
   }
 
   async stopTopicClients(): Promise<void> {

@@ -22,8 +22,6 @@ export interface LabOptions {
    * failed check, timeouts are shortened and steps that need a leader are skipped.
    */
   continueOnFailure?: boolean
-  /** @deprecated Use `continueOnFailure`. */
-  goesOn?: boolean
   /** The number of steps, if known in advance. Used to show progress. */
   steps?: number
   /** Time limit for the whole lab. Default: 3 minutes; maximum: 1 hour. `--timeout` overrides it. */

@@ -8,7 +8,7 @@ import type {PromiseName} from '../checks/promise/names.ts'
 
 /**
  * The flags of `verify` that decide what is tested, in camel case. A field here and a flag in src/cli/verify/flags.ts
- * are all that an option needs to reach the suite host, the report, the rerun command and `--rerun-failed`.
+ * are all that an option needs to reach the suite host, the report, the rerun command and `rerun-failed`.
  */
 export interface RunOptions {
   nodes?: number

@@ -47,10 +47,6 @@ export class LabTopics implements Topics {
   readonly #writing: {acks?: 'all' | '1'; rate?: number; brokers(): Address[]}
   readonly #writers: Writer[] = []
   #values = 0
-  // Deprecated names in `chronik/lab`.
-  readonly enlarge = this.addPartitions
-  readonly shorten = this.writeAndTrim
-  readonly toldBy = this.listedBy
 
   constructor(o: {
     clients: LabClients

@@ -31,11 +31,6 @@ export interface SelectorOptions {
   of?: string
 }
 
-/** @deprecated Use {@link NodeSelector}. */
-export type Who = NodeSelector
-/** @deprecated Use {@link SelectorOptions}. */
-export type How = SelectorOptions
-
 /** An active fault. */
 export interface Undoable extends ActionResult {
   /** Removes this fault and leaves the others active. */

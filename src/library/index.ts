@@ -9,7 +9,7 @@ import {type ClusterOptions, parseOptions} from './options.ts'
 export type {ActionResult, LinkShape, NodeEffect} from '../base/contracts/action.ts'
 export type {JournalEvent} from '../base/contracts/journal.ts'
 export type {RequestFault} from '../cluster/faults/kinds/request.ts'
-export type {Cluster, ClusterState, How, NodeSelector, SelectorOptions, Undoable, Who} from './cluster.ts'
+export type {Cluster, ClusterState, NodeSelector, SelectorOptions, Undoable} from './cluster.ts'
 export type {ClusterOptions} from './options.ts'
 export type {TopicOptions} from './topics.ts'
 

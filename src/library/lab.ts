@@ -1,7 +1,7 @@
 // What a lab gets when it imports `chronik/lab`: the API, and helpers that are written against it.
 
 export * from '../lab/api.ts'
-export {checkClients, judgeClients, startWithBackground, startWithCrowd} from '../lab/background.ts'
+export {checkClients, startWithBackground} from '../lab/background.ts'
 export {electedAfter, expectCaughtUp} from '../lab/conditions.ts'
 export {type Damage, DamageTest} from '../lab/damage/damage-test.ts'
 export type {

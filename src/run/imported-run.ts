@@ -57,13 +57,15 @@ export function checkImportedRun(
   const before = nodeFolders(o.before, 'BEFORE')
   const after = nodeFolders(o.after, 'AFTER')
   for (const [node, path] of o.logs) {
-    if (!before.has(node)) throw new UsageError(`--log ${node}=…: ${oneLine(o.before)} contains no node${node}`)
+    if (!before.has(node)) throw new UsageError(`--node-log ${node}=…: ${oneLine(o.before)} contains no node${node}`)
     const bytes = statSync(path, {throwIfNoEntry: false})
-    if (!bytes?.isFile()) throw new UsageError(`--log ${node}=${oneLine(path)}: there is no such file`)
+    if (!bytes?.isFile()) throw new UsageError(`--node-log ${node}=${oneLine(path)}: there is no such file`)
     if (bytes.size > LOG_BYTES_MAX)
-      throw new UsageError(`--log ${node}=${oneLine(path)}: more than ${LOG_BYTES_MAX >> 20} MB; cut it to the restart`)
+      throw new UsageError(
+        `--node-log ${node}=${oneLine(path)}: more than ${LOG_BYTES_MAX >> 20} MB; cut it to the restart`,
+      )
     const why = unfitLog(readFileSync(path))
-    if (why !== undefined) throw new UsageError(`--log ${node}=${oneLine(path)}: ${why}`)
+    if (why !== undefined) throw new UsageError(`--node-log ${node}=${oneLine(path)}: ${why}`)
   }
   const startedWallMs = Date.now()
   const context = new DirectoryRun(startedWallMs)
@@ -199,7 +201,7 @@ class DirectoryRun {
     const monotonicMs = this.#book.now()
     this.#book.started({node, incarnation, previous: incarnationBefore(node), orderedAtMs: monotonicMs})
     const wallMs = told?.began.wallMs ?? this.#startedWallMs
-    const why = path === undefined ? `no log was given (--log ${node}=PATH)` : 'its log shows no recovery'
+    const why = path === undefined ? `no log was given (--node-log ${node}=PATH)` : 'its log shows no recovery'
     const said = told ? {told} : {why}
     this.#book.readings([{node, source: 'log', pushed: false, incarnation, monotonicMs, wallMs, ...said}])
   }
@@ -296,13 +298,14 @@ function sumOf({disks}: EvidenceSet, metadata: GroupName): string {
 }
 
 function againWords(o: ImportedRun): string {
-  const logs = [...o.logs].map(([node, path]) => ` --log ${shellArgument(`${node}=${path}`)}`).join('')
-  return `chronik verify recovery --from ${shellArgument(o.before)} ${shellArgument(o.after)}${logs}`
+  const logs = [...o.logs].map(([node, path]) => ` --node-log ${shellArgument(`${node}=${path}`)}`).join('')
+  return `chronik verify from ${shellArgument(o.before)} ${shellArgument(o.after)}${logs}`
 }
 
 /** `1=PATH`, `n1=PATH` or `node1=PATH`. */
 export function parseLog(text: string): [NodeId, string] {
   const match = /^(?:n(?:ode)?)?(\d{1,9})=(.+)$/s.exec(text)
-  if (!match || Number(match[1]) < 1) throw new UsageError(`--log ${oneLine(text)}: expected N=PATH, such as 1=n1.log`)
+  if (!match || Number(match[1]) < 1)
+    throw new UsageError(`--node-log ${oneLine(text)}: expected N=PATH, such as 1=n1.log`)
   return [Number(match[1]), match[2]]
 }

@@ -34,7 +34,6 @@ import {RunRedactor} from './redaction.ts'
 import type {HostedRun, ResolvedRun} from './resolved-run.ts'
 import {RunLimit} from './run-limit.ts'
 import {hasFoundNothing, makeRunDir, pointLatest, prune, trim} from './runs.ts'
-import {formerNameOf} from './suites.ts'
 
 const HEAP_MB = 1_024
 /** The evidence only grows, so collecting a small heap again and again would free little. */
@@ -267,8 +266,7 @@ export function assemble(
     schema: 1,
     ...machine(events.withheldMs),
     run: basename(o.dir),
-    // A caller that uses the former name of a suite expects it here too.
-    suite: events.lab && formerNameOf(events.lab.name) !== run.lab.typed ? events.lab.name : run.lab.name,
+    suite: events.lab?.name ?? run.lab.name,
     ...(events.lab?.phase === undefined ? {} : {phase: events.lab.phase}),
     proves: events.lab?.proves ?? '',
     startedAt: new Date(o.startedWallMs).toISOString(),

@@ -36,12 +36,6 @@ export interface ClusterSize {
 /** The suite that is a folder of labs, each with a run of its own. One alone is `scenarios/votes`. */
 export const SCENARIOS = 'scenarios'
 
-/** The names under which two suites were released. They still select them. */
-const FORMER_NAMES: ReadonlyMap<string, string> = new Map([
-  ['answers', 'conformance'],
-  ['trials', SCENARIOS],
-])
-
 /** `verify all` includes this suite only with `--to`. */
 export const UPGRADE = 'upgrade'
 
@@ -124,30 +118,20 @@ function needsPowerLoss(context: string): boolean {
   return SELF_TEST_CASES.some(({lab, powerLoss}) => lab === context && powerLoss)
 }
 
-/** A built-in suite, or one of the scenarios, by its current name. Any other word is unchanged. */
-export function currentName(word: string): string {
-  return isLabFile(word) ? word : word.replace(/^[^/]+/, suite => FORMER_NAMES.get(suite) ?? suite)
-}
-
-export function formerNameOf(suite: string): string | undefined {
-  return [...FORMER_NAMES].find(([, name]) => name === suite)?.[0]
-}
-
 /** The runs that a suite name or path stands for. */
 export function findRuns(word: string): Array<{lab: LabModule; powerLoss?: true}> {
   if (isLabFolder(word)) return labFilesIn(word).map(file => ({lab: findLab(file)}))
-  if (currentName(word) !== SCENARIOS || SUITES.length === 0) return [{lab: findLab(word)}]
+  if (word !== SCENARIOS || SUITES.length === 0) return [{lab: findLab(word)}]
   return readdirSync(join(LABS, SCENARIOS))
     .filter(file => extname(file) !== '.map')
     .sort()
     .map(file => `${word}/${basename(file, extname(file))}`)
-    .map(context => ({lab: findLab(context), ...(needsPowerLoss(currentName(context)) ? {powerLoss: true} : {})}))
+    .map(context => ({lab: findLab(context), ...(needsPowerLoss(context) ? {powerLoss: true} : {})}))
 }
 
 /** A folder that is named like a suite must be written as a path, such as `./recovery`. */
 export function isLabFolder(word: string): boolean {
-  const name = currentName(word)
-  const isSuite = name === 'all' || ONE_SCENARIO.test(name) || SUITES.some(suite => suite.name === name)
+  const isSuite = word === 'all' || ONE_SCENARIO.test(word) || SUITES.some(suite => suite.name === word)
   return !isSuite && existsSync(word) && statSync(word).isDirectory()
 }
 
@@ -201,10 +185,9 @@ export function findLab(word: string, cwd = process.cwd()): LabModule {
     const stem = path.slice(path.lastIndexOf('/') + 1, -extname(path).length)
     return {name: labName(stem), path, typed: word, foreign: true}
   }
-  const name = currentName(word)
-  if (ONE_SCENARIO.test(name) && existsSync(builtInPath(name)))
-    return {name: labName(word), path: builtInPath(name), typed: word}
-  const suite = SUITES.find(s => s.name === name)
+  if (ONE_SCENARIO.test(word) && existsSync(builtInPath(word)))
+    return {name: labName(word), path: builtInPath(word), typed: word}
+  const suite = SUITES.find(s => s.name === word)
   if (SUITES.length === 0)
     throw new ChronikError(
       'CHRONIK_NOT_BUILT',
@@ -214,7 +197,7 @@ export function findLab(word: string, cwd = process.cwd()): LabModule {
         next: 'npm run build',
       },
     )
-  if (suite) return {...suite, ...TRAITS[name], name: word, path: builtInPath(name), typed: word}
+  if (suite) return {...suite, ...TRAITS[word], path: builtInPath(word), typed: word}
   const like = nearest(
     word,
     SUITES.map(s => s.name),

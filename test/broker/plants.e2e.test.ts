@@ -19,7 +19,7 @@ interface Replica {
 
 /** Writes, kills all, reads the disks with the second reader, restarts, asks what recovery found. */
 async function restartedAll(plant?: string, {onlyMetadata = false} = {}): Promise<Replica[]> {
-  const nodes = await Nodes.create({program: join(root, 'dist', plant ? 'node-planted.mjs' : 'node.mjs')})
+  const nodes = await Nodes.create({program: join(root, 'dist', plant ? 'node-planted.cjs' : 'node.cjs')})
   try {
     const extra = plant ? [plant] : []
     await nodes.startAll(extra)

@@ -1,7 +1,8 @@
-import {readdirSync, readFileSync} from 'node:fs'
+import {readFileSync} from 'node:fs'
 import {join} from 'node:path'
 import {describe, expect, it} from 'vitest'
 import {projectRoot} from '../helpers/chronik.ts'
+import {programs} from '../helpers/released.ts'
 
 interface Word {
   options?: string[]
@@ -29,17 +30,15 @@ interface Command {
 
 type Commands = Record<string, Command>
 
-const released = join(projectRoot, 'test', 'fixtures', 'compat')
 const commandsNow = (): Commands => JSON.parse(readFileSync(join(projectRoot, 'oclif.manifest.json'), 'utf8')).commands
 
 describe('command line', () => {
-  for (const version of readdirSync(released))
-    it(`takes all that ${version} took`, () => {
-      expect(refusedNow(commandsOf(version), commandsNow())).toEqual([])
-    })
+  it('takes all that the last release documents', () => {
+    expect(refusedNow(commandsThen(), commandsNow())).toEqual([])
+  })
 
   it('is told of whatever is taken away', () => {
-    const then = commandsOf(readdirSync(released)[0])
+    const then = commandsThen()
     const without = (change: (now: Commands) => void): string[] => {
       const now = structuredClone(then)
       change(now)
@@ -58,8 +57,8 @@ describe('command line', () => {
   })
 })
 
-function commandsOf(version: string): Commands {
-  return JSON.parse(readFileSync(join(released, version, 'cli.json'), 'utf8'))
+function commandsThen(): Commands {
+  return JSON.parse(readFileSync(join(programs, 'cli.json'), 'utf8'))
 }
 
 /** What was a right command line then and is none now. */

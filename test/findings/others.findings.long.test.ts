@@ -8,7 +8,7 @@ it('the recorded files of chronik-server, with the older spelling of the command
   const home = new Home()
   onTestFinished(() => home.remove())
   const dir = 'test/fixtures/chronik-server'
-  const command = `verify recovery --from ${dir}/before ${dir}/after --log 2=${dir}/after/node2/recovery.log`
+  const command = `verify from ${dir}/before ${dir}/after --node-log 2=${dir}/after/node2/recovery.log`
   const done = await home.run(command.split(' '), {cwd: projectRoot})
   expect(done).toMatchObject({code: 1, stdout: expect.stringMatching(/^FAIL .*HardState/m)})
 })

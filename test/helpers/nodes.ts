@@ -32,7 +32,7 @@ export class Nodes {
   static async create(
     options: {count?: number; settings?: Partial<NodeSettings>; program?: string} = {},
   ): Promise<Nodes> {
-    const nodes = new Nodes(options.program ?? join(root, 'dist', 'node.mjs'))
+    const nodes = new Nodes(options.program ?? join(root, 'dist', 'node.cjs'))
     const count = options.count ?? 3
     const ports = await takeAny(count * 2)
     const clusterId = randomBytes(16).toString('hex')

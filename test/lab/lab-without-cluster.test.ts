@@ -33,7 +33,7 @@ describe('a lab without a cluster', () => {
     'crashStates',
   ] as const)('may destructure %s, and gets a usage error only when it uses it', name => {
     const {[name]: part} = newLab().context
-    const message = `${name} needs a cluster, and this lab tests a command`
+    const message = expect.stringMatching(new RegExp(`^${name}\\.anything.*needs a cluster.*tests a command`))
     expect(() => Reflect.get(part, 'anything')).toThrow(expect.objectContaining({message, exitCode: EXIT.usage}))
   })
 

@@ -50,7 +50,7 @@ describe('orders about topics', () => {
     broker = await fakeBroker({CreatePartitions: () => ({results: [{name: 't', errorCode: codes.shift()}]})})
     const kept: TopicOrder[] = []
     const topics = topicsAt(broker, {keep: order => kept.push(order)})
-    for (let n = 0; n < 3; n++) await topics.enlarge('t', node(1), 2)
+    for (let n = 0; n < 3; n++) await topics.addPartitions('t', node(1), 2)
     expect(ends(kept)).toEqual(['enlarge info', 'enlarge fail', 'enlarge ok'])
   })
 

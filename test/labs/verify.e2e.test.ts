@@ -119,7 +119,7 @@ describe('verify recovery', () => {
       file,
       `import {lab} from 'chronik/lab'\nexport default lab('short', async ({check}) => void check.that('it ran', true))\n`,
     )
-    const done = await home.run(['verify', file, '--out', out, '--repeat', '2', '--json'])
+    const done = await home.run(['verify', file, '--out', out, '--runs', '2', '--json'])
     const reports = done.stdout
       .split('\n')
       .filter(line => line !== '')
@@ -203,7 +203,6 @@ describe('what verify refuses', () => {
     [['verify', 'recovery', '--rate', 'fast'], /--rate.*"fast" is not a rate/],
     [['verify', 'recovery', '--phase', '2'], /recovery is not in phase 2/],
     [['report', 'show', 'never'], /Run "never" does not exist/],
-    [['verify', '--self-test', '--repeat', '5'], /--self-test selects its own/],
   ])('%j', async (args, message) => {
     const done = await home.run(args)
     expect(done.stderr).toMatch(message)

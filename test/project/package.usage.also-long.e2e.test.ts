@@ -112,10 +112,8 @@ describe('package', () => {
         'dist/labs/index.json',
         'dist/node-planted.cjs',
         'dist/node-planted.js',
-        'dist/node-planted.mjs',
         'dist/node.cjs',
         'dist/node.js',
-        'dist/node.mjs',
         'dist/certificates.mjs',
         'dist/patterns.mjs',
         'dist/nats-client.mjs',
@@ -161,8 +159,7 @@ describe('package', () => {
 
   it('has the source map of every bundle', () => {
     const bundles = names.filter(name => /^dist\/(chunks\/.*|cli|node|supervisor|suite-host)\.[cm]?js$/.test(name))
-    // This one only imports node.cjs.
-    expect(bundles.filter(name => !sizes.has(`${name}.map`))).toEqual(['dist/node.mjs'])
+    expect(bundles.filter(name => !sizes.has(`${name}.map`))).toEqual([])
   })
 
   it('names no path of the machine that built it', () => {

@@ -137,22 +137,6 @@ describe('tidy', () => {
     expect(broken).toEqual([])
   })
 
-  it('built-in labs use no deprecated name', () => {
-    const api = ['src/lab/api.ts', 'src/lab/background.ts'].map(file => readFileSync(join(root, file), 'utf8')).join('')
-    const declared = api.matchAll(/@deprecated[^/]*\/\s*(export \w+ |readonly )?(\w+)(\??)/g)
-    const uses = [...declared].map(([, prefix, name, optional]) =>
-      prefix?.startsWith('export') ? `\\b${name}\\b` : optional ? `\\b${name}:` : `\\.${name}\\b`,
-    )
-    expect(uses.length).toBeGreaterThan(15)
-    const deprecated = new RegExp(uses.join('|'), 'g')
-    const labs = readdirSync(join(root, 'labs'), {recursive: true, encoding: 'utf8'}).filter(file =>
-      file.endsWith('.ts'),
-    )
-    const code = (file: string) =>
-      readFileSync(join(root, 'labs', file), 'utf8').replace(/\/\/.*|\/\*[\s\S]*?\*\//g, '')
-    expect(labs.flatMap(file => (code(file).match(deprecated) ?? []).map(use => `${file}: ${use}`))).toEqual([])
-  })
-
   it('no file is longer than 750 lines', () => {
     expect(files.filter(f => readFileSync(join(root, f), 'utf8').split('\n').length > 750)).toEqual([])
   })

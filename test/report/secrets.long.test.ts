@@ -7,8 +7,8 @@ import {home, leaksOfRun, marksIn} from './secrets.setup.ts'
 
 describe('secrets', {timeout: 120_000}, () => {
   it('of a broker, which rerun-failed asks for again', async () => {
-    const server = join(released, '455a41d8', 'user-server.mjs')
-    const engine = readFileSync(join(released, '455a41d8', 'user-engine.ts'), 'utf8').replace(
+    const server = join(released, '0e409ffa', 'user-server.mjs')
+    const engine = readFileSync(join(released, '0e409ffa', 'user-engine.ts'), 'utf8').replace(
       /command: .*/,
       `accepts: ['properties'], command: node => ['sh', '-c', 'echo "$0"; exec "$@"', JSON.stringify(node),
         process.execPath, ${JSON.stringify(server)}, node.dir, node.listen.client.port],`,
@@ -31,7 +31,7 @@ describe('secrets', {timeout: 120_000}, () => {
 
     const {request} = JSON.parse(readFileSync(join(dir, 'report.json'), 'utf8'))
     expect((await home.run(['verify', 'rerun-failed'])).code).toBe(2)
-    const again = await home.run(['verify', '--rerun-failed', '--json', ...set])
+    const again = await home.run(['verify', 'rerun-failed', '--json', ...set])
     expect(JSON.parse(again.stdout).request).toEqual({...request, rate: 20})
   })
 })

@@ -70,7 +70,7 @@ function log(node: number, o: {epoch?: number; vote?: number; end?: number; lead
   return [node, path]
 }
 
-describe('verify recovery --from: directories of Apache Kafka', () => {
+describe('verify from: directories of Apache Kafka', () => {
   it('seen as what they are; the same before and after passes, and logs that say so too', () => {
     const report = judged([1, 2, 3].map(n => log(n, {end: lastOffset() + 1, ...(n === 2 ? {leads: 3} : {})})))
     expect(report.cluster).toMatchObject({engine: 'kafka', nodes: 3})
@@ -135,7 +135,7 @@ describe('verify recovery --from: directories of Apache Kafka', () => {
   it('without logs what was recovered is unknown, and says so', () => {
     const report = judged()
     expect([report.result, report.exitCode]).toEqual(['unknown', 3])
-    expect(verdict(report, 'hard-state-recovered').seen).toMatch(/no log was given \(--log 1=PATH\)/)
+    expect(verdict(report, 'hard-state-recovered').seen).toMatch(/no log was given \(--node-log 1=PATH\)/)
     const silent = join(dir, 'silent.log')
     writeFileSync(silent, 'hello\n')
     expect(verdict(judged([[1, silent]]), 'hard-state-recovered').seen).toMatch(/n1: its log shows no recovery/)

@@ -45,7 +45,7 @@ function soundLog(node: number, o: {leader?: number; until?: string} = {}): [num
   return [node, path]
 }
 
-describe('verify recovery --from: directories and logs of a run made elsewhere', () => {
+describe('verify from: directories and logs of a run made elsewhere', () => {
   it('chronik-server v2.5.0: the run fails; every HardState and every phantom is named by its byte', () => {
     const report = judged()
     expect([report.result, report.exitCode]).toEqual(['fail', 1])
@@ -180,7 +180,7 @@ describe('verify recovery --from: directories and logs of a run made elsewhere',
     const report = judged({logs: [soundLog(1)]})
     expect(report.result).toBe('unknown')
     expect(verdict(report, 'hard-state-recovered').seen).toBe(
-      'n2: no log was given (--log 2=PATH), n3: no log was given (--log 3=PATH)',
+      'n2: no log was given (--node-log 2=PATH), n3: no log was given (--node-log 3=PATH)',
     )
     const silent = join(dir, 'silent.log')
     writeFileSync(silent, 'hello\n')

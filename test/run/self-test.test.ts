@@ -29,7 +29,7 @@ function made(lab: string, step: string | undefined): string[] {
   return [...written, ...groups, ...ofClients].flatMap(name => findCheck(name)?.name ?? [])
 }
 
-describe('verify --self-test', () => {
+describe('verify self-test', () => {
   it('each row names a bug, a lab, a step in which the check is made, and the check named for the bug is among its own', () => {
     for (const {plant, lab, step, checks} of SELF_TEST_CASES) {
       const known = PLANTS.find(p => p.id === plant)

@@ -75,7 +75,7 @@ describe('verify --jobs and --shard', () => {
 
   it.each([
     ['verify all --jobs 2 -c mine', 'one run at a time'],
-    ['verify --rerun-failed --shard 1/2', 'cannot be sharded'],
+    ['verify rerun-failed --shard 1/2', 'cannot be sharded'],
     ['report merge one', 'and --out DIR'],
     ['report merge one --out merged', 'No folder one'],
   ])('refuses %s', async (line, message) => {

@@ -21,17 +21,6 @@ describe('a suite', () => {
   })
 })
 
-it('former names select the same labs, and stay the names of their runs', () => {
-  expect(findLab('answers')).toEqual({...findLab('conformance'), name: 'answers', typed: 'answers'})
-  const runs = (word: string) => findRuns(word).map(({lab, powerLoss}) => [lab.path, powerLoss])
-  expect(runs('trials')).toEqual(runs('scenarios'))
-  expect(findLab('trials/votes')).toEqual({
-    name: 'trials-votes',
-    typed: 'trials/votes',
-    path: findLab('scenarios/votes').path,
-  })
-})
-
 it('verify ls has each suite once in 80 columns, and those of the embedded broker last', () => {
   const listed = PURPOSES.map(purpose => Object.keys(purpose.suites))
   expect(listed.flat().sort()).toEqual(SUITES.map(suite => suite.name).sort())
@@ -57,9 +46,10 @@ it('every suite and scenario starts the background workload, unless it counts th
   const labs = SUITES.flatMap(({name}) => findRuns(name)).map(({lab}) => `labs/${lab.typed}.ts`)
   // The crash search has workloads of its own.
   labs[labs.indexOf('labs/crash-points.ts')] = 'labs/parts/named-points.ts'
-  expect(
-    labs.filter(file => !/(crowd|background): true|startWith(Crowd|Background)\(/.test(readFileSync(file, 'utf8'))),
-  ).toEqual(['labs/durability.ts', 'labs/restart.ts'])
+  expect(labs.filter(file => !/background: true|startWithBackground\(/.test(readFileSync(file, 'utf8')))).toEqual([
+    'labs/durability.ts',
+    'labs/restart.ts',
+  ])
 })
 
 it('only crash-points is the crash search, and only it and restart have workers of their own', () => {

@@ -5,14 +5,14 @@ import {Home} from '../helpers/chronik.ts'
 
 /** A lab that saves the logs of `groups`, lets the crowd write a batch, and puts those logs back. */
 const labThatSaves = (groups: string): string => `
-import {checkClients, lab, startWithCrowd} from 'chronik/lab'
+import {checkClients, lab, startWithBackground} from 'chronik/lab'
 
 const WITHIN = {withinMs: 20_000}
 
 export default lab({name: 'crowd-alone', proves: 'Nothing.', cluster: {nodes: 1}, damages: true}, async trial => {
   const {cluster, load, check} = trial
   const [node] = cluster.nodes
-  await startWithCrowd(trial)
+  await startWithBackground(trial)
   await load.stopTopicClients()
   await node.kill()
   const saved = await node.files.save(${groups})

@@ -31,7 +31,6 @@ it('the final reads wait for the timeout of a transaction that was left open whi
     // The machine gave a quarter of the first 40 s, and gives all the time after them.
     now: () => Date.now() - 30_000,
     signal: new AbortController().signal,
-    patienceMs: 1_000,
     output: {topic: 'moved', partitions: 1},
   } as unknown as TransactionsContext)
   expect(await load.leaveOpen()).toBe(true)

@@ -100,10 +100,8 @@ export interface SiteChange {
 /** What the search that found a bug has seen of the program. */
 export interface OriginalProgram {
   sites: string[]
-  /** Only in the labs of earlier releases, and ignored: the bugs that it has found. */
+  /** The bugs that it has found. `finding save` of 0.6.0 writes this field, which excuses nothing now. */
   bugs?: string[]
-  /** Only in the labs of earlier releases, and ignored: the sites at which states failed. */
-  failing?: string[]
 }
 
 /** The bug of a regression test, with the site of its guilty operation. */

@@ -91,10 +91,10 @@ export default class Nemesis extends BaseCommand {
     return {supported, skipped}
   }
 
-  #print({command, fault, landed, lines, outcome}: InjectedFault, atMs: number): void {
-    if (this.asJson) this.json({atMs, fault, command, outcome, landed, lines})
+  #print({applied, command, fault, lines, outcome}: InjectedFault, atMs: number): void {
+    if (this.asJson) this.json({atMs, fault, command, outcome, landed: applied, lines})
     else {
-      const title = `${(atMs / 1_000).toFixed(1).padStart(6)} s  ${command}${landed ? '' : `  (${outcome})`}`
+      const title = `${(atMs / 1_000).toFixed(1).padStart(6)} s  ${command}${applied ? '' : `  (${outcome})`}`
       this.out([title, ...lines.map(line => `            ${line}`)].join('\n'))
     }
   }

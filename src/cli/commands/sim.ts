@@ -69,7 +69,6 @@ export default class Sim extends BaseCommand {
       summary: `test the invariants against planted bugs and harmless changes (${SELF_TEST_MS / 1_000}s per seed)`,
     }),
     jobs: integer({char: 'j', min: 1, max: 64, summary: 'number of threads (default: one per core)'}),
-    workers: integer({min: 1, max: 64, hidden: true}),
   }
 
   protected async execute(flags: Interfaces.InferredFlags<typeof Sim.flags>): Promise<ExitCode> {
@@ -99,7 +98,7 @@ export default class Sim extends BaseCommand {
       ...(plant === undefined ? {} : {plant}),
     }
     const {Pool} = await import('../../broker/sim/pool.ts')
-    const pool = new Pool(programPath('sim-worker'), flags.jobs ?? flags.workers ?? availableParallelism())
+    const pool = new Pool(programPath('sim-worker'), flags.jobs ?? availableParallelism())
     const simulate = async (): Promise<ExitCode> => {
       if (flags['self-test']) return await this.#selfTest(pool, plant, flags.for ?? SELF_TEST_MS)
       if (flags.schedule !== undefined)
@@ -241,8 +240,8 @@ function again(typed: readonly string[], seed: number): string {
   const kept: string[] = []
   for (let i = 0; i < typed.length; i++) {
     const word = typed[i]
-    if (/^(--(seeds|seed|workers|jobs)|-j)$/.test(word)) i++
-    else if (!/^(--(seeds|seed|workers|jobs)=|-j\d)/.test(word) && !/^--(shrink|trace)$/.test(word)) kept.push(word)
+    if (/^(--(seeds|seed|jobs)|-j)$/.test(word)) i++
+    else if (!/^(--(seeds|seed|jobs)=|-j\d)/.test(word) && !/^--(shrink|trace)$/.test(word)) kept.push(word)
   }
   const own = kept.some(word => word.startsWith('--schedule')) ? [] : ['--seed', String(seed)]
   return ['chronik sim', ...own, '--trace', ...kept].join(' ')

@@ -1,7 +1,6 @@
 // Repeats the runs of one `verify` command, divides the runs among shards and jobs, and sums up their results.
 import {join} from 'node:path'
 import type {WorkItem} from '../../base/contracts/work.ts'
-import {UsageError} from '../../base/errors.ts'
 import {contractOf} from '../../engines/index.ts'
 import {writeSummary} from '../../report/json.ts'
 import type {SummaryReport} from '../../report/report.ts'
@@ -58,8 +57,7 @@ interface Task {
 
 export function batchSizeOf(flags: VerifyFlags): BatchSize {
   const shard = flags.shard === undefined ? undefined : parseShard(flags.shard)
-  if (flags.runs && flags.repeat) throw new UsageError('--repeat is the old name of --runs: use only one.')
-  return {repeats: flags.runs ?? flags.repeat ?? 1, shard}
+  return {repeats: flags.runs ?? 1, shard}
 }
 
 export async function runBatch(options: BatchOptions): Promise<BatchResult> {

@@ -6,10 +6,7 @@ import {reachLines} from '../../report/reach.ts'
 import type {SummaryReport} from '../../report/report.ts'
 import {totalsLine} from '../../run/batch/summary.ts'
 import {isOfEngine} from '../../run/promise.ts'
-import {type SelfTestHalf, selfTest, selfTestFailed} from '../../run/self-test.ts'
-import {LiveRun} from '../live-run.ts'
-import {clearLine, showRunEvent} from '../progress.ts'
-import {interruptedText, selfTestText} from '../render/self-test.ts'
+import {clearLine} from '../progress.ts'
 import {tildePath} from '../status-table.ts'
 import {columns, terminalColumns} from '../terminal.ts'
 import {applicableRuns} from './applicable.ts'
@@ -22,7 +19,7 @@ import {RunCommand} from './run-command.ts'
 import type {SuiteCall} from './stored-requests.ts'
 import {verifyWithin} from './timed.ts'
 
-/** The base of `verify` and its subcommands. It chooses how their runs are scheduled, and prints the totals. */
+/** The base of `verify` and `verify rerun-failed`. It chooses how their runs are scheduled, and prints the totals. */
 export abstract class VerifyCommand extends RunCommand {
   /** Runs each call on each of its engines, as often and as parallel as the flags say. */
   protected async runSuites(
@@ -119,47 +116,6 @@ export abstract class VerifyCommand extends RunCommand {
       for (const line of ['', ...failureLines(failure, terminalColumns())]) this.verbatim(line)
       this.out(`      ${repeatWords(failure)}`, failure.again)
     }
-  }
-
-  /** Checks the directories and logs of a restart that happened somewhere else. */
-  protected async checkDirectories(before: string, after: string, flags: VerifyFlags): Promise<ExitCode> {
-    if (this.placeTyped) throw new UsageError('--from only reads directories, so -c and --dir do not apply')
-    // This module is imported lazily: for a lab, the suite host process reads the disks and runs the checks.
-    const {checkImportedRun, parseLog} = await import('../../run/imported-run.ts')
-    const logs = new Map((flags.log ?? []).map(parseLog))
-    const {out} = flags
-    const live = new LiveRun(this.screen, {suite: 'recovery', seed: '0', out}, {several: false, beside: false})
-    const report = checkImportedRun(
-      {before, after, logs, out, keepAlways: flags.keep === 'always'},
-      dir => {
-        live.dir = dir
-      },
-      line => live.report(line),
-    )
-    live.end(report)
-    return report.exitCode
-  }
-
-  protected async selfTest(only?: SelfTestHalf): Promise<ExitCode> {
-    if (this.placeTyped) throw new UsageError('The self-test starts its own clusters: omit -c and --dir.')
-    const result = await selfTest(
-      {
-        who: this.requester,
-        only,
-        onRun: run => this.track(run),
-        onEvent: (name, line) => showRunEvent(this.screen, line, `${name}  `),
-        stopped: () => this.isInterrupted,
-      },
-      text => {
-        clearLine(this.screen)
-        if (!this.quiet && !this.asJson) this.err(text)
-      },
-    )
-    clearLine(this.screen)
-    if (this.asJson) this.json({...result, failed: selfTestFailed(result)})
-    else this.out(this.isInterrupted ? interruptedText(result) : selfTestText(result, this.colour))
-    if (this.isInterrupted) return EXIT.interrupted
-    return selfTestFailed(result) ? EXIT.failed : EXIT.ok
   }
 }
 

@@ -160,7 +160,6 @@ const writeAcceptedFlags = onlyFor([CRASH_POINTS, RESTART], {
 export const batchFlags = group('Several runs', {
   phase: integer({min: 1, max: 99, summary: 'run the suites of this phase (see verify ls)'}),
   runs: integer({min: 1, max: 1_000, summary: 'number of runs of each suite'}),
-  repeat: integer({min: 1, max: 1_000, hidden: true}),
   jobs: integer({char: 'j', min: 1, max: 256, summary: 'number of parallel runs (default: based on CPUs and memory)'}),
   shard: Flags.string({helpValue: 'I/N', summary: 'run only part I of N; report merge combines the --out folders'}),
   'fail-fast': Flags.boolean({summary: 'stop at the first step with a failed check'}),
@@ -176,26 +175,12 @@ export const outputFlags = group('Output', {
   }),
 })
 
-export function logFlag({hidden}: {hidden: boolean}): Interfaces.OptionFlag<string[] | undefined> {
-  const summary = 'log of node N since its restart'
-  return Flags.string({helpValue: 'N=PATH', multiple: true, multipleNonGreedy: true, summary, hidden})
-}
-
-/** The older spelling of the subcommands `self-test`, `rerun-failed` and `from`. */
-const modeFlags = {
-  'self-test': Flags.boolean({hidden: true}),
-  'rerun-failed': Flags.boolean({hidden: true}),
-  from: Flags.string({hidden: true}),
-  log: logFlag({hidden: true}),
-}
-
 export const verifyFlags = {
   ...runFlags,
   ...continueFlags,
   ...writeAcceptedFlags,
   ...batchFlags,
   ...outputFlags,
-  ...modeFlags,
 }
 export type VerifyFlags = Partial<Interfaces.InferredFlags<typeof verifyFlags>>
 
@@ -231,10 +216,4 @@ export function requireSuitesFor(flags: VerifyFlags, suites: readonly string[]):
 /** Removes the flags that belong to other suites. */
 export function flagsForSuite(flags: VerifyFlags, suite: string): VerifyFlags {
   return Object.fromEntries(Object.entries(flags).filter(([flag]) => takes(suite, flag)))
-}
-
-/** The first flag of `verify` that was given although it is not one of these. */
-export function flagOutside(flags: VerifyFlags, allowed: ReadonlyArray<keyof VerifyFlags>): string | undefined {
-  const names = Object.keys(verifyFlags) as Array<keyof typeof verifyFlags>
-  return names.find(name => flags[name] !== undefined && !allowed.includes(name))
 }

@@ -11,7 +11,7 @@ import {parseIncidents} from '../../lab/incidents.ts'
 import type {RunOptions} from '../../lab/request.ts'
 import {plantNamed} from '../../run/plants.ts'
 import {engineOptionsAsTyped, type ResolvedRun} from '../../run/resolved-run.ts'
-import {CRASH_POINTS, currentName, findLab, findRuns, SCENARIOS, SUITES, UPGRADE} from '../../run/suites.ts'
+import {CRASH_POINTS, findLab, findRuns, SCENARIOS, SUITES, UPGRADE} from '../../run/suites.ts'
 import {chosenEngines} from '../engine-choice.ts'
 import {commandFlagsOf} from './command-flags.ts'
 import {flagsForSuite, runOptionsOf, type VerifyFlags} from './flags.ts'
@@ -32,7 +32,7 @@ export function selectedCalls(words: readonly string[], flags: VerifyFlags, isNa
       'chronik verify recovery',
     )
   const clusterFlag = isNamedCluster ? '-c' : clusterFlagOf(flags)
-  if (clusterFlag !== undefined && words.map(currentName).includes(SCENARIOS))
+  if (clusterFlag !== undefined && words.includes(SCENARIOS))
     throw new UsageError(
       `${clusterFlag} does not apply to scenarios: each scenario creates its own cluster.`,
       'chronik verify ls',

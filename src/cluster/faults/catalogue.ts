@@ -69,9 +69,9 @@ export function actionToCommand(action: Action): string {
   return `chronik ${actionArguments(action)}`
 }
 
-/** The fault type with this name or alias. */
+/** The fault type with this name. */
 export function faultNamed(name: string): Fault {
-  const fault = FAULTS.find(fault => fault.name === name || fault.aliases?.includes(name))
+  const fault = FAULTS.find(fault => fault.name === name)
   if (fault) return fault
   const like = nearest(name, FAULT_NAMES)
   throw new UsageError(

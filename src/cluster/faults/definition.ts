@@ -55,8 +55,6 @@ export interface Preset<A> {
 /** A name in `--faults`: a fault that `nemesis`, `verify chaos`, `verify app` and `explore` can draw. */
 export interface FaultType<A extends AnyAction = AnyAction, Name extends string = string> {
   name: Name
-  /** Other names that `--faults` accepts. */
-  aliases?: readonly string[]
   summary: string
   needs?: readonly Need[]
   /**

@@ -15,8 +15,6 @@ export const text = z.string('must be a string').check(z.maxLength(TEXT_MAX, 'is
 export const maybeText = z.optional(text)
 export const maybeFlag = z.optional(z.boolean('must be true or false'))
 export const maybeMs = z.optional(integer(0, MS_MAX))
-/** See `action-timeout.ts`. */
-export const timeoutFields = {timeoutMs: maybeMs, patienceMs: maybeMs}
 export const node = integer(1, NODES_MAX)
 export const nodes = z.array(node).check(z.maxLength(NODES_MAX))
 export const nodeGroups = z.array(nodes).check(z.maxLength(NODES_MAX))

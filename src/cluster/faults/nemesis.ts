@@ -42,8 +42,6 @@ export interface InjectedFault {
   outcome: FaultOutcome
   /** The outcome is `applied`. */
   applied: boolean
-  /** The released name of `applied`. */
-  landed: boolean
   lines: string[]
 }
 
@@ -142,7 +140,6 @@ export async function nemesis<Result extends ActionResult>(
       command: actionToCommand(step.action),
       outcome,
       applied: outcome === 'applied',
-      landed: outcome === 'applied',
       lines,
     }
     faults.push(fault)

@@ -3,7 +3,6 @@
 import {type ActionResult, faultNames, hadEffect, type NodeOutcome} from '../../base/contracts/action.ts'
 import {messageOf} from '../../base/errors.ts'
 import type {NodeId} from '../../base/ids.ts'
-import {timeoutOf} from './action-timeout.ts'
 import type {Action} from './catalogue.ts'
 
 /** `refused`: the supervisor returned an error, or the step has no target. */
@@ -64,7 +63,7 @@ export async function sleepUntil(untilMs: number, driver: Driver): Promise<void>
 export function inject(driver: Driver, action: Action, crashWithinMs: number): Promise<Injection> {
   const sent =
     action.do === 'kill'
-      ? {...(action.at && {waitMs: crashWithinMs}), ...action, timeoutMs: timeoutOf(action) ?? 0}
+      ? {...(action.at && {waitMs: crashWithinMs}), ...action, timeoutMs: action.timeoutMs ?? 0}
       : action
   return orRefused(async () => {
     const result = await driver.act(sent)

@@ -1,4 +1,4 @@
-import type {ActionResult, NodeEffect, Requester, Selector} from '../../base/contracts/action.ts'
+import type {ActionResult, Requester, Selector} from '../../base/contracts/action.ts'
 import {describeFact} from '../../base/contracts/describe-facts.ts'
 import type {ActionOutcome, Fact} from '../../base/contracts/fact.ts'
 import type {LinkTraffic, LinkView} from '../../base/contracts/faults.ts'
@@ -10,7 +10,6 @@ import {ChronikError, EXIT, messageOf, systemCode} from '../../base/errors.ts'
 import type {NodeId} from '../../base/ids.ts'
 import {type CallOptions, NoResponse, SocketClient} from '../../base/io/node/socket-client.ts'
 import {packageVersion} from '../../base/package-root.ts'
-import {inProtocolForm} from '../faults/action-timeout.ts'
 import type {Action} from '../faults/catalogue.ts'
 import {definitionOf} from '../faults/catalogue.ts'
 import type {SupervisorRequest} from './request.ts'
@@ -44,10 +43,14 @@ export class SupervisorClient {
     this.closed = socket.closed
   }
 
+  /**
+   * Refuses the supervisor of another release, unless `anyVersion` is set for a `shutdown`. `here` has the flags that
+   * select the cluster in the advice.
+   */
   static async connect(
     socketPath: string,
     who: Requester,
-    o: {timeoutMs?: number; anyVersion?: boolean} = {},
+    o: {timeoutMs?: number; anyVersion?: boolean; here?: string} = {},
   ): Promise<SupervisorClient> {
     const withinMs = o.timeoutMs ?? RESPONSE_TIMEOUT_MS
     const listeners: Listeners[] = []
@@ -70,13 +73,13 @@ export class SupervisorClient {
     try {
       const greeting: Request = {call: 'hello', protocol: SUPERVISOR_PROTOCOL, version: packageVersion(), who}
       const hello = (await call(socketPath, socket, greeting, {withinMs})) as SupervisorResponses['hello']
-      if (hello.protocol === SUPERVISOR_PROTOCOL || o.anyVersion)
-        return new SupervisorClient(socketPath, socket, listeners, hello)
+      const isOwnRelease = hello.protocol === SUPERVISOR_PROTOCOL && hello.version === packageVersion()
+      if (isOwnRelease || o.anyVersion) return new SupervisorClient(socketPath, socket, listeners, hello)
       throw new ChronikError(
         'CHRONIK_OLD_SUPERVISOR',
         EXIT.labState,
-        `${hello.cluster} was started by another version of chronik (${hello.version}, this is ${packageVersion()}).`,
-        {next: 'chronik cluster down && chronik cluster up'},
+        `Another release of chronik is still running ${hello.cluster}. Restart the cluster; its data is kept.`,
+        {next: `chronik cluster down${o.here ?? ''} && chronik cluster up${o.here ?? ''}`},
       )
     } catch (error) {
       socket.close()
@@ -101,11 +104,11 @@ export class SupervisorClient {
     const progress = (fact: Fact): void => {
       for (const line of describeFact(fact)) onProgress?.(line, fact)
     }
-    const request = {call: 'act', action: inProtocolForm(action) as Action} as const
+    const request = {call: 'act', action} as const
     const outcome = (await this.#call(request, {progress: seen => progress(seen as Fact)})) as ActionOutcome
     const {facts} = outcome
     const next = definitionOf(action)?.next?.(action, facts) ?? []
-    return {did: outcome.did.map(withOutcome), facts, lines: facts.flatMap(describeFact), next}
+    return {did: outcome.did, facts, lines: facts.flatMap(describeFact), next}
   }
 
   select(who: Selector): Promise<NodeId[]> {
@@ -144,13 +147,6 @@ export class SupervisorClient {
   close(): void {
     this.#socket.close()
   }
-}
-
-/** A supervisor of release 0.2.0 or older may still be running. It reports the outcome only in words. */
-function withOutcome(reported: NodeEffect): NodeEffect {
-  if ('outcome' in (reported as object)) return reported
-  if (/already|^not paused$|^nothing to repair$/.test(reported.effect)) return {...reported, outcome: 'unchanged'}
-  return {...reported, outcome: reported.note === 'not confirmed' ? 'unconfirmed' : 'applied'}
 }
 
 /** `withinMs`: a mere lookup that takes longer means that the supervisor is stuck. */

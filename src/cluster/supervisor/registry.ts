@@ -124,7 +124,7 @@ export async function connect(
   const entry = readCluster(place)
   if (entry.state !== 'up' || !entry.supervisor) throw notUp(entry)
   timeoutClock.waitsFor(entry.supervisor.pid)
-  return SupervisorClient.connect(entry.supervisor.socket, who, o)
+  return SupervisorClient.connect(entry.supervisor.socket, who, {...o, here: place.here})
 }
 
 /** The error for a cluster that is not running: why, since when, and the command to run next. */

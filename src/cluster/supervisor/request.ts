@@ -30,7 +30,9 @@ export type SupervisorRequest = {id: number} & (
 )
 
 const anyObject = z.looseObject({})
-const action = z.union(ACTIONS.map(({name, fields}) => z.strictObject({do: z.literal(name), ...shapeOf(fields)})))
+const ACTION_SCHEMAS = new Map<unknown, z.ZodMiniType>(
+  ACTIONS.map(({name, fields}) => [name, z.strictObject({do: text, ...shapeOf(fields)})]),
+)
 
 const id = integer(0)
 const header = {id, call: text}
@@ -41,7 +43,7 @@ const CALLS: Record<SupervisorRequest['call'], z.ZodMiniType> = {
   snapshot: z.strictObject(header),
   subscribe: z.strictObject({...header, from: z.optional(id)}),
   ask: z.strictObject({...header, nodes: z.optional(nodes)}),
-  act: z.strictObject({...header, action}),
+  act: z.strictObject({...header, action: anyObject}),
   select: z.strictObject({...header, who}),
   links: z.strictObject(header),
   traffic: z.strictObject(header),
@@ -67,5 +69,17 @@ export function requestOf(line: string): SupervisorRequest | {wrong: string; id?
     return {...at, wrong: 'The supervisor does not support this request.'}
   if (!CALLS[call as SupervisorRequest['call']].safeParse(value).success)
     return {...at, wrong: `The supervisor received an invalid ${call} request.`}
-  return value as SupervisorRequest
+  const request = value as SupervisorRequest
+  const wrong = request.call === 'act' ? actionProblem(request.action) : undefined
+  return wrong === undefined ? request : {...at, wrong}
+}
+
+/** Labs and library programs write actions without a type check, so the message names the wrong field. */
+function actionProblem(action: Action): string | undefined {
+  const schema = ACTION_SCHEMAS.get(action.do)
+  if (!schema) return `Unknown action ${JSON.stringify(action.do)}.`
+  const issue = schema.safeParse(action).error?.issues[0]
+  if (!issue) return undefined
+  if (issue.code === 'unrecognized_keys') return `The action ${action.do} has no field "${issue.keys[0]}".`
+  return `The action ${action.do} has an invalid ${String(issue.path[0])}.`
 }

@@ -1,11 +1,9 @@
 import type {EngineContract, QuirkRules} from '../../base/contracts/engine.ts'
 import type {LoneRunner} from '../../base/contracts/lone-node.ts'
-import type {Durability, EngineDefinition, EngineNode} from '../api.ts'
-import type {DeprecatedFields} from '../deprecated-fields.ts'
+import type {EngineDefinition, EngineNode} from '../api.ts'
 
-/** A built-in engine, or an engine file after the translation of its deprecated fields. */
-export interface Definition<Port extends string = string> extends Omit<EngineDefinition<Port>, keyof DeprecatedFields> {
-  durability: Durability
+/** An engine file, or a built-in engine. Only a built-in one can have these further fields. */
+export interface Definition<Port extends string = string> extends EngineDefinition<Port> {
   quirks?: Quirks
   /** How often `state` and `partitions` are polled while nothing asks for them. Default: 100. */
   pollMs?: number

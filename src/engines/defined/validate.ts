@@ -3,13 +3,12 @@
 import {inspect} from 'node:util'
 import * as z from 'zod/mini'
 import {KAFKA_FEATURES} from '../../base/contracts/capabilities.ts'
-import type {BrokerRules, EngineRules} from '../../base/contracts/engine.ts'
+import type {BrokerRules} from '../../base/contracts/engine.ts'
 import {ALL_VOTE_MAX} from '../../base/contracts/first-members.ts'
 import {WORKLOAD_NAMES} from '../../base/contracts/workload-names.ts'
 import {nearest} from '../../base/nearest.ts'
 import type {BrokerId, DiskLog, DiskState, Durability, EngineDefinition} from '../api.ts'
 import {type Definition, hasOwnClient} from './definition.ts'
-import {migrated} from './migrate.ts'
 import {mistakeIn, thrownBy} from './mistakes.ts'
 import {numberOf, portsOf} from './node.ts'
 
@@ -66,25 +65,6 @@ const RULES = {
   sendsSnapshots: flag,
 } satisfies Record<keyof BrokerRules, z.ZodMiniType>
 
-const DEPRECATED_RULES = {
-  ...RULES,
-  acksBeforeFsync: flag,
-  acksFromIsr: flag,
-  brokersStandAlone: flag,
-  catchesUpByIsr: flag,
-  commitOnDisk: flag,
-  createsBeforeFsync: flag,
-  cutOffNodesMislead: flag,
-  fsyncsVotesSince: text,
-  loadAcks: oneOf('1', 'all'),
-  logStartMayFall: flag,
-  opaqueTopics: flag,
-  recordOverheadBytes: z.optional(z.int().check(z.minimum(0), z.maximum(4_096))),
-  safeSettings,
-  syncsOnlyWith: fsyncSetting,
-  winnerForgetsItsVote: flag,
-} satisfies Record<keyof EngineRules, z.ZodMiniType>
-
 const DEFINITION = object({command: func}, {
   durability: DURABILITY,
   rules: object({}, RULES),
@@ -128,19 +108,6 @@ const DEFINITION = object({command: func}, {
     {direct: list(text), peerProtocol: oneOf('kafka', 'http2')},
   ),
   monitor: func,
-  acknowledged: storage,
-  contract: object(
-    {},
-    {
-      metadataGroup: text,
-      acknowledged: text,
-      lightweight: flag,
-      rules: object({}, DEPRECATED_RULES),
-      cannot: reasons,
-      lacks: reasons,
-      damage: list(text),
-    },
-  ),
 } satisfies Record<Exclude<keyof EngineDefinition, 'command'>, z.ZodMiniType>)
 
 const POSITION = {file: text, at: z.optional(count), bytes: z.optional(count)}
@@ -319,8 +286,8 @@ export function validated(exported: unknown, file: string): Definition {
     throw mistakeIn(file, undefined, 'an engine file needs `export default defineEngine({…})`.')
   const problem = problemOf(DEFINITION, exported)
   if (problem) throw mistakeIn(file, problem.part, problem.message)
-  const definition = migrated(exported as EngineDefinition<string>)
-  if (!definition)
+  const definition = {...exported} as Definition
+  if (!definition.durability)
     throw mistakeIn(file, 'durability', "add durability: {acknowledged: 'fsynced'}, or 'in-page-cache' without fsync.")
   for (const [part, schema] of Object.entries(resultsOf(definition))) {
     const call: unknown = Reflect.get(definition, part)

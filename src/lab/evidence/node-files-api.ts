@@ -40,8 +40,6 @@ export interface NodeFiles {
   records(): FileRecord[]
   /** Truncates the file to `at` bytes. This can remove fsynced, acknowledged data. */
   truncate(file: string, at: number): Promise<void>
-  /** @deprecated Use `truncate`. */
-  cut(file: string, at: number): Promise<void>
   /**
    * Simulates a torn write by appending `bytes` bytes of a batch to the group's last segment. Returns false if the log
    * does not end cleanly.

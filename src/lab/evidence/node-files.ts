@@ -130,10 +130,6 @@ export class DeadNodeFiles implements NodeFiles {
     return found
   }
 
-  cut(file: string, at: number): Promise<void> {
-    return this.truncate(file, at)
-  }
-
   async truncate(file: string, at: number): Promise<void> {
     const path = this.#path(file, at)
     truncateSync(path, at)

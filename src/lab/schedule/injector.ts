@@ -118,7 +118,7 @@ export class Injector {
       return effect
     } catch (error) {
       if ((error as {code?: string}).code !== 'CHRONIK_PROTOCOL') throw error
-      throw new TypeError(`runSchedule: invalid step ${JSON.stringify(step)}`)
+      throw new TypeError(`runSchedule: invalid step ${JSON.stringify(step)}. ${(error as Error).message}`)
     } finally {
       this.#monitor.recordStates()
     }

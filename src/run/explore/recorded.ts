@@ -54,7 +54,6 @@ function stepsOf(record: ActionRecord, active: readonly Active[]): ScheduleStep[
       ...action,
       who,
       timeoutMs: undefined,
-      patienceMs: undefined,
       partition: record.isPartition && typeof who === 'string' ? 0 : undefined,
     }) as ScheduleStep
   if (nodes.length === record.clusterSize) return [step('all')]

@@ -3,13 +3,12 @@ import {EXIT} from '../../../src/base/errors.ts'
 import {faultKinds} from '../../../src/broker/sim/aimed-scenarios.ts'
 import {ACTIONS, FAULTS, parseFaults} from '../../../src/cluster/faults/catalogue.ts'
 
-it('names and aliases are unique', () => {
-  for (const names of [ACTIONS.map(a => a.name), FAULTS.flatMap(f => [f.name, ...(f.aliases ?? [])])])
-    expect(names).toEqual([...new Set(names)])
+it('names are unique', () => {
+  for (const names of [ACTIONS.map(a => a.name), FAULTS.map(f => f.name)]) expect(names).toEqual([...new Set(names)])
 })
 
-it('--faults keeps its order, and resolves aliases and default', () => {
-  expect(parseFaults('disk,isolate,default,', ['kill', 'partition'])).toEqual(['disk', 'partition', 'kill'])
+it('--faults keeps its order, and resolves default', () => {
+  expect(parseFaults('disk,partition,default,', ['kill', 'partition'])).toEqual(['disk', 'partition', 'kill'])
   for (const list of ['', 'kil', 'heal', 'constructor'])
     expect(() => parseFaults(list, [])).toThrow(expect.objectContaining({exitCode: EXIT.usage}))
 })

@@ -92,7 +92,7 @@ describe('a run', () => {
   ])('reports the outcome %s, and continues', async (outcome, respond) => {
     const {faults} = await run({respond})
     expect(faults).toHaveLength(6)
-    expect(faults.find(f => f.fault === 'kill')).toMatchObject({outcome, landed: outcome === 'applied'})
+    expect(faults.find(f => f.fault === 'kill')).toMatchObject({outcome, applied: outcome === 'applied'})
   })
 
   it('ends when the supervisor is gone', async () => {

@@ -116,7 +116,7 @@ describe("the supervisor's socket", () => {
     odd.socket.write('{"id":3,"call":"act","action":{"do":"kill","who":{"nodes":[-1]}}}\n{"id":4,"call":"snapshot"}\n')
     expect(await lineOf(odd, 0)).toEqual({
       id: 3,
-      error: {code: 'CHRONIK_PROTOCOL', message: 'The supervisor received an invalid act request.', exitCode: 5},
+      error: {code: 'CHRONIK_PROTOCOL', message: 'The action kill has an invalid who.', exitCode: 5},
     })
     expect((await lineOf(odd, 1)).ok.cluster).toBe('default')
     odd.socket.write('GET / HTTP/1.1\r\n')

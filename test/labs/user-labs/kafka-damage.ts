@@ -24,7 +24,7 @@ function flip(path: string, byte: number): void {
 export default lab(
   {name: 'kafka-damage', steps: 4, proves: 'Damage that Kafka goes on from is seen.'},
   async ({cluster, load, check, step}) => {
-    const within = {withinMs: cluster.patienceMs}
+    const within = {withinMs: cluster.failoverTimeoutMs}
     const file = (id: number, path: string) =>
       cluster.until(s => join(s.snapshot.nodes.find(v => v.id === id)?.dataDir ?? '', path), within)
     await load.start({acks: 'all'})

@@ -72,9 +72,8 @@ describe('a lab', () => {
 
   it.each([
     {},
-    // The labs of earlier releases list what the original program had.
+    // A test that 0.6.0 has saved lists what the original program had.
     {bugs: ['not-atomic away: loss']},
-    {sites: ['rename away', 'rename log'], failing: ['rename away']},
   ])('fails for another bug, even if the original program had %j', async original => {
     const only = await labOf('no checksum')
     Object.assign(only.finding!.original!, original)

@@ -20,7 +20,6 @@ export default class TopicCreate extends KafkaCommand {
       max: 9,
       summary: 'replicas per partition (default: 3, or the number of nodes if lower)',
     }),
-    config: Flags.string({multiple: true, multipleNonGreedy: true, hidden: true}),
     set: Flags.string({
       helpValue: 'K=V',
       multiple: true,
@@ -35,11 +34,9 @@ export default class TopicCreate extends KafkaCommand {
   ): Promise<void> {
     const problem = topicProblem(args.name)
     if (problem) throw new UsageError(problem)
-    // --config is the old name of --set.
-    const flag = flags.config ? '--config' : '--set'
-    const configs = [...(flags.config ?? []), ...(flags.set ?? [])].map(text => {
+    const configs = (flags.set ?? []).map(text => {
       const at = text.indexOf('=')
-      if (at < 1) throw new UsageError(`${flag} ${text}: expected KEY=VALUE`)
+      if (at < 1) throw new UsageError(`--set ${text}: expected KEY=VALUE`)
       return {name: text.slice(0, at), value: text.slice(at + 1)}
     })
     const {name} = args
@@ -48,7 +45,7 @@ export default class TopicCreate extends KafkaCommand {
     const own = await this.ownClient(snapshot)
     let partitions: number
     if (own) {
-      if (configs.length > 0) throw needsKafka(flag)
+      if (configs.length > 0) throw needsKafka('--set')
       if (own.exists(name)) throw new UsageError(`Topic ${name} exists already.`)
       own.forget(name)
       partitions = (await own.create(name, flags.partitions ?? 3, replicas)).length

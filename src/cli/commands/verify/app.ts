@@ -30,7 +30,7 @@ export default class VerifyApp extends RunCommand {
       throw new UsageError(
         'verify app starts its own cluster, so it takes neither -c nor --dir. Choose the broker with --engine',
       )
-    const given = withoutDefaults(withOldConfigFlag(parsed), name => this.typed.has(name))
+    const given = withoutDefaults(parsed, name => this.typed.has(name))
     const flags = await withConfigFile({...given, command: this.#command()})
     const {seed = drawSeed()} = flags
     const app = {...appSpecOf(flags), nemesis: nemesisOf(flags)}
@@ -60,13 +60,6 @@ export default class VerifyApp extends RunCommand {
       throw new UsageError(`Unexpected "${oneLine(this.words[0])}" before --`, EXAMPLE)
     return command
   }
-}
-
-/** `--config` with a script is the old name of `--options`. */
-function withOldConfigFlag(flags: AppFlags): AppFlags {
-  const {config, ...others} = flags
-  const isScript = config?.length === 1 && /\.([cm]?[jt]sx?|json)$/.test(config[0])
-  return !flags.options && isScript ? {...others, options: config[0]} : flags
 }
 
 /** `broker,crash`; undefined: all of them. */

@@ -1,11 +1,11 @@
 import {existsSync} from 'node:fs'
 import {ACCEPTED_FILE} from '../../../base/contracts/accepted-findings.ts'
-import {type ExitCode, UsageError} from '../../../base/errors.ts'
+import type {ExitCode} from '../../../base/errors.ts'
 import {CRASH_POINTS, isLabFile, isLabFolder} from '../../../run/suites.ts'
 import {VerifyCommand} from '../../verify/command.ts'
 import {requireQuotedCommands} from '../../verify/command-flags.ts'
-import {flagOutside, type VerifyFlags, verifyFlags} from '../../verify/flags.ts'
-import {rerunCalls, selectedCalls} from '../../verify/plan.ts'
+import {type VerifyFlags, verifyFlags} from '../../verify/flags.ts'
+import {selectedCalls} from '../../verify/plan.ts'
 
 export default class Verify extends VerifyCommand {
   static override summary =
@@ -29,41 +29,12 @@ export default class Verify extends VerifyCommand {
     const {words} = this
     const areFolders = words.length > 0 && words.every(isLabFolder)
     const flags = areFolders ? this.#withAcceptedList(given) : given
-    if (flags['self-test']) {
-      if (words.length > 0 || flagOutside(flags, ['self-test', 'keep']))
-        throw new UsageError(
-          '--self-test selects its own suites, steps and planted bugs; do not specify any',
-          'chronik verify self-test',
-        )
-      return this.selfTest()
-    }
-    if (flags.from !== undefined) {
-      if (words[0] !== 'recovery' || words.length !== 2)
-        throw new UsageError(
-          '--from requires the recovery suite and two folders, each containing node1, node2, …',
-          'chronik verify recovery --from BEFORE AFTER --log 1=node1.log',
-        )
-      const other = flagOutside(flags, [
-        'from',
-        'log',
-        'out',
-        'keep',
-        'fail-fast',
-        'allow-partial',
-        'strict',
-        'binary',
-        'kafka-home',
-      ])
-      if (other) throw new UsageError(`--from only reads directories, so --${other} does not apply`)
-      return this.checkDirectories(flags.from, words[1], flags)
-    }
-    if (flags.log !== undefined) throw new UsageError('--log requires --from.')
     if (words[0] === CRASH_POINTS)
       requireQuotedCommands(
         flags,
         words.slice(1).filter(word => !isLabFile(word)),
       )
-    const calls = flags['rerun-failed'] ? await rerunCalls(words, flags) : selectedCalls(words, flags, this.placeTyped)
+    const calls = selectedCalls(words, flags, this.placeTyped)
     // A regression test has workers of its own, so the tests of a folder run one at a time.
     return this.runSuites(calls, flags, {isSequential: areFolders})
   }

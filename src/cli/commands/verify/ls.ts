@@ -4,7 +4,7 @@ import {EXIT, type ExitCode} from '../../../base/errors.ts'
 import {shellWord} from '../../../base/shell-word.ts'
 import {accepts, resolveEngine} from '../../../engines/index.ts'
 import {listPlants} from '../../../run/plants.ts'
-import {formerNameOf, SCENARIOS, SUITES, type Suite, UPGRADE, whyNotFor} from '../../../run/suites.ts'
+import {SCENARIOS, SUITES, type Suite, UPGRADE, whyNotFor} from '../../../run/suites.ts'
 import {BaseCommand, integer} from '../../base.ts'
 import {controllersFlag, engineFlags} from '../../engine-choice.ts'
 import {columns} from '../../terminal.ts'
@@ -67,7 +67,6 @@ function asJson(suite: Suite): object {
   const failsWithout = (lacks: Lacks): true | undefined => (unmetNeed(lacks, requires) ? true : undefined)
   return {
     name,
-    formerName: formerNameOf(name),
     phase,
     proves,
     needs: setupOf(suite),

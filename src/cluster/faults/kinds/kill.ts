@@ -6,7 +6,7 @@ import {shellWord} from '../../../base/shell-word.ts'
 import {formatDuration} from '../../../base/units.ts'
 import {durationFlag, selectorFlags} from '../arguments.ts'
 import type {ActionDefinition, FaultType} from '../definition.ts'
-import {integer, matching, maybeFlag, maybeMs, maybeText, timeoutFields, who} from '../fields.ts'
+import {integer, matching, maybeFlag, maybeMs, maybeText, who} from '../fields.ts'
 
 /**
  * A kill of the leader returns when another node leads and serves, or `timeoutMs` (30 s) after the request.
@@ -26,8 +26,6 @@ export interface KillAction {
   forMs?: number
   repeat?: number
   timeoutMs?: number
-  /** @deprecated Use `timeoutMs`. */
-  patienceMs?: number
   /** A crash point: a name in the embedded broker, or a file operation such as `before:fsync:*.log:3` in another. */
   at?: string
   /** Starts the nodes that are down, and kills all of them this long after, whether or not they are ready. */
@@ -57,7 +55,7 @@ export const kill: ActionDefinition<KillAction> & FaultType<KillAction, 'kill'> 
     afterStartMs: maybeMs,
     when: maybeText,
     waitMs: maybeMs,
-    ...timeoutFields,
+    timeoutMs: maybeMs,
   },
   command: action => [
     'kill',

@@ -30,7 +30,6 @@ export interface PartitionAction {
 
 export const partition: ActionDefinition<PartitionAction> & FaultType<PartitionAction, 'partition'> = {
   name: 'partition',
-  aliases: ['isolate'],
   summary: 'cut nodes off from the others, in one or both directions',
   needs: ['links', 'peers'],
   effect: 'unavailable',

@@ -1,7 +1,7 @@
 import type {Selector} from '../../../base/contracts/action.ts'
 import {durationFlag, selectorFlags} from '../arguments.ts'
 import type {ActionDefinition, FaultType} from '../definition.ts'
-import {maybeFlag, maybeMs, timeoutFields, who} from '../fields.ts'
+import {maybeFlag, maybeMs, who} from '../fields.ts'
 
 export interface StopAction {
   do: 'stop'
@@ -45,8 +45,6 @@ export interface RestartAction {
   rolling?: boolean
   /** How long a node may take to catch up. Once one has not, the others are not waited for. */
   timeoutMs?: number
-  /** @deprecated Use `timeoutMs`. */
-  patienceMs?: number
 }
 
 export const restart: ActionDefinition<RestartAction> & FaultType<RestartAction, 'restart'> = {
@@ -55,7 +53,7 @@ export const restart: ActionDefinition<RestartAction> & FaultType<RestartAction,
   effect: 'degraded',
   simulated: ['restart-all'],
   isPromised: () => true,
-  fields: {who, rolling: maybeFlag, ...timeoutFields},
+  fields: {who, rolling: maybeFlag, timeoutMs: maybeMs},
   command: ({who, rolling}) => ['restart', selectorFlags(who), rolling && '--rolling'],
   describe: (_, nodes) => `restart ${nodes}`,
   draw: () => ({do: 'restart'}),

@@ -3,15 +3,13 @@ import * as z from 'zod/mini'
 import type {Selector} from '../../../base/contracts/action.ts'
 import {selectorFlags} from '../arguments.ts'
 import type {ActionDefinition} from '../definition.ts'
-import {matching, maybeFlag, maybeWho, text, timeoutFields, who} from '../fields.ts'
+import {matching, maybeFlag, maybeMs, maybeWho, text, who} from '../fields.ts'
 
 /** Returns when each node has caught up, or `timeoutMs` (30 s) after the request. */
 export interface StartAction {
   do: 'start'
   who?: Selector
   timeoutMs?: number
-  /** @deprecated Use `timeoutMs`. */
-  patienceMs?: number
   /** From now on the nodes run the release of `verify upgrade --to`. */
   upgrade?: boolean
 }
@@ -19,7 +17,7 @@ export interface StartAction {
 export const start: ActionDefinition<StartAction> = {
   name: 'start',
   isRecovery: true,
-  fields: {who: maybeWho, ...timeoutFields, upgrade: maybeFlag},
+  fields: {who: maybeWho, timeoutMs: maybeMs, upgrade: maybeFlag},
   command: ({who}) => ['start', selectorFlags(who)],
   describe: (_, nodes) => `start ${nodes}`,
 }

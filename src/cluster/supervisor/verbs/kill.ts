@@ -9,7 +9,6 @@ import {within} from '../../../base/io/node/within.ts'
 import {majorityOf} from '../../../base/majority.ts'
 import {formatDuration} from '../../../base/units.ts'
 import {contractOf} from '../../../engines/index.ts'
-import {timeoutOf} from '../../faults/action-timeout.ts'
 import type {Action} from '../../faults/catalogue.ts'
 import {isFilePoint, parseFilePoint} from '../../faults/file-point.ts'
 import {losePower, mustBeLossy, requireModel, requireWriteTracking, writersMustEnd} from '../faults/power-loss.ts'
@@ -58,7 +57,7 @@ async function killNow(action: Kill, cluster: Cluster, context: ActionContext): 
     replicas,
     led,
     orderedMs: requestedMs,
-    timeoutMs: timeoutOf(action) ?? LEADER_MS,
+    timeoutMs: action.timeoutMs ?? LEADER_MS,
     cluster,
     say: report,
   })

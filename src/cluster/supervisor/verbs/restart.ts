@@ -1,5 +1,4 @@
 import type {ActionOutcome} from '../../../base/contracts/fact.ts'
-import {timeoutOf} from '../../faults/action-timeout.ts'
 import {shutdownOrder} from '../brokers.ts'
 import {isLate, served, startOne} from './start.ts'
 import {stopOne} from './stop.ts'
@@ -9,7 +8,7 @@ import {allDone, onEach, type Verb} from './verb.ts'
 export const restart: Verb<'restart'> = {
   async run(action, cluster, {by}) {
     const {who: selector, rolling} = action
-    const timeoutMs = timeoutOf(action)
+    const {timeoutMs} = action
     const who = await cluster.chosen(selector)
     const done: ActionOutcome = {did: [], facts: []}
     for (const group of rolling ? who.map(n => [n]) : [who]) {

@@ -6,7 +6,6 @@ import type {Index} from '../../../base/ids.ts'
 import {nodeFiles} from '../../../base/io/node/read-only-files.ts'
 import {contractOf, withRelease} from '../../../engines/index.ts'
 import {readNode} from '../../../engines/node-logs.ts'
-import {timeoutOf} from '../../faults/action-timeout.ts'
 import {isCutOff} from '../cluster-snapshot.ts'
 import {showsLeader} from '../leaders.ts'
 import type {NodeHandle} from '../processes/node-handle.ts'
@@ -20,7 +19,7 @@ const CAUGHT_UP_MS = 30_000
 export const start: Verb<'start'> = {
   run: async (action, cluster, {by}) => {
     const {who, upgrade} = action
-    const timeoutMs = timeoutOf(action)
+    const {timeoutMs} = action
     const nodes = cluster.namedOr(who, n => !n.running)
     if (upgrade) for (const n of nodes) markUpgraded(n, cluster)
     const started = await onEach(nodes, n => startOne(n, cluster, by, timeoutMs))

@@ -21,7 +21,7 @@ import {changesData, grows, isWrite, type Step, truncatesIntoBlock} from './step
 export {imageAfter} from './image-after.ts'
 export {fileSystemsOf, isTorn, type Loss, persistedAt, type Remainder, restrictLoss} from './loss.ts'
 
-/** How the last write is incomplete, in the regression tests of earlier releases. */
+/** The ways in which the last write can be incomplete. */
 export const TEARS = ['prefix', 'zeros', 'hole', 'torn-page'] as const
 
 /**

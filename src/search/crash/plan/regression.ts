@@ -3,10 +3,9 @@
 
 import type {CrashSelector, ExpectedFinding} from '../../../base/contracts/crash-search.ts'
 import type {FileSystemModel} from '../../../base/contracts/power-loss.ts'
-import {WORKLOAD_NAMES} from '../../../base/contracts/workload-names.ts'
 import {isTear, nameOfSite, TEARS, type Variant} from '../../../disk/power-loss/states/power-loss.ts'
 import {filesOf, matchesSite, siteName, siteOf} from '../../../disk/tracer/sites.ts'
-import {firstCrashOf, killAfter, MAIN_SCRIPT, type NodeStep, type Timeline} from '../trace/timeline.ts'
+import {firstCrashOf, killAfter, type NodeStep, type Timeline} from '../trace/timeline.ts'
 import {lastMoment, powerLossAt} from './crashes.ts'
 import {errorsAt, killsAt} from './injections.ts'
 import type {Planner} from './search-plan.ts'
@@ -16,20 +15,6 @@ import {type Action, coversSite, type PlanOptions, type Task, type TaskGroup} fr
 const SAME_CRASH = {tasks: 8, requiredReplays: 2}
 const NEAREST_TASKS = 2
 const OCCURRENCES_MAX = 64
-/** Earlier releases had one script, which ran all workloads in this phase, just before its clean stop. */
-const ALL_WORKLOADS = 'other workloads'
-
-/** The scripts that can have the selected states. Undefined: any may. */
-export function scriptsFor({script, during, finding}: CrashSelector): string[] | undefined {
-  if (script !== undefined) return [script]
-  const phase = finding?.after ? finding.after.during : during
-  const isBeforeWorkloads = phase !== undefined && phase !== 'clean stop' && phase !== ALL_WORKLOADS
-  return finding && isBeforeWorkloads && !isDuring(phase, ALL_WORKLOADS) ? [MAIN_SCRIPT] : undefined
-}
-
-function isDuring(phase: string, selected: string | undefined): boolean {
-  return phase === selected || (selected === ALL_WORKLOADS && WORKLOAD_NAMES.some(name => name === phase))
-}
 
 /** The operations of a timeline at the selected site. */
 export function occurrencesOf(timeline: Timeline, selector: CrashSelector): NodeStep[] {
@@ -167,7 +152,7 @@ function mostSimilar(timeline: Timeline, all: NodeStep[], {during, finding}: Cra
     const phase = timeline.phaseOf(one.step)
     const isWithoutRecords = finding?.harm === 'loss' && one.step.operation.endedMs < firstRecordMs
     const differences = between.filter((site, side) => site !== finding?.between?.[side]).length
-    const distance = 2 * differences + Number(!isDuring(phase, during)) + Number(isWithoutRecords)
+    const distance = 2 * differences + Number(phase !== during) + Number(isWithoutRecords)
     const key = [between, phase, distance, Math.floor(Math.log10(one.step.operation.length + 1))].join('|')
     if (!groups.get(key)?.members.push(one)) groups.set(key, {distance, members: [one]})
   }

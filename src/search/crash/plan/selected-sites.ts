@@ -4,13 +4,12 @@ import {matchesSite, siteName} from '../../../disk/tracer/sites.ts'
 import {isOptional, type TraceScript} from '../subject.ts'
 import {firstCrashOf, MAIN_SCRIPT, type Timeline} from '../trace/timeline.ts'
 import type {SiteContext} from './contexts.ts'
-import {scriptsFor} from './regression.ts'
 import type {SearchPlan} from './search-plan.ts'
 import type {Cell, TaskGroup} from './task.ts'
 import {type PlannedSubject, type PlanRequest, wholeSearch} from './whole-search.ts'
 
 export function firstScriptFor(selector: CrashSelector | undefined): string {
-  return (selector && scriptsFor(selector)?.[0]) ?? MAIN_SCRIPT
+  return selector?.script ?? MAIN_SCRIPT
 }
 
 export function selectedSites(subject: PlannedSubject, request: PlanRequest, selector: CrashSelector): SearchPlan {
@@ -21,7 +20,7 @@ export function selectedSites(subject: PlannedSubject, request: PlanRequest, sel
     work: {
       ...work,
       firstScript,
-      scripts: scriptsFor(selector) ? [] : otherRequiredScripts(subject, firstScript),
+      scripts: selector.script === undefined ? otherRequiredScripts(subject, firstScript) : [],
       events: [],
       tasksOf(timeline, contexts) {
         const {groups, extent} = work.tasksOf(timeline, contexts)

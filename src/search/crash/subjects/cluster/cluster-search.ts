@@ -39,6 +39,7 @@ export async function loadTracedWorkloads(files: readonly string[] = []): Promis
 }
 
 export class LabCrashStates implements CrashStates {
+  readonly command = undefined
   readonly #context: CrashStatesContext
   readonly #search: CrashSearch
   readonly #exits: TraceExits

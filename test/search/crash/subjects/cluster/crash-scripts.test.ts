@@ -1,10 +1,7 @@
 import {expect, test} from 'vitest'
-import type {CrashSelector} from '../../../../../src/base/contracts/crash-search.ts'
 import {contractFor} from '../../../../../src/engines/defined/contract.ts'
 import type {Definition} from '../../../../../src/engines/defined/definition.ts'
 import {natsDefinition} from '../../../../../src/engines/nats/index.ts'
-import {crashSelector} from '../../../../../src/lab/crash-selector-schema.ts'
-import {scriptsFor} from '../../../../../src/search/crash/plan/regression.ts'
 import {OWN_TIMING_SCRIPT, scriptsOf} from '../../../../../src/search/crash/subjects/cluster/scripts.ts'
 
 const unsupported = {administration: 'no', removal: 'no', retries: 'no', kv: 'no', watch: 'no'}
@@ -24,19 +21,4 @@ test('NATS must also be traced with its own sync timing', () => {
   const {maintenanceAddsFsyncs} = contractFor(natsDefinition as Definition)
   const scripts = scriptsOf({unsupported, hasOwnClient: true, oneReplica: 'topics', maintenanceAddsFsyncs})
   expect(scripts.filter(one => one.name.startsWith(OWN_TIMING_SCRIPT))).toEqual([{name: OWN_TIMING_SCRIPT}])
-})
-
-const finding = {harm: 'loss'} as const
-
-test.each<[CrashSelector, string[] | undefined]>([
-  [{script: 'kv', during: 'writes', finding}, ['kv']],
-  [{during: 'writes', finding}, ['main']],
-  [{during: 'recovery', finding: {...finding, after: {during: 'writes'}}}, ['main']],
-  [{during: 'recovery', finding: {...finding, after: {}}}, undefined],
-  [{during: 'other workloads', finding}, undefined],
-  [{during: 'clean stop', finding}, undefined],
-  [{during: 'writes'}, undefined],
-  [{finding}, undefined],
-])('%j selects the scripts %j', (selector, scripts) => {
-  expect(scriptsFor(crashSelector.parse(selector))).toEqual(scripts)
 })
