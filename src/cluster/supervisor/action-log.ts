@@ -2,6 +2,7 @@
 import {appendFileSync, existsSync, readFileSync} from 'node:fs'
 import {join} from 'node:path'
 import type {ActionRecord} from '../faults/action-record.ts'
+import {migrateAction} from './files/migration.ts'
 
 const FILE = 'actions.jsonl'
 
@@ -18,7 +19,7 @@ export function loggedActions(dir: string): ActionRecord[] {
   return (existsSync(path) ? readFileSync(path, 'utf8').split('\n') : []).flatMap(line => {
     try {
       const record = JSON.parse(line) as ActionRecord
-      return typeof record.action.do === 'string' ? record : []
+      return typeof record.action.do === 'string' ? {...record, action: migrateAction(record.action)} : []
     } catch {
       // A torn line.
       return []

@@ -6,18 +6,26 @@ import type {ActionRecord} from '../../cluster/faults/action-record.ts'
 import type {LabOptions, LoadSpec} from '../../lab/api.ts'
 import {scheduleError} from '../../lab/schedule/validate.ts'
 import {SCHEDULE_FILE} from '../runs.ts'
+import {migrateReplay, migrateSchedule} from './migration.ts'
 import {recordedIncidents} from './recorded.ts'
 import type {TestCase} from './test-case.ts'
 
 /** The part of plan.json that says what the lab did. */
 interface Plan {
-  replay?: {actions: ActionRecord[]; load?: LoadSpec; cluster?: LabOptions['cluster']}
+  replay?: Replay
+}
+
+export interface Replay {
+  actions: ActionRecord[]
+  load?: LoadSpec
+  cluster?: LabOptions['cluster']
 }
 
 /** The schedule of a run of `explore`, or the recorded actions of another lab. Undefined if the run has neither. */
 export function storedTestCase(dir: string): TestCase | undefined {
   try {
-    const testCase = read<TestCase>(dir, SCHEDULE_FILE) ?? fromPlan(read<Plan>(dir, 'plan.json') ?? {})
+    const schedule = read<TestCase>(dir, SCHEDULE_FILE)
+    const testCase = schedule ? migrateSchedule(schedule) : fromPlan(read<Plan>(dir, 'plan.json') ?? {})
     const error = testCase && scheduleError(testCase)
     if (error !== undefined) throw new Error(error)
     return testCase && {...testCase, cluster: {...testCase.cluster}}
@@ -28,7 +36,7 @@ export function storedTestCase(dir: string): TestCase | undefined {
 
 function fromPlan({replay}: Plan): TestCase | undefined {
   if (!replay) return undefined
-  const {actions, cluster, load} = replay
+  const {actions, cluster, load} = migrateReplay(replay)
   return {
     cluster: {settings: cluster?.settings, disk: cluster?.disk, testsDiskFaults: cluster?.testsDiskFaults},
     load,

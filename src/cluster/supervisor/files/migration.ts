@@ -22,6 +22,12 @@ function migrateKafkaOptions(stored: EngineOptions): EngineOptions {
   return origin?.file && !origin.summary ? {...options, origin: {...origin, isLiteral: true}} : options
 }
 
+/** Converts an action of `actions.jsonl` or of a stored run. Up to 0.6.0, `timeoutMs` was stored as `patienceMs`. */
+export function migrateAction<Action extends {do: string}>(stored: Action): Action {
+  const {patienceMs, ...action} = stored as Action & {patienceMs?: number}
+  return (patienceMs === undefined ? action : {timeoutMs: patienceMs, ...action}) as Action
+}
+
 /**
  * Converts `supervisor.json`, the lock, or an entry of `processes.json`, which at first did not name their directory.
  * They are then of this one, unless the supervisor has its socket in another.
