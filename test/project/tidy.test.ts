@@ -8,7 +8,7 @@ const root = dirname(dirname(dirname(fileURLToPath(import.meta.url))))
 const list = (names: string) => names.split(' ')
 
 /** The folders of `src`, lowest first. Each imports only from those before it. docs/internals/architecture.md draws them. */
-const FOLDERS = list('base protocol disk checks workloads engines cluster app lab search report run library broker cli')
+const FOLDERS = list('base protocol disk checks workloads engines cluster app lab search report run broker library cli')
 
 /**
  * These show or damage Kafka's files in more detail than an engine's `disk` function gives, so they call Kafka's reader.
