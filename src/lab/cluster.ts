@@ -26,6 +26,7 @@ import {type ActionRecord, actionRecord} from '../cluster/faults/action-record.t
 import type {Action} from '../cluster/faults/catalogue.ts'
 import {isFilePoint} from '../cluster/faults/file-point.ts'
 import type {RequestFault} from '../cluster/faults/kinds/request.ts'
+import {nemesis} from '../cluster/faults/nemesis.ts'
 import type {SupervisorClient} from '../cluster/supervisor/client.ts'
 import {contractOf} from '../engines/index.ts'
 import type {Codecs} from '../protocol/kafka/codecs.ts'
@@ -52,7 +53,6 @@ import {DeadNodeFiles} from './evidence/node-files.ts'
 import type {KillTraces} from './kill-traces.ts'
 import {watchForLeader} from './leader-by-traffic.ts'
 import {leaderOf, leaderOfPartition, majorityCrashed, presumedLeader} from './leaders.ts'
-import {nemesis} from './nemesis.ts'
 import {NodeDisks} from './node-disks.ts'
 import {exitedNodes, exitWords} from './unexpected-exits.ts'
 import {ClusterUnusable} from './unusable.ts'
@@ -400,14 +400,16 @@ export class LabCluster implements Cluster {
   }
 
   nemesis(spec: NemesisSpec): Promise<NemesisResult> {
-    return nemesis(spec, this.#seed.toString(16), {
-      nodes: this.nodes.map(n => n.id),
-      cannot: {links: this.whyNot('peers'), ...this.cannot},
-      now: this.#book.now,
-      pause: ms => after(ms, this.#signal),
-      over: () => this.#signal.aborted,
-      act: action => this.act(action),
-    })
+    const nodes = this.nodes.map(node => node.id)
+    const lacks = {links: this.whyNot('peers'), ...this.cannot}
+    const driver = {
+      act: (action: Action) => this.act(action),
+      // Only elections need the CPU time that a busy machine withholds.
+      now: nodes.length > 1 ? this.#book.now : () => performance.now(),
+      sleep: (ms: number) => after(ms, this.#signal),
+      signal: this.#signal,
+    }
+    return nemesis(spec, {seed: this.#seed.toString(16), nodes, lacks}, driver)
   }
 
   heal(): Promise<CompletedAction> {

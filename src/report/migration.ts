@@ -4,6 +4,7 @@ import {parseArgs} from 'node:util'
 import type {CrashCoverage, CrashFinding} from '../base/contracts/crash-search.ts'
 import {DEFAULT_FILE_SYSTEM} from '../base/contracts/power-loss.ts'
 import type {WorkItem} from '../base/contracts/work.ts'
+import {nameOfStoredCheck} from '../checks/short-ids.ts'
 import {siteName} from '../disk/tracer/sites.ts'
 import {type RunRequest, rerunCommand} from '../lab/request.ts'
 import type {NumberedVerdict} from '../lab/results.ts'
@@ -67,7 +68,8 @@ function withoutImpliedStrict(request: RunRequest, command: string): RunRequest 
   return strict && command === rerunCommand(typed) ? typed : request
 }
 
-function migrateVerdict(verdict: NumberedVerdict): NumberedVerdict {
+function migrateVerdict(stored: NumberedVerdict): NumberedVerdict {
+  const verdict = {...stored, check: nameOfStoredCheck(stored.check)}
   return verdict.crash ? {...verdict, crash: migrateFinding(verdict.crash, verdict)} : verdict
 }
 

@@ -5,7 +5,7 @@ import {nameOfStoredCheck} from '../../src/checks/short-ids.ts'
 
 it('names the variable of each check after the check', () => {
   const kebabCase = (variable: string) => variable.replace(/[A-Z]/g, letter => `-${letter.toLowerCase()}`)
-  expect(Object.keys(all).map(kebabCase)).toEqual([...CHECKS.keys()])
+  expect(Object.keys(all).map(kebabCase).sort()).toEqual([...CHECKS.keys()])
 })
 
 it.each([

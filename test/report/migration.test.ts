@@ -2,7 +2,9 @@ import {mkdirSync, readdirSync, readFileSync} from 'node:fs'
 import {join} from 'node:path'
 import {beforeAll, describe, expect, it} from 'vitest'
 import type {CrashCoverage, CrashFinding} from '../../src/base/contracts/crash-search.ts'
+import {CHECKS} from '../../src/checks/definitions/index.ts'
 import {rerunCommand} from '../../src/lab/request.ts'
+import type {NumberedVerdict} from '../../src/lab/results.ts'
 import {migrateReport} from '../../src/report/migration.ts'
 import {type Report, verdictsOf} from '../../src/report/report.ts'
 import {mergeShards} from '../../src/run/batch/merge.ts'
@@ -33,7 +35,14 @@ beforeAll(async () => {
 it.each(RELEASES)('the run of %s keeps all that it has, and gains its request and its work', release => {
   const old = stored(...onlyEntry(release, 'run-recovery'))
   const report = migrateReport(old)
-  expect(report).toMatchObject(old)
+  const withoutCheck = ({check, ...verdict}: NumberedVerdict) => verdict
+  expect(report).toMatchObject({
+    ...old,
+    steps: old.steps.map(step => ({...step, checks: step.checks.map(withoutCheck)})),
+  })
+  const names = [...CHECKS.keys(), 'lab-assertion', 'history']
+  const isName = (check: string) => names.includes(check) || check.startsWith('workload-')
+  expect(verdictsOf(report).filter(({check}) => !isName(check))).toEqual([])
   expect(report).toMatchObject({required: old.counts.passed, closed: old.counts.passed, open: []})
   expect(report.request && rerunCommand(report.request)).toBe(old.again)
   expect(migrateReport(report)).toEqual(report)

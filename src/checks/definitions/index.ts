@@ -7,7 +7,7 @@ import * as all from './all.ts'
 type Registered = (typeof all)[keyof typeof all]
 export type CheckName = Registered['name']
 
-const ALL: readonly Registered[] = Object.values(all)
+const ALL: readonly Registered[] = Object.values(all).sort((a, b) => (a.name < b.name ? -1 : 1))
 
 /** Every built-in check by its name, in alphabetical order. */
 export const CHECKS: ReadonlyMap<string, Check> = new Map(ALL.map(check => [check.name, check]))

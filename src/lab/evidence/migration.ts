@@ -1,6 +1,7 @@
 // Converts the lines of the evidence file of any release to today's. No other code knows what earlier releases wrote.
 // It adds no evidence: a check whose evidence a run lacks stays without a verdict.
 import type {About} from '../../checks/evidence.ts'
+import {nameOfStoredCheck} from '../../checks/short-ids.ts'
 import type {Judged} from './stored-evidence.ts'
 
 /** A parsed line, such as `{judged: …}`. */
@@ -14,7 +15,7 @@ export function migrateLine(line: Line): Line[] {
   const judged = line.judged as Judged
   // 0.1.0 listed the checks that an attached cluster could not decide. Without their record, their verdicts stay.
   if (judged.about.lacking?.[judged.check] !== undefined) return []
-  return [{judged: {...judged, about: migrateAbout(judged.about)}}]
+  return [{judged: {...judged, check: nameOfStoredCheck(judged.check), about: migrateAbout(judged.about)}}]
 }
 
 /** Early runs have the promise of an engine that does not fsync in `mayLose`. */

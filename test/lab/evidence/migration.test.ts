@@ -28,5 +28,5 @@ it('a check that an attached cluster could not decide is not judged again', () =
 it('the promise of an engine that does not fsync is kept', () => {
   const about = {mayLose: {setting: 'flush.messages=1', inSyncMin: 2}}
   const promise = {inSyncMin: 2, unsynced: {setting: 'flush.messages=1', exceptTopics: []}}
-  expect(migrateLine({judged: {number: '1.1', about}})).toEqual([{judged: {number: '1.1', about: {promise}}}])
+  expect(migrateLine({judged: {check: 'H1', about}})).toEqual([{judged: {check: 'no-lost-write', about: {promise}}}])
 })
