@@ -41,6 +41,7 @@ export class NodeProcesses {
 
   /** Stops the main process and its descendants, without reading the process table. */
   stopQuickly(): void {
+    if (!isAlive(this.#main)) return
     processTree(this.#main.pid, pid => (signalPid(pid, 'SIGSTOP') ? childrenOfMainThread(pid) : []))
   }
 

@@ -30,3 +30,18 @@ it('a signal that does not end a node keeps no other order waiting, and is no en
   await node.exited
   expect(node.state).toBe('CRASHED')
 })
+
+it('a power loss that is refused resumes the nodes that were stopped for it', async () => {
+  const calls: string[] = []
+  const node = {
+    config: {node: 1, dataDir: tempDir(), unsyncedDir: tempDir()},
+    stopForKill() {
+      calls.push('stop')
+      return () => calls.push('resume')
+    },
+  }
+  const cluster = {spec: {disk: 'lossy', engine: 'etcd'}, chosen: async () => [node]} as unknown as Cluster
+  const refused = kill.run({do: 'kill', who: {nodes: [1]}, powerLoss: true}, cluster, {} as never)
+  await expect(refused).rejects.toMatchObject({code: 'CHRONIK_NOT_APPLICABLE'})
+  expect(calls).toEqual(['stop', 'resume'])
+})
