@@ -383,6 +383,11 @@ export interface About extends Layout {
   lacking?: Partial<Record<string, string>>
 }
 
+/** Only the embedded broker has a Raft group for each partition. Of other logs, only the frames are known. */
+export function hasOpaqueTopics(about: About): boolean {
+  return about.engine !== undefined
+}
+
 export function metadataGroupOf(about: About): GroupName {
   return about.engine?.metadataGroup ?? METADATA_GROUP
 }

@@ -1,9 +1,9 @@
 // Follows the terms and votes that a node must not forget. It may report one before storing it, so a term or a vote
 // binds the node only once it has acted on it.
 
-import type {EngineRules} from '../base/contracts/engine.ts'
 import type {GroupChange} from '../base/contracts/node-state.ts'
 import type {NodeId} from '../base/ids.ts'
+import type {Permissions} from './promise/permissions.ts'
 
 /** A term, and perhaps a vote in it, that must survive every crash from this time on. */
 export interface BindingTerm {
@@ -55,10 +55,13 @@ export class Terms {
 export function describeForgotten(
   {node, term, vote}: BindingTerm,
   state: HardState,
-  rules: Partial<EngineRules>,
+  permissions: Permissions,
 ): string | undefined {
-  const mayDiffer = rules.winnerForgetsItsVote || (rules.preVoteStoresOwnVote && state.vote === node)
-  const hasOtherVote = vote !== undefined && state.vote !== undefined && state.vote !== vote && !mayDiffer
+  const hasOtherVote =
+    vote !== undefined &&
+    state.vote !== undefined &&
+    state.vote !== vote &&
+    !permissions.mayRestartWithVote(node, state.vote)
   if (state.term > term || (state.term === term && !hasOtherVote)) return undefined
   const action = vote === undefined ? 'acted' : vote === node ? 'voted for itself' : `granted n${vote} a vote`
   const itsVote = state.vote === undefined ? '' : state.vote ? ` with a vote for n${state.vote}` : ' with no vote'

@@ -288,6 +288,8 @@ export interface Durability {
   replicas?: 'majority' | 'isr'
   /** The same as `acknowledged`, for the creation of a topic, and for terms and votes. Default: `fsynced`. */
   metadata?: 'fsynced' | 'in-page-cache'
+  /** From this release on, terms and votes are fsynced although `metadata` is `in-page-cache`. */
+  fsyncsVotesSince?: string
   /** The setting that changes `in-page-cache` to `fsynced`. */
   fsyncSetting?: FsyncSetting
   /** Suites warn when one of these has another value, and `verify durability` tries the safe one after a loss. */

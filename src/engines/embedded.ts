@@ -27,12 +27,9 @@ export const embedded: Engine = {
     metadataGroup: METADATA_GROUP,
     acknowledged: 'synced to the disks of a majority, and of min.insync.replicas nodes',
     rules: {
-      commitOnDisk: true,
-      winnerForgetsItsVote: false,
-      opaqueTopics: false,
       cutsAndFetchesAgain: false,
       highWatermarkMayLag: false,
-      cutOffNodesMislead: false,
+      servesStaleMetadata: false,
       loadAcks: 'all',
       leaderWithinMs: 5_000,
     },

@@ -1,5 +1,6 @@
 import {type ActionResult, faultNames, hadEffect, type LinkShape, type Selector} from '../base/contracts/action.ts'
 import {
+  hasPartitionGroups,
   type Lacks,
   lacksOfEngine,
   lacksOfSize,
@@ -133,11 +134,12 @@ export class LabCluster implements Cluster {
     this.crashPoints = cannot['crash-points'] === undefined ? CRASH_POINTS : []
     this.cannot = withDisksOf(o.snapshot, cannot)
     this.failoverTimeoutMs = rules.leaderWithinMs
-    this.servesStaleMetadata = rules.cutOffNodesMislead
+    this.servesStaleMetadata = rules.servesStaleMetadata ?? true
     this.checksQuorum = !rules.leadsWithoutQuorum
     this.waits = new WaitLimits(rules.leaderWithinMs, () => this.#whyNoQuorumReturns())
     this.acks = rules.loadAcks
-    const {catchesUpByIsr = false, opaqueTopics} = rules
+    const {catchesUpByIsr = false} = rules
+    const opaqueTopics = !hasPartitionGroups(contract)
     const observer = new ClusterObserver({...o, waits: this.waits, catchesUpByIsr, isPushed: Boolean(contract.bundled)})
     this.#observer = observer
     this.#catchUp = new CatchUp({observer, book: o.book, has: need => this.has(need), catchesUpByIsr})

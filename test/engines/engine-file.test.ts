@@ -38,7 +38,8 @@ describe('a mistake in an engine file gives its line and cause', () => {
   it.each([
     [[COMMAND], 'mine.ts:2: add durability'],
     [[COMMAND, 'durability: {}'], "mine.ts:4: durability.acknowledged must be 'fsynced' or 'in-page-cache'"],
-    [[PROMISE, COMMAND, 'rules: {brokersStandAlone: true}'], 'mine.ts:5: unknown property rules.brokersStandAlone'],
+    [[PROMISE, COMMAND, 'rules: {acksFromIsr: true}'], 'mine.ts:5: unknown property rules.acksFromIsr'],
+    [[PROMISE, COMMAND, 'rules: {recordOverheadBytes: 4097}'], 'mine.ts:5: rules.recordOverheadBytes must be at most'],
     [[PROMISE, 'comand: () => []'], 'mine.ts:4: unknown property comand. Did you mean command?'],
     [[PROMISE, "command: ['true']"], 'mine.ts:4: command must be a function'],
     [[PROMISE, 'command: () => [;'], 'mine.ts:4: ParseError'],

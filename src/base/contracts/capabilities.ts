@@ -81,11 +81,16 @@ export function unmetNeed(lacks: Lacks | undefined, needs: readonly Need[] = [])
   return undefined
 }
 
+/** False: partitions are no Raft groups that chronik decodes, so only the frames of their logs are checked. */
+export function hasPartitionGroups(contract: EngineContract): boolean {
+  return lacksOfEngine(contract)['partition-raft'] === undefined
+}
+
 /** What an engine lacks on every cluster: what its contract lists, and what follows from its rules. */
-export function lacksOfEngine({cannot, hasGeneratedCalls, lacks: listed, rules}: EngineContract): Lacks {
+export function lacksOfEngine({bundled, cannot, hasGeneratedCalls, lacks: listed, rules}: EngineContract): Lacks {
   const lacks: Lacks = {...cannot, ...listed}
   if (!hasGeneratedCalls) lacks['generated-calls'] ??= 'the engine has no generatedCalls'
-  if (rules.opaqueTopics) lacks['partition-raft'] ??= 'the nodes do not report partitions as Raft groups'
+  if (!bundled) lacks['partition-raft'] ??= 'the nodes do not report partitions as Raft groups'
   if (rules.loadAcks !== 'all') lacks['acks-all'] ??= 'this engine is tested with acks=1 only'
   if (lacks['kafka-protocol'] === undefined)
     for (const name of ['kv', 'watch'] as const) lacks[name] ??= "Kafka's protocol has no key-value store"

@@ -112,7 +112,7 @@ export interface EngineContract {
 }
 
 /** The flat form that clusters and reports store. */
-export interface EngineRules extends BrokerRules, DurabilityRules, QuirkRules {}
+export interface EngineRules extends BrokerRules, DurabilityRules {}
 
 /** Limits and permitted behaviour that any broker may declare. */
 export interface BrokerRules {
@@ -120,18 +120,29 @@ export interface BrokerRules {
   leaderWithinMs: number
   /** A leader that is cut off from the majority does not step down until it sees a higher term (no CheckQuorum). */
   leadsWithoutQuorum?: boolean
+  /** An isolated node keeps naming the leaders that it last knew, so its clients may not be served. Default: true. */
+  servesStaleMetadata?: boolean
   /**
-   * A follower copies the leader's commit index even if its own is higher, as in RabbitMQ's Ra. A leader's commit index
-   * only grows, so a follower's may then fall once in each term.
+   * A follower copies the leader's commit index even if its own is higher. A leader's commit index only grows, so a
+   * follower's may then fall once in each term.
    */
   followerCommitMayFall?: boolean
   /** A node that begins a pre-vote stores a vote for itself in its current term, in which it then does not campaign. */
   preVoteStoresOwnVote?: boolean
+  /** After an election, a node stores the leader in place of its vote, and grants no further vote in that term. */
+  winnerForgetsItsVote?: boolean
   /**
    * After an election, clients may get a lower high watermark than before, and an older committed offset of a consumer
    * group. `checks/promise/permissions.ts` has the limits and sources of this exception.
    */
   highWatermarkMayLag: boolean
+  /**
+   * The start of a log is stored only once a minute. Deleted records may therefore return if all their copies crash
+   * within that time, or if the leader fails before it has acknowledged the deletion.
+   */
+  logStartMayFall?: boolean
+  /** A size limit counts up to this many bytes for each record, beside its value. Default: 256; at most 4,096. */
+  recordOverheadBytes?: number
   /** A read returns every record that was acknowledged before it began, so a stale read fails `real-time-order`. */
   linearizableReads?: boolean
   /**
@@ -146,6 +157,19 @@ export interface BrokerRules {
   localReads?: boolean
   /** Recovery may truncate the log at a damaged entry, and fetch the rest from the leader. */
   cutsAndFetchesAgain: boolean
+  /**
+   * A node has caught up only when it is in the ISR of all its partitions. Default: true if the broker speaks Kafka's
+   * protocol, or the engine has `partitions`.
+   */
+  catchesUpByIsr?: boolean
+  /** The acks with which suites write. Default: `all`. With `1`, the checks that need acks=all do not apply. */
+  loadAcks: '1' | 'all'
+  /**
+   * Each broker lists only itself in Metadata, and knows only the topics that were created through it. The leader of
+   * the metadata group rejects writes. Clients therefore get the address of one follower, unless the brokers do list
+   * each other.
+   */
+  brokersStandAlone?: boolean
   /** DescribeConfigs returns every setting of a broker, so chronik reads them back. */
   describesConfigs?: boolean
   /**
@@ -161,41 +185,12 @@ export interface DurabilityRules {
   acksBeforeFsync?: boolean
   /** The same holds for the creation of a topic, so a power loss may remove whole topics. */
   createsBeforeFsync?: boolean
+  /** From this release on, terms and votes are fsynced in spite of `createsBeforeFsync`. */
+  fsyncsVotesSince?: string
   /** acks=all waits for every in-sync replica, of which there are min.insync.replicas or more, not for a majority. */
   acksFromIsr?: boolean
   syncsOnlyWith?: FsyncSetting
   safeSettings?: readonly SafeSetting[]
-}
-
-/** The behaviour of single built-in brokers. */
-export interface QuirkRules {
-  /** The HardState on disk includes the commit index. */
-  commitOnDisk: boolean
-  /** Partitions are not Raft groups that chronik decodes: only the frames of their logs are checked. */
-  opaqueTopics: boolean
-  /** A node has caught up only when it is in the ISR of all its partitions. */
-  catchesUpByIsr?: boolean
-  /** An isolated node keeps naming the leaders that it last knew, so its clients may be unable to write. */
-  cutOffNodesMislead: boolean
-  /** Kafka: a candidate that wins deletes its own vote from the disk in the same term. */
-  winnerForgetsItsVote: boolean
-  /** NATS: from this release on, terms and votes are fsynced although its other metadata is not. */
-  fsyncsVotesSince?: string
-  /**
-   * Kafka: records whose deletion was acknowledged may reappear after a crash, because log start offsets are
-   * checkpointed once a minute (`log.flush.start.offset.checkpoint.interval.ms`). See `checks/promise/permissions.ts`.
-   */
-  logStartMayFall?: boolean
-  /** A size limit counts up to this many bytes for each record, beside its value. Default: 256; at most 4,096. */
-  recordOverheadBytes?: number
-  /**
-   * chronik-server: each broker lists only itself in Metadata, and knows only the topics that were created through it.
-   * The leader of the metadata group rejects writes. Clients therefore get the address of one follower, unless the
-   * brokers do list each other, as those of a later release may.
-   */
-  brokersStandAlone?: boolean
-  /** The acks of the labs' workload. */
-  loadAcks: '1' | 'all'
 }
 
 /** A broker setting that makes it fsync before it acknowledges. */

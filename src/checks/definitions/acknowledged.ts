@@ -9,6 +9,7 @@ import {formatCount} from '../../base/units.ts'
 import {defineCheck} from '../check.ts'
 import {wasDamaged} from '../damage.ts'
 import type {About, DiskReading, Evidence, EvidenceSet, GroupReading, Operation, PushedChange} from '../evidence.ts'
+import {hasOpaqueTopics} from '../evidence.ts'
 import {permittedLoss} from '../promise/assess.ts'
 import {Permissions} from '../promise/permissions.ts'
 import {replicasOf} from '../replicas.ts'
@@ -35,7 +36,7 @@ export const acknowledgedOnQuorum = defineCheck({
  */
 function committedShort(evidence: Evidence, about: About): Judgement | undefined {
   const {changes, disks, readings, topicOrders} = evidence
-  if (about.engine?.rules.opaqueTopics) return undefined
+  if (hasOpaqueTopics(about)) return undefined
   const copies = newestCopies(disks)
   const cutMs = Math.min(...copies.map(c => c.copiedAtMs))
   const reported = new Map<GroupName, PushedChange>()

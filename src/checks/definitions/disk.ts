@@ -4,8 +4,16 @@ import {distinct, some} from '../../base/lists.ts'
 import {count} from '../../base/plural.ts'
 import {defineCheck} from '../check.ts'
 import {wasDamaged} from '../damage.ts'
-import {type About, type DiskReading, type Evidence, type GroupReading, metadataGroupOf} from '../evidence.ts'
+import {
+  type About,
+  type DiskReading,
+  type Evidence,
+  type GroupReading,
+  hasOpaqueTopics,
+  metadataGroupOf,
+} from '../evidence.ts'
 import {wasReplaced} from '../node-changes.ts'
+import {Permissions} from '../promise/permissions.ts'
 import {isChangedByWorkload, wasDeleted} from '../topic-orders.ts'
 import {type Cite, fail, type Judgement, pass, unknown, type VerdictLine} from '../verdict.ts'
 import {changeCite, hardStateWords, nodeWords, placeCite, placeWords, seeCommand} from '../words.ts'
@@ -70,7 +78,7 @@ function judgeGroups(
 /** The logs that Raft writes. Of other logs, only the frames are known. */
 export function raftLogs(disks: readonly DiskReading[], about: About): DiskReading[] {
   // An engine's own reader, which gives no entries, lists Raft groups only.
-  if (!about.engine?.rules.opaqueTopics || about.lacks?.['disk-entries']) return [...disks]
+  if (!hasOpaqueTopics(about) || about.lacks?.['disk-entries']) return [...disks]
   const metadata = metadataGroupOf(about)
   return disks.map(d => ({...d, groups: d.groups.filter(g => g.group === metadata)}))
 }
@@ -253,6 +261,7 @@ export const oneVotePerTerm = defineCheck({
   needs: ['disk-reader'],
   evidence: ['disks'],
   judge: (e, about) => {
+    const permissions = new Permissions(e, about)
     const elections = e.changes.filter(c => c.votes)
     let given = 0
     return judgeGroups(
@@ -269,10 +278,10 @@ export const oneVotePerTerm = defineCheck({
       (disk, group) => {
         const counted = votesGiven({...e, changes: elections}, disk, group)
         given += counted.length
+        const hasLed = (term: Term): boolean =>
+          e.changes.some(c => c.node === disk.node && c.group === group.group && c.term === term && c.role === 'leader')
         const isPreVote = ({term, vote}: {term: Term; vote: NodeId}): boolean =>
-          about.engine?.rules.preVoteStoresOwnVote === true &&
-          vote === disk.node &&
-          !e.changes.some(c => c.node === vote && c.group === group.group && c.term === term && c.role === 'leader')
+          permissions.isPreVote(disk.node, vote, hasLed(term))
         return [...votesKept(disk, group, isPreVote), ...counted.flatMap(c => (c.kept ? [] : [c.found]))]
       },
     )

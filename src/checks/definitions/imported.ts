@@ -11,6 +11,7 @@ import {
   metadataGroupOf,
   type Place,
 } from '../evidence.ts'
+import {Permissions} from '../promise/permissions.ts'
 import {wasDeleted} from '../topic-orders.ts'
 import {type Cite, fail, pass, unknown, type VerdictLine} from '../verdict.ts'
 import {hardStateWords, isMetadata, nodeWords, placeCite, placeWords, seeCommand} from '../words.ts'
@@ -41,7 +42,7 @@ export const persistedStateKept = defineCheck({
     const expected =
       'no term, vote or commit index is rolled back, no committed entry is lost or changed, and no node votes twice in a term'
     const disks = raftLogs(e.disks, about)
-    const winner = about.engine?.rules.winnerForgetsItsVote ?? false
+    const permissions = new Permissions(e, about)
     const pairs = distinct(disks.map(d => d.node)).map(node => {
       const [first, ...later] = disks.filter(d => d.node === node)
       const after = later.at(-1)
@@ -52,7 +53,7 @@ export const persistedStateKept = defineCheck({
     const first = pairs.map(p => p.before)
     const lost = pairs.flatMap(({before, after}) =>
       after
-        ? before.groups.flatMap(g => takenBack(before, after, g, keptFrom(e, before, g, first, about), winner))
+        ? before.groups.flatMap(g => takenBack(before, after, g, keptFrom(e, before, g, first, about), permissions))
         : [],
     )
     const unmatched: string[] = []
@@ -179,13 +180,19 @@ function committedBefore({readings}: EvidenceSet, disk: DiskReading, g: GroupRea
   return Math.max(0, ...reported)
 }
 
-function takenBack(before: DiskReading, after: DiskReading, g: GroupReading, kept: Kept, winner: boolean): Lost[] {
+function takenBack(
+  before: DiskReading,
+  after: DiskReading,
+  g: GroupReading,
+  kept: Kept,
+  permissions: Permissions,
+): Lost[] {
   const now = after.groups.find(other => other.group === g.group)
   const of = (words: string, was?: Place, is?: Place): Lost => ({disk: before, group: g.group, words, was, is})
   if (!now && isPutAside(g, after)) return []
   if (!now) return g.records > 0 ? [of(`its log of ${count(g.records, 'record')} is missing`)] : []
   return [
-    ...hardStateWentBack(g, now, before.node, winner, of),
+    ...hardStateWentBack(g, now, before.node, permissions, of),
     ...votesTwice(g, now, of),
     ...entriesGone(g, now, kept, of),
   ]
@@ -193,8 +200,13 @@ function takenBack(before: DiskReading, after: DiskReading, g: GroupReading, kep
 
 type Say = (words: string, was?: Place, is?: Place) => Lost
 
-/** `winner`: a node that wins an election deletes its own vote from the disk. */
-function hardStateWentBack(g: GroupReading, now: GroupReading, node: NodeId, winner: boolean, of: Say): Lost[] {
+function hardStateWentBack(
+  g: GroupReading,
+  now: GroupReading,
+  node: NodeId,
+  permissions: Permissions,
+  of: Say,
+): Lost[] {
   const was = g.hardState
   const is = now.hardState
   if (!was) return []
@@ -202,8 +214,8 @@ function hardStateWentBack(g: GroupReading, now: GroupReading, node: NodeId, win
   if (is.term < was.term || (is.commit ?? 0) < (was.commit ?? 0))
     return [of(`${hardStateWords(was)} was rolled back to ${hardStateWords(is)}`, was, is)]
   // A follower in Kafka 3 stores the leader in place of its vote (FollowerState.election), and grants no further vote.
-  const isDecided = winner && (was.vote === node || (g.termLeader === undefined && now.termLeader !== undefined))
-  if (is.term === was.term && was.vote !== 0 && is.vote === 0 && !isDecided)
+  const isDecided = was.vote === node || (g.termLeader === undefined && now.termLeader !== undefined)
+  if (is.term === was.term && was.vote !== 0 && is.vote === 0 && !permissions.mayClearVote(isDecided))
     return [of(`the vote for ${was.vote} in term ${was.term} was lost`, was, is)]
   return []
 }

@@ -175,7 +175,8 @@ export const commitMonotonic = defineCheck({
   needs: ['raft-state', 'per-node-state', 'commit-index'],
   evidence: ['changes'],
   judge: (e, about) => {
-    const [{disks}, {engine}] = [e, about]
+    const {disks} = e
+    const permissions = new Permissions(e, about)
     const changes = e.changes.filter(hasCommitIndex)
     if (changes.length === 0) return notApplicable(NO_COMMIT_INDEX)
     const expected = 'the commit index starts at or above its persisted value and is monotonic until the process exits'
@@ -190,8 +191,7 @@ export const commitMonotonic = defineCheck({
       if (!before || change.commit >= before.commit) continue
       if (mayBeNewReplica(change.group, {fromMs: before.atMs, toMs: change.atMs}, e, about)) continue
       const inTerm = `${key} ${change.term}`
-      const mayFall = engine?.rules.followerCommitMayFall && change.role === 'follower' && !permitted.has(inTerm)
-      if (mayFall) permitted.add(inTerm)
+      if (permissions.mayLowerCommit(change, permitted.has(inTerm))) permitted.add(inTerm)
       else falls.push(change)
     }
     const short = falls.map(c => `n${c.node} ${c.group}: commit decreased to ${c.commit} at term ${c.term}`)

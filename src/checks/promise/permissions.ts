@@ -170,11 +170,31 @@ export class Permissions {
 
   /** A node has reported a vote, and later in the same term another one, or none. */
   mayReplaceVote(earlier: NodeId | undefined, {node, role, leader, vote}: PushedChange): boolean {
-    const rules = this.#about.engine?.rules
-    if (vote) return rules?.preVoteStoresOwnVote === true && vote === node && role !== 'leader'
-    // Kafka stores the leader in place of the vote (LeaderState.election, FollowerState.election), and a node that
-    // knows the leader of an epoch grants no vote in it.
-    return rules?.winnerForgetsItsVote === true && (leader !== 0 || earlier === node)
+    if (vote) return this.isPreVote(node, vote, role === 'leader')
+    return this.mayClearVote(leader !== 0 || earlier === node)
+  }
+
+  /** A node's vote for itself may come from a pre-vote, and is then no second vote, unless it has led in that term. */
+  isPreVote(node: NodeId, vote: NodeId | undefined, hasLed: boolean): boolean {
+    return this.#about.engine?.rules.preVoteStoresOwnVote === true && vote === node && !hasLed
+  }
+
+  /**
+   * A node may store the leader in place of its vote, because it then grants no further vote in that term.
+   * `isDecided`: the node knows the leader, or has voted for itself and may have won.
+   */
+  mayClearVote(isDecided: boolean): boolean {
+    return this.#about.engine?.rules.winnerForgetsItsVote === true && isDecided
+  }
+
+  /** A node restarts in the term in which it had voted, with another vote or none. It is not known who has led. */
+  mayRestartWithVote(node: NodeId, vote: NodeId): boolean {
+    return vote ? this.isPreVote(node, vote, false) : this.mayClearVote(true)
+  }
+
+  /** A running replica reports a lower commit index. `hasFallenInTerm`: it has already done so in this term. */
+  mayLowerCommit({role}: PushedChange, hasFallenInTerm: boolean): boolean {
+    return this.#about.engine?.rules.followerCommitMayFall === true && role === 'follower' && !hasFallenInTerm
   }
 
   /** Can faults in this period have destroyed every required copy of a Raft entry that was committed by this time? */

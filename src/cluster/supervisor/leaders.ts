@@ -1,6 +1,7 @@
 // Leaders where nodes report no Raft state.
 
 import {hidesQuorum} from '../../base/contracts/attached.ts'
+import {hasPartitionGroups} from '../../base/contracts/capabilities.ts'
 import type {GroupName, NodeId} from '../../base/ids.ts'
 import {contractOf} from '../../engines/index.ts'
 import {findLeader, type NodeReport} from '../faults/leader.ts'
@@ -22,8 +23,8 @@ export function leaderByMetadata(
   nodes: readonly NodeHandle[],
   group: GroupName,
 ): NodeId | undefined {
-  const {metadataGroup, rules} = contractOf(spec)
-  if (group === metadataGroup ? showsLeader(spec) : !rules.opaqueTopics) return undefined
+  const {metadataGroup} = contractOf(spec)
+  if (group === metadataGroup ? showsLeader(spec) : hasPartitionGroups(contractOf(spec))) return undefined
   return findLeader(reportsOf(nodes), group, group === metadataGroup ? 'presumed' : 'metadata')
 }
 
@@ -36,7 +37,9 @@ export function reportsOf(nodes: readonly NodeHandle[]): NodeReport[] {
 
 /** The replicas of a partition that is not a Raft group. Otherwise, or if no broker reports it: all brokers. */
 export function replicasByMetadata(spec: ClusterSpec, nodes: readonly NodeHandle[], group: GroupName): NodeId[] {
-  const reports = contractOf(spec).rules.opaqueTopics ? nodes.flatMap(n => (n.running && n.live?.partitions) || []) : []
+  const reports = hasPartitionGroups(contractOf(spec))
+    ? []
+    : nodes.flatMap(n => (n.running && n.live?.partitions) || [])
   const [newest] = reports.filter(p => `${p.topic}/${p.partition}` === group).sort((a, b) => b.epoch - a.epoch)
   return newest?.replicas ?? brokersAmong(nodes).map(n => n.config.node)
 }

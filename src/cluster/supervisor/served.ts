@@ -1,3 +1,4 @@
+import {hasPartitionGroups} from '../../base/contracts/capabilities.ts'
 import {isObserver} from '../../base/contracts/first-members.ts'
 import type {GroupName} from '../../base/ids.ts'
 import {timeoutClock} from '../../base/io/node/timeout-clock.ts'
@@ -41,8 +42,9 @@ export async function getsLeader(cluster: Waiting, withinMs: number): Promise<bo
  */
 export async function unserved(cluster: Waiting, withinMs: number): Promise<GroupName[]> {
   if (cluster.faults.all().length > 0 || cluster.nodes.some(n => n.state !== 'up')) return []
-  const {rules} = contractOf(cluster.spec)
-  return rules.opaqueTopics ? unservedByMetadata(cluster, withinMs) : unservedByGroups(cluster, withinMs)
+  return hasPartitionGroups(contractOf(cluster.spec))
+    ? unservedByGroups(cluster, withinMs)
+    : unservedByMetadata(cluster, withinMs)
 }
 
 /** For engines whose partitions are Raft groups that report every change. */

@@ -18,8 +18,6 @@ export function attachedContract(runs: EngineName | undefined): EngineContract {
     acknowledged: known ? known.acknowledged : 'unknown; assumed to be fsynced on a majority',
     rules: {
       ...(known?.rules ?? DEFAULT_RULES),
-      // The Kafka protocol only reports the quorum of the metadata.
-      opaqueTopics: true,
       catchesUpByIsr: true,
       leaderWithinMs: LEADER_WITHIN_MS,
     },

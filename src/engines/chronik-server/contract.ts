@@ -6,10 +6,9 @@ import type {Definition} from '../defined/definition.ts'
 export const contract: Pick<Definition, 'metadataGroup' | 'durability' | 'rules' | 'quirks'> = {
   metadataGroup: METADATA_GROUP,
   durability: {acknowledged: 'fsynced'},
-  rules: {leaderWithinMs: 10_000},
+  rules: {leaderWithinMs: 10_000, brokersStandAlone: true, catchesUpByIsr: false, loadAcks: '1'},
   quirks: {
     acknowledged: 'synced on the leader for acks=1, on the in-sync replicas for acks=all',
-    rules: {commitOnDisk: true, brokersStandAlone: true, catchesUpByIsr: false, loadAcks: '1'},
     lacks: {'partition-raft': 'partitions are not Raft groups', damage: 'no files to damage'},
     cannot: {
       'client-links': 'chronik-server 2.5.0 advertises its listening port, so clients bypass the proxy',

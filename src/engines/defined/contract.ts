@@ -11,12 +11,8 @@ import {DATA} from './node.ts'
 
 /** A broker that chronik does not know gets no exception: acks=all means fsynced on a majority. */
 export const DEFAULT_RULES: EngineRules = {
-  commitOnDisk: false,
-  winnerForgetsItsVote: false,
-  opaqueTopics: true,
   cutsAndFetchesAgain: false,
   highWatermarkMayLag: false,
-  cutOffNodesMislead: false,
   loadAcks: 'all',
   leaderWithinMs: 30_000,
 }
@@ -28,7 +24,7 @@ export const EMBEDDED_ONLY_FAULTS = {disk: NOT_TRACKED, clock: INTERNAL, 'crash-
 
 /** Derives the contract from the fields that a definition has. */
 export function contractFor(definition: Definition): EngineContract {
-  const {durability, damage, maxNodes, quirks: {rules: quirkRules, ...quirks} = {}} = definition
+  const {durability, damage, maxNodes, quirks} = definition
   return {
     metadataGroup: definition.metadataGroup ?? DEFAULT_METADATA_GROUP,
     acknowledged: describeDurability(durability),
@@ -44,21 +40,21 @@ export function contractFor(definition: Definition): EngineContract {
     ...quirks,
     rules: {
       ...DEFAULT_RULES,
-      // Raft requires neither that an isolated node stops naming old leaders nor that an isolated leader steps down.
-      cutOffNodesMislead: true,
+      // Raft does not require that an isolated leader steps down.
       leadsWithoutQuorum: true,
       catchesUpByIsr: !hasOwnClient(definition) || definition.partitions !== undefined,
       ...durabilityRules(durability),
-      ...quirkRules,
       ...definition.rules,
     },
   }
 }
 
-function durabilityRules({acknowledged, replicas, metadata, fsyncSetting, safeSettings}: Durability): DurabilityRules {
+function durabilityRules(durability: Durability): DurabilityRules {
+  const {acknowledged, replicas, metadata, fsyncsVotesSince, fsyncSetting, safeSettings} = durability
   return {
     acksBeforeFsync: acknowledged === 'in-page-cache',
     createsBeforeFsync: metadata === 'in-page-cache' || undefined,
+    fsyncsVotesSince,
     acksFromIsr: replicas === 'isr' || undefined,
     syncsOnlyWith: fsyncSetting,
     safeSettings,

@@ -1,4 +1,4 @@
-import type {EngineContract, QuirkRules} from '../../base/contracts/engine.ts'
+import type {EngineContract} from '../../base/contracts/engine.ts'
 import type {LoneRunner} from '../../base/contracts/lone-node.ts'
 import type {EngineDefinition, EngineNode} from '../api.ts'
 
@@ -27,10 +27,9 @@ export interface Change {
 }
 
 /** What one broker needs beyond the public fields. Each value replaces the one that chronik derives. */
-export interface Quirks
-  extends Partial<Pick<EngineContract, 'acknowledged' | 'cannot' | 'lacks' | 'damage' | 'maintenanceAddsFsyncs'>> {
-  rules?: Partial<QuirkRules>
-}
+export type Quirks = Partial<
+  Pick<EngineContract, 'acknowledged' | 'cannot' | 'lacks' | 'damage' | 'maintenanceAddsFsyncs'>
+>
 
 /** False: its brokers speak Kafka's protocol. */
 export function hasOwnClient({client, workloads}: Definition): boolean {

@@ -47,11 +47,14 @@ const safeSettings = list(
 const DURABILITY = object({acknowledged: storage}, {
   replicas: oneOf('majority', 'isr'),
   metadata: storage,
+  fsyncsVotesSince: text,
   fsyncSetting,
   safeSettings,
 } satisfies Record<Exclude<keyof Durability, 'acknowledged'>, z.ZodMiniType>)
 
 const RULES = {
+  brokersStandAlone: flag,
+  catchesUpByIsr: flag,
   conformsWith: z.record(text, text),
   cutsAndFetchesAgain: flag,
   describesConfigs: flag,
@@ -61,8 +64,13 @@ const RULES = {
   leaderWithinMs: count,
   leadsWithoutQuorum: flag,
   linearizableReads: flag,
+  loadAcks: oneOf('1', 'all'),
   localReads: flag,
+  logStartMayFall: flag,
+  recordOverheadBytes: count.check(z.refine(bytes => bytes <= 4_096, 'at most 4,096')),
   sendsSnapshots: flag,
+  servesStaleMetadata: flag,
+  winnerForgetsItsVote: flag,
 } satisfies Record<keyof BrokerRules, z.ZodMiniType>
 
 const DEFINITION = object({command: func}, {

@@ -69,12 +69,15 @@ export const contract: Pick<Definition, 'metadataGroup' | 'durability' | 'rules'
     leaderWithinMs: 20_000,
     leadsWithoutQuorum: false,
     highWatermarkMayLag: true,
+    // See LeaderState.election and FollowerState.election.
+    winnerForgetsItsVote: true,
+    // See `log.flush.start.offset.checkpoint.interval.ms`.
+    logStartMayFall: true,
     cutsAndFetchesAgain: true,
     describesConfigs: true,
     conformsWith: CONFORMANCE,
   },
   quirks: {
-    rules: {winnerForgetsItsVote: true, logStartMayFall: true},
     // chronik decodes Kafka's files itself, so the engine needs no `disk`.
     lacks: {'partition-raft': 'partitions are not Raft groups'},
   },

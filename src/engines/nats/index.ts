@@ -15,6 +15,8 @@ export const natsDefinition: Definition<'http'> = {
     acknowledged: 'in-page-cache',
     // The metadata log is a file store with the same interval (setupMetaGroup in jetstream_cluster.go).
     metadata: 'in-page-cache',
+    // `tav.idx` is written with O_SYNC, whatever the interval (writeTermVote in raft.go, nats-server 5848).
+    fsyncsVotesSince: '2.10.23',
     // Earlier releases do not apply it to Raft logs (createRaftGroup and setupMetaGroup in jetstream_cluster.go).
     fsyncSetting: {name: 'sync_interval', brokerName: 'jetstream.sync_interval', value: 'always', since: '2.10.23'},
   },
@@ -26,8 +28,6 @@ export const natsDefinition: Definition<'http'> = {
     highWatermarkMayLag: true,
   },
   quirks: {
-    // `tav.idx` is written with O_SYNC, whatever the interval (writeTermVote in raft.go, nats-server 5848).
-    rules: {fsyncsVotesSince: '2.10.23'},
     // Each compaction fsyncs a stream's blocks (`syncBlocks` in filestore.go), which its writes may not have done.
     maintenanceAddsFsyncs: true,
   },

@@ -20,8 +20,9 @@ export async function checkTerm(session: Session): Promise<void> {
   // The screen reads the disks of the other scripts.
   const stored = origin.timeline.event && (await storedState(session, node))
   const state = (await reportedAlone(session, node)) ?? stored
-  const forgotten = state && describeForgotten(binding, state, rules)
-  if (forgotten && !permissionsAfter(session.timeline, session.options.about).mayForgetVote(node, binding.atMs))
+  const permissions = permissionsAfter(session.timeline, session.options.about)
+  const forgotten = state && describeForgotten(binding, state, permissions)
+  if (forgotten && !permissions.mayForgetVote(node, binding.atMs))
     throw new Violated('forgotten-vote', forgotten, {nodes: [node]})
 }
 

@@ -1,4 +1,6 @@
 import {expect, it} from 'vitest'
+import {type About, emptyEvidence} from '../../../../../src/checks/evidence.ts'
+import {Permissions} from '../../../../../src/checks/promise/permissions.ts'
 import {describeForgotten, type TermReport, Terms} from '../../../../../src/checks/terms.ts'
 import {misses} from '../../../../../src/search/crash/subjects/cluster/events/waiting-requests.ts'
 
@@ -25,11 +27,15 @@ it.each([
   [{term: 3, vote: 0}, {}, true],
   [{term: 3, vote: 1}, {}, true],
   [{term: 3, vote: 1}, {preVoteStoresOwnVote: true}, false],
+  [{term: 3, vote: 3}, {preVoteStoresOwnVote: true}, true],
+  [{term: 3, vote: 0}, {winnerForgetsItsVote: true}, false],
+  [{term: 3, vote: 3}, {winnerForgetsItsVote: true}, true],
   [{term: 3, vote: 2}, {}, false],
   [{term: 3}, {}, false],
   [{term: 4, vote: 0}, {}, false],
 ])('a restart with %j under %j has forgotten a vote: %s', (state, rules, isForgotten) => {
-  expect(describeForgotten({...voted, atMs: 0}, state, rules) !== undefined).toBe(isForgotten)
+  const permissions = new Permissions(emptyEvidence(), {engine: {rules}} as About)
+  expect(describeForgotten({...voted, atMs: 0}, state, permissions) !== undefined).toBe(isForgotten)
 })
 
 it.each([
