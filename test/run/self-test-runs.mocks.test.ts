@@ -1,4 +1,5 @@
 import {existsSync} from 'node:fs'
+import {tmpdir} from 'node:os'
 import {basename} from 'node:path'
 import {setImmediate} from 'node:timers/promises'
 import {expect, it, vi} from 'vitest'
@@ -16,7 +17,7 @@ vi.mock('../../src/run/plants.ts', () => ({
 it('verify self-test keeps the run of a false positive, and no other', async () => {
   const folders: string[] = []
   vi.mocked(startSuite).mockImplementation(({request: {plant}}) => {
-    const dir = tempDir()
+    const dir = tempDir(tmpdir(), `${plant}-`)
     folders.push(dir)
     const result = plant === undefined ? 'pass' : 'fail'
     return {
