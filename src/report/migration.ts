@@ -14,13 +14,36 @@ import {concludeRun} from './run-work.ts'
 
 /** `stored` may lack fields that the type requires. Today's reports come out unchanged. */
 export function migrateReport(stored: Report): Report {
-  const request = stored.request ? withoutImpliedStrict(stored.request, stored.again) : requestOf(stored.again)
+  const again = migrateCommand(stored.again)
+  const request = stored.request ? migrateRequest(stored.request, stored.again) : requestOf(again)
   return withConclusion({
     ...stored,
+    again,
     request,
     steps: stored.steps.map(step => ({...step, checks: step.checks.map(migrateVerdict)})),
     coverage: stored.coverage && migrateCoverage(stored.coverage, request),
   })
+}
+
+/** Up to 0.6.0, `conformance` was also called `answers`, and `scenarios/votes` was also `trials/votes`. */
+function migrateSuite(suite: string): string {
+  return suite === 'answers' ? 'conformance' : suite.replace(/^trials(?=\/[a-z-]+$)/, 'scenarios')
+}
+
+/** Up to 0.6.0, the command that repeats a run could have a suite or a flag that no longer exists. */
+function migrateCommand(command: string): string {
+  const importedRun = 'chronik verify recovery --from '
+  if (command.startsWith(importedRun))
+    return `chronik verify from ${command.slice(importedRun.length).replaceAll(' --log ', ' --node-log ')}`
+  return command
+    .replace(/(?<=^chronik verify )\S+/, migrateSuite)
+    .replace(/(?<=^chronik verify app(?: (?!-- )\S+)* )--config(?= \S+\.([cm]?[jt]sx?|json)'?( |$))/, '--options')
+}
+
+function migrateRequest(stored: RunRequest, command: string): RunRequest {
+  const request = withoutImpliedStrict(stored, command)
+  // A report may come from a bundle, and its request is validated only when it is repeated.
+  return typeof request.suite === 'string' ? {...request, suite: migrateSuite(request.suite)} : request
 }
 
 const TEXT = {type: 'string'} as const
@@ -69,7 +92,8 @@ function withoutImpliedStrict(request: RunRequest, command: string): RunRequest 
 }
 
 function migrateVerdict(stored: NumberedVerdict): NumberedVerdict {
-  const verdict = {...stored, check: nameOfStoredCheck(stored.check)}
+  const again = stored.again && migrateCommand(stored.again)
+  const verdict = {...stored, check: nameOfStoredCheck(stored.check), again}
   return verdict.crash ? {...verdict, crash: migrateFinding(verdict.crash, verdict)} : verdict
 }
 

@@ -70,7 +70,7 @@ describe('the programs of the last release', {timeout: 900_000}, () => {
     {words: ['verify', './user-engine-lab.ts', '--engine', './user-engine.ts']},
     {words: ['verify', './user-command-lab.ts'], tracksWrites: true},
     {words: ['crash', '--adapter', 'node ./user-adapter.mjs'], tracksWrites: true},
-  ])('$words passes', async ({words, tracksWrites = false}, {skip}) => {
+  ])('%j passes', async ({words, tracksWrites = false}, {skip}) => {
     skip(tracksWrites && !isLinux, ONLY_LINUX)
     const {stdout, code} = await home.run([...words, '--json'])
     expect([code, JSON.parse(stdout).result]).toEqual([0, 'pass'])

@@ -48,6 +48,30 @@ it.each(RELEASES)('the run of %s keeps all that it has, and gains its request an
   expect(migrateReport(report)).toEqual(report)
 })
 
+it.each([
+  ['answers --seed 1', 'conformance --seed 1'],
+  ['trials/votes --seed 1', 'scenarios/votes --seed 1'],
+  ['trials/votes.ts --seed 1', 'trials/votes.ts --seed 1'],
+  ['recovery --from a b --log 1=x --log 2=y', 'from a b --node-log 1=x --node-log 2=y'],
+  ['app --seed 1 --config app.ts -- serve --config b.json', 'app --seed 1 --options app.ts -- serve --config b.json'],
+  ['app --config a.properties -- serve --config b.json', 'app --config a.properties -- serve --config b.json'],
+])('verify %s is repeated as verify %s', (then, now) => {
+  const again = `chronik verify ${then}`
+  const old = sample('fail')
+  const steps = old.steps.map(step => ({...step, checks: step.checks.map(check => ({...check, again}))}))
+  const report = migrateReport({...old, steps, again, request: undefined})
+  expect(new Set([report, ...verdictsOf(report)].map(one => one.again))).toEqual(new Set([`chronik verify ${now}`]))
+})
+
+it.each([
+  ['answers', 'conformance'],
+  ['trials/votes', 'scenarios/votes'],
+])('a request for %s becomes one for %s', (then, now) => {
+  const old = {...sample('fail'), again: `chronik verify ${then} --seed 1`}
+  for (const request of [undefined, {suite: then, seed: '1'}])
+    expect(migrateReport({...old, request}).request).toMatchObject({suite: now, seed: '1'})
+})
+
 it("today's reports do not change", () => {
   const coverage: CrashCoverage = {...coverageOf(1, 2), fileSystems: ['ext4', 'xfs']}
   const today = [
