@@ -67,14 +67,15 @@ const SELDOM = {
   'protobufjs/ext/protojson.js': 'protojson',
   'protobufjs/google/protobuf/descriptor.json': 'protobuf-descriptor',
 }
-const seldomApart = {
+const seldomIn = (dir, names = Object.keys(SELDOM)) => ({
   name: 'seldom apart',
   setup: bundler =>
-    bundler.onResolve({filter: new RegExp(`^(${Object.keys(SELDOM).join('|')})$`)}, ({path}) => ({
-      path: `./${SELDOM[path]}.mjs`,
+    bundler.onResolve({filter: new RegExp(`^(${names.join('|')})$`)}, ({path}) => ({
+      path: `${dir}/${SELDOM[path]}.mjs`,
       external: true,
     })),
-}
+})
+const PROTOBUF = Object.keys(SELDOM).filter(name => name.startsWith('protobufjs'))
 await build({
   ...common,
   mainFields: ['module', 'main'],
@@ -125,7 +126,7 @@ const alone = Object.keys(PROGRAMS).filter(wanted)
 const STARTED_OFTEN = ['node', 'node-planted', 'supervisor', 'suite-host']
 await Promise.all(
   alone.map(name => {
-    const options = {...common, plugins: [seldomApart, clientsApart], entryPoints: {[name]: PROGRAMS[name]}}
+    const options = {...common, plugins: [seldomIn('.'), clientsApart], entryPoints: {[name]: PROGRAMS[name]}}
     return STARTED_OFTEN.includes(name) ? buildWithLauncher(name, options) : build(options)
   }),
 )
@@ -150,7 +151,7 @@ if (wanted('cli')) {
     minifyIdentifiers: true,
     splitting: true,
     chunkNames: 'chunks/[name]-[hash]',
-    plugins: [yamlIn('..')],
+    plugins: [yamlIn('..'), seldomIn('..', PROTOBUF)],
     entryPoints: {
       cli: 'src/cli/program.ts',
       lab: 'src/library/lab.ts',

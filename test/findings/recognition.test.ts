@@ -9,7 +9,16 @@ const RECORDED: Record<string, [engine: string, release: string, signature: Cras
   'kafka-time-index': [
     'kafka',
     '4.4.0',
-    {cause: 'not-synced', call: 'write', file: 'crash-states-*/*.timeindex', fault: 'power-loss', harm: 'loss'},
+    {
+      cause: 'not-synced',
+      call: 'write',
+      file: 'crash-states-*/*.timeindex',
+      fault: 'power-loss',
+      harm: 'loss',
+      callPaths: [
+        'AbstractIndex.createMappedBuffer < AbstractIndex.createAndAssignMmap < AbstractIndex.<init> < TimeIndex.<init>',
+      ],
+    },
   ],
   'etcd-snapshot-rename': [
     'etcd',
@@ -72,7 +81,7 @@ describe.each(Object.entries(RECORDED))('%s', (id, [engine, release, signature])
   })
 
   const [path] = signature.callPaths ?? []
-  const otherCallers = path ? [undefined, [`main.other < ${path}`], [path, 'main.other']] : []
+  const otherCallers = [undefined, [`main.other < ${path}`], [path, 'main.other']]
   it.each<Partial<CrashSignature>>([
     {cause: 'rewritten-in-place'},
     {cause: undefined},

@@ -40,8 +40,8 @@ export interface KnownSignature
   extends Required<Pick<CrashSignature, 'cause' | 'call' | 'file' | 'fault'>>,
     Pick<CrashSignature, 'beforeFirstAcknowledgement'> {
   harms: readonly Harm[]
-  /** The innermost functions of the call path. Absent only if the program's functions are unknown, as in a JVM. */
-  callPath?: string
+  /** The innermost functions of the call path. */
+  callPath: string
 }
 
 /** A bug that docs/findings.md lists, in the program under test. */

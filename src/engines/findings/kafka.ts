@@ -69,6 +69,8 @@ export const KAFKA: readonly Finding[] = [
         file: 'crash-states-*/*.timeindex',
         fault: 'power-loss',
         harms: ['loss'],
+        // The stack of a write through a mapping is that of its mmap.
+        callPath: 'AbstractIndex.createMappedBuffer < AbstractIndex.createAndAssignMmap < AbstractIndex.<init>',
       },
     },
   },

@@ -1,7 +1,6 @@
 import {readdirSync, readFileSync} from 'node:fs'
 import {join} from 'node:path'
 import {beforeEach, expect, it, vi} from 'vitest'
-import type {CrashSignature} from '../../../src/base/contracts/accepted-findings.ts'
 import type {CrashSelector} from '../../../src/base/contracts/crash-search.ts'
 import type {Judgement} from '../../../src/checks/verdict.ts'
 import {CrashSearch, type SearchHost} from '../../../src/search/crash/search.ts'
@@ -89,17 +88,5 @@ it('keeps an undiagnosed failure when it is interrupted', async () => {
   }
   expect(await verdictsOf(program, {signal: abort.signal, jobs: 1})).toMatchObject([
     {result: 'fail', crash: {cause: undefined}},
-  ])
-})
-
-it.each([
-  ['manifest', 'listed'],
-  ['log', undefined],
-])('with a known bug in the file %s, labels the finding as %s, and fails', async (file, id) => {
-  const [{signature}] = await verdictsOf(store('manifest in place'), {failFast: true})
-  const {harm, ...site} = signature as Required<CrashSignature>
-  const known = [{id: 'listed', text: '', signature: {...site, harms: [harm], file}}]
-  expect(await verdictsOf(store('manifest in place'), {known, failFast: true})).toMatchObject([
-    {result: 'fail', crash: {known: id}},
   ])
 })

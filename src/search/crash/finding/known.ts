@@ -17,8 +17,7 @@ export function knownAs(
 }
 
 function matches(found: CrashSignature, known: KnownSignature): boolean {
-  const {callPath} = known
-  const isOnPath = (path: string): boolean => (path + CALLER_SEPARATOR).startsWith(callPath + CALLER_SEPARATOR)
-  const hasSameCallers = callPath === undefined || found.callPaths?.every(isOnPath) === true
+  const isOnPath = (path: string): boolean => (path + CALLER_SEPARATOR).startsWith(known.callPath + CALLER_SEPARATOR)
+  const hasSameCallers = found.callPaths?.every(isOnPath) === true
   return hasSameCallers && known.harms.includes(found.harm) && EXACT.every(part => found[part] === known[part])
 }
