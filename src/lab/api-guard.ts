@@ -140,10 +140,11 @@ export class ApiGuard {
   }
 
   #called(name: string, takes: Arguments, given: readonly unknown[], call: (args: unknown[]) => unknown): unknown {
-    const why = whyInvalid(takes, given)
+    const args = given.map(value => this.#unwrap(name, value))
+    const why = whyInvalid(takes, args)
     if (why !== undefined) throw refused(name, why)
     try {
-      const response = call(given.map(value => this.#unwrap(name, value)))
+      const response = call(args)
       if (!isPromise(response)) return this.#wrap(response)
       // A stack trace costs too much for the synchronous calls that labs poll.
       const place = inPlace()

@@ -101,6 +101,7 @@ describe('the border between a lab and chronik', () => {
       'withinMs must be a number',
     ],
     ['an option that does not exist', t => t.load.start({ack: 'all'}), 'unknown option "ack"'],
+    ['a node in place of a selector', t => t.cluster.kill(t.cluster.node(1)), 'who must be a selector'],
     ['a selector that selects nobody', t => t.cluster.kill({node: 1}), 'who must be a selector'],
     [
       'a node that is still to come',
