@@ -20,7 +20,7 @@ export default defineConfig({
       {name: 'brokers', include: named('.brokers'), testTimeout: 900_000},
       {name: 'long', include: named('.long'), maxConcurrency: 3},
     ].map(project => ({
-      resolve: {alias: {'chronik/lab': fileURLToPath(new URL('src/lab/entry.ts', import.meta.url))}},
+      resolve: {alias: {'chronik/lab': fileURLToPath(new URL('src/library/lab.ts', import.meta.url))}},
       test: {
         testTimeout: 180_000,
         ...project,
