@@ -118,7 +118,7 @@ export async function compactLog(
 /**
  * The state as stored at the start of a log, identical on every replica. It omits earlier aborted transactions, which
  * have no records left and which replicas know to different extents. The log start of a partition that was never
- * compacted is stored as in earlier versions.
+ * compacted is stored unchanged.
  */
 export function beginning(state: PartitionState, logStart: number): PartitionState {
   if (!state.compaction && !state.kept?.length) return {...state, aborted: []}
