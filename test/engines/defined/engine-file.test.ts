@@ -1,0 +1,129 @@
+import {existsSync, readFileSync, writeFileSync} from 'node:fs'
+import {join} from 'node:path'
+import {beforeEach, describe, expect, it} from 'vitest'
+import {diskReaderOf} from '../../../src/engines/disk-reader.ts'
+import {chooseEngine, contractOf, resolveEngine} from '../../../src/engines/index.ts'
+import {lackedForSync} from '../../../src/run/promise.ts'
+import {scriptedConfig} from '../../helpers/scripted-node.ts'
+import {tempDir} from '../../helpers/temp-dir.ts'
+
+let dir: string
+beforeEach(() => {
+  dir = tempDir()
+})
+
+const COMMAND = "command: () => ['true']"
+const PROMISE = "durability: {acknowledged: 'fsynced'}"
+
+/** The first part is on line 3. */
+function file(...parts: string[]): string {
+  const path = join(dir, 'mine.ts')
+  writeFileSync(
+    path,
+    `import {defineEngine} from 'chronik/engine'\nexport default defineEngine({\n${parts.join(',\n')}\n})\n`,
+  )
+  return path
+}
+
+async function launch(path: string, routesFile?: string) {
+  const {engine, options} = await resolveEngine(path)
+  const at = (port: number) => ({host: '127.0.0.1', port})
+  const peers = [{node: 2, kafka: at(2_000), raft: at(2_001)}]
+  const config = {...scriptedConfig(dir), kafka: at(1_000), peers, doors: engine.ports.doors}
+  await engine.prepare(config, {dir, options})
+  return engine.launch(config, {dir, options, routesFile})
+}
+
+describe('a mistake in an engine file gives its line and cause', () => {
+  it.each([
+    [[COMMAND], 'mine.ts:2: add durability'],
+    [[COMMAND, 'durability: {}'], "mine.ts:4: durability.acknowledged must be 'fsynced' or 'in-page-cache'"],
+    [[PROMISE, COMMAND, 'rules: {acksFromIsr: true}'], 'mine.ts:5: unknown property rules.acksFromIsr'],
+    [[PROMISE, COMMAND, 'rules: {recordOverheadBytes: 4097}'], 'mine.ts:5: rules.recordOverheadBytes must be at most'],
+    [[PROMISE, 'comand: () => []'], 'mine.ts:4: unknown property comand. Did you mean command?'],
+    [[PROMISE, "command: ['true']"], 'mine.ts:4: command must be a function'],
+    [[PROMISE, 'command: () => [;'], 'mine.ts:4: ParseError'],
+    [[PROMISE, COMMAND, 'maxNodes: three'], 'mine.ts:5: three is not defined'],
+    [[PROMISE, COMMAND, "damage: ['../*']"], 'mine.ts:5: damage[0] must be a pattern inside the data directory'],
+    [[PROMISE, COMMAND, 'rules: {leaderWithin: 5}'], 'Did you mean leaderWithinMs?'],
+    [[PROMISE, COMMAND, 'portLayout: {first: 9, step: 2, offsets: {peer: 1}, listenOffset: 2}'], 'uses a port twice'],
+    [[PROMISE, "command: n => ['true', n.dataDir]"], 'mine.ts:4: command()[1] must be a string, a number or an'],
+    [[PROMISE, "command: n => [\n'true',\nn.listen.http.port]"], 'mine.ts:6: command() failed: Cannot read'],
+    [[PROMISE, COMMAND, "config: async () => ''"], 'mine.ts:5: config() must not be async.'],
+    [[PROMISE, COMMAND, "files: () => ({'../x': ''})"], 'file names without a slash'],
+  ])('%j', async (parts, message) => {
+    await expect(launch(file(...parts))).rejects.toMatchObject({exitCode: 2, message: expect.stringContaining(message)})
+  })
+
+  it('no default export', async () => {
+    writeFileSync(join(dir, 'none.ts'), 'export const engine = {}')
+    await expect(resolveEngine(join(dir, 'none.ts'))).rejects.toThrow('export default defineEngine')
+  })
+})
+
+it('gives the command its id, directory, ports and peers, and resolves ./ against the file', async () => {
+  const command =
+    "command: n => ['true', './x', n.id, n.dir, n.listen.http, n.advertise.http, n.peers[0].advertise.peer]"
+  const {args} = await launch(file(PROMISE, command, "ports: ['http']", "nodeId: n => 'abc'[n - 1]"))
+  expect(args).toEqual([`${dir}/x`, 'a', `${dir}/node1/data`, '127.0.0.1:1005', '127.0.0.1:1002', '127.0.0.1:2001'])
+})
+
+describe('connections between nodes', () => {
+  const ofPeer = ["command: n => ['true', n.peers[0].listen.peer]", 'config: n => String(n.peers[0].listen.client)']
+
+  it('are intercepted by default', async ({skip}) => {
+    skip(process.platform !== 'linux', 'Linux only')
+    const {args, interception} = await launch(file(PROMISE, ...ofPeer), '/routes')
+    expect(args).toEqual(expect.arrayContaining(['CHRONIK_ROUTES_FILE=/routes', '127.0.0.1:2003']))
+    expect(interception).toHaveProperty('mechanism')
+  })
+
+  it('are otherwise known to bypass the proxies if the node is given bound ports', async () => {
+    const started = await launch(file(PROMISE, ...ofPeer, 'intercept: false'), '/routes')
+    expect(started).toMatchObject({command: 'true', interception: {peerPorts: [2_002, 2_003]}})
+  })
+})
+
+it('loads a file with a BOM and CRLF', async () => {
+  const path = file(PROMISE, COMMAND)
+  writeFileSync(path, `\ufeff${readFileSync(path, 'utf8').replaceAll('\n', '\r\n')}`)
+  expect(await launch(path)).toMatchObject({command: 'true'})
+})
+
+it('names a missing program, with the command', async () => {
+  await expect(launch(file(PROMISE, "command: () => ['./broker', 'a b']"))).rejects.toThrow(
+    `${dir}/broker does not exist.\nCommand: ${dir}/broker 'a b'`,
+  )
+})
+
+it('repeats a format step that failed, and never one that finished', async () => {
+  const path = file(PROMISE, COMMAND, `format: n => require('node:fs').renameSync('${dir}/seed', n.dir + '/seed')`)
+  await expect(launch(path)).rejects.toThrow('mine.ts:5: format() failed: ENOENT')
+  writeFileSync(join(dir, 'seed'), '')
+  await launch(path)
+  await launch(path)
+  expect(existsSync(join(dir, 'node1/data/seed'))).toBe(true)
+})
+
+it.each([
+  ['fsynced', undefined],
+  ['in-page-cache', 'an fsync'],
+])('stores the promise %s with the cluster', async (promise, lacked) => {
+  const stored = JSON.parse(
+    JSON.stringify(await chooseEngine(file(COMMAND, `durability: {acknowledged: '${promise}'}`))),
+  )
+  expect(lackedForSync(contractOf(stored).rules, {})).toBe(lacked)
+})
+
+it('refuses an option that the engine would ignore', async () => {
+  await expect(chooseEngine(file(PROMISE, COMMAND), {binary: 'x'})).rejects.toThrow('--binary is for')
+})
+
+it('maps a vote to the number of its node, and refuses an unknown id', async () => {
+  const disk = "disk: dir => ({hardState: {file: 'tav', term: 3, vote: dir.split('/')[1]}})"
+  const read = diskReaderOf((await resolveEngine(file(PROMISE, COMMAND, disk, "nodeId: n => 's' + n"))).engine)!
+  expect(read('/s2')[0].hardState).toMatchObject({file: 'data/tav', term: 3, vote: 2})
+  expect(() => read('/other')).toThrow(
+    "disk().hardState.vote must be null or the id of a node (see nodeId); got 'other'",
+  )
+})

@@ -1,0 +1,211 @@
+import {once} from 'node:events'
+import {describe, expect, it} from 'vitest'
+import {ChronikError, EXIT} from '../../../src/base/errors.ts'
+import type {RapidStep} from '../../../src/cluster/faults/rapid/step.ts'
+import {RapidInjector} from '../../../src/lab/rapid/injector.ts'
+import {type LeaderSource, LeaderWatch} from '../../../src/lab/rapid/leader-watch.ts'
+import {Pace} from '../../../src/lab/rapid/pace.ts'
+import {RapidRequests} from '../../../src/lab/rapid/requests.ts'
+import {Timeline} from '../../../src/lab/rapid/timeline.ts'
+import type {EveryNode} from '../../../src/workloads/every-node/pace.ts'
+import {Throttle} from '../../../src/workloads/throttle.ts'
+
+function watchOf(source: LeaderSource | undefined) {
+  const cluster = {group: 'g/0', changes: [] as object[], nodes: [] as object[], nowMs: 1}
+  const watched = {...cluster, snapshot: () => ({nodes: cluster.nodes}), now: () => cluster.nowMs++}
+  return {cluster, watch: new LeaderWatch(watched as never, source)}
+}
+const leads = (node: number, term: number, group = 'g/0') => ({node, term, group, role: 'leader', atMs: term})
+const claims = (...leaders: number[]) =>
+  [1, 2, 3].map(id => ({id, state: 'up', live: {isLeader: leaders.includes(id), groups: []}}))
+
+describe('the leaders under rapid faults', () => {
+  it('count once for each term of their own group, and a late report does not move the aim', () => {
+    const {cluster, watch} = watchOf('terms')
+    cluster.changes.push(leads(1, 1), leads(1, 1), leads(3, 9, 'other/0'), leads(1, 4), leads(2, 3))
+    watch.update()
+    expect(watch.leaderships.map(({term}) => term)).toEqual([1, 4, 3])
+    expect(watch).toMatchObject({leader: 1, hasTwoInOneTerm: false})
+    cluster.changes.push(leads(2, 4))
+    watch.update()
+    expect(watch.hasTwoInOneTerm).toBe(true)
+  })
+
+  it('begin with one that has reported no change since its election', () => {
+    const {cluster, watch} = watchOf('terms')
+    cluster.nodes = [{id: 3, live: {groups: [leads(3, 7)]}}]
+    watch.update()
+    expect(watch.leader).toBe(3)
+    cluster.changes.push(leads(3, 7))
+    watch.update()
+    expect(watch.leaderships).toHaveLength(1)
+  })
+
+  it('do not change while a deposed leader goes on claiming', () => {
+    const {cluster, watch} = watchOf('claims')
+    for (const claimants of [[2], [2, 1], [2, 1], [1], [1, 3]]) {
+      cluster.nodes = claims(...claimants)
+      watch.update()
+    }
+    expect(watch.leaderships.map(({node}) => node)).toEqual([2, 1, 3])
+  })
+
+  it('do not change when a deposed leader acknowledges an earlier write', () => {
+    const {watch} = watchOf('acknowledgements')
+    watch.writing(1)(true)
+    const late = watch.writing(1)
+    watch.writing(2)(true)
+    late(true)
+    watch.writing(3)(false)
+    expect(watch.leaderships.map(({node}) => node)).toEqual([1, 2])
+  })
+
+  it('are not inferred from acknowledgements before every other node has refused a write', () => {
+    const {watch} = watchOf(undefined)
+    watch.writing(1)(true)
+    watch.writing(2)(false)
+    expect(watch.onlyAcceptingNode([1, 2, 3])).toBeUndefined()
+    watch.writing(3)(false)
+    expect(watch.onlyAcceptingNode([1, 2, 3])).toBe(1)
+  })
+
+  it('may be any node that has not refused a write, or that claims to lead', () => {
+    const {cluster, watch} = watchOf('claims')
+    cluster.nodes = claims(1)
+    for (const node of [1, 2]) watch.writing(node)(false)
+    expect([1, 2, 3].filter(node => watch.mayLead(node))).toEqual([1, 3])
+  })
+})
+
+describe('the injection of rapid faults', () => {
+  function injectorOf({start = async (): Promise<unknown> => undefined, killed = 'applied'} = {}) {
+    const actions: Array<{do: string; faults?: string[]; skipProbes?: boolean}> = []
+    const act = async (action: {do: string}) => {
+      const event = actions.push(action)
+      if (action.do === 'start') await start()
+      return {did: [{node: 1, event, outcome: action.do === 'kill' ? killed : 'applied'}]}
+    }
+    return {actions, injector: new RapidInjector({act, losesPower: false} as never, {add: () => undefined})}
+  }
+  const isolate = (node: number, healsEarlier: boolean): RapidStep => ({
+    lastsMs: 0,
+    healsEarlier,
+    faults: [{do: 'partition', who: {nodes: [node]}}],
+  })
+  const kill = (node: number): RapidStep => ({lastsMs: 0, healsEarlier: false, faults: [], kill: node})
+
+  it('skips the probes, and heals earlier faults only once the new ones are in force', async () => {
+    const {actions, injector} = injectorOf()
+    for (const step of [isolate(1, true), isolate(2, false), isolate(3, true)]) await injector.inject(step)
+    await injector.end()
+    expect(actions.map(action => action.faults ?? action.skipProbes)).toEqual([true, true, true, ['f1', 'f2'], ['f3']])
+    expect(injector.injected).toBe(3)
+  })
+
+  it('goes on while a node restarts, but kills no second one, and heals before it waits for that node', async () => {
+    const starting = new AbortController()
+    const {actions, injector} = injectorOf({start: () => once(starting.signal, 'abort')})
+    for (const step of [kill(1), isolate(2, true), kill(3)]) await injector.inject(step)
+    const ended = injector.end()
+    await expect.poll(() => actions.at(-1)?.do).toBe('heal')
+    starting.abort()
+    await ended
+    expect(actions.map(action => action.do).sort()).toEqual(['heal', 'kill', 'partition', 'start'])
+  })
+
+  it('does not start a node that had exited by itself', async () => {
+    const {actions, injector} = injectorOf({killed: 'unchanged'})
+    await injector.inject(kill(1))
+    await injector.end()
+    expect(actions.map(action => action.do)).toEqual(['kill'])
+  })
+
+  it.each([
+    ['CHRONIK_NODE_FAILED', undefined],
+    ['CHRONIK_NOT_UP', 'CHRONIK_NOT_UP'],
+  ])('after a start that ends with %s, throws %s', async (code, thrown) => {
+    const {injector} = injectorOf({start: () => Promise.reject(new ChronikError(code, EXIT.environment, 'no'))})
+    await injector.inject(kill(1))
+    expect(await injector.end().catch(error => error.code)).toBe(thrown)
+  })
+})
+
+describe('the pace of rapid faults', () => {
+  it.each([
+    ['keeps the first measurement after one odd election', [10], 1_000],
+    ['corrects one that was too high', [100, 120, 110], 120],
+    ['grows if the waits for an election are given up', Array(6).fill(4_000), 4_000],
+    ['stays within the failover timeout', Array(9).fill(9_000), 5_000],
+  ])('%s', (_, elections, electionMs) => {
+    const pace = new Pace(1_000, 5_000)
+    for (const ms of elections) pace.addElection(ms)
+    expect(pace.electionMs).toBe(electionMs)
+  })
+})
+
+describe('the requests under rapid faults', () => {
+  function requestsOf(send: (target: EveryNode) => Promise<void>) {
+    const throttle = new Throttle()
+    const watch = {mayLead: (node: number) => node === 1}
+    const {signal} = new AbortController()
+    return {throttle, requests: new RapidRequests({send, throttle, watch, signal, electionMs: () => 1} as never)}
+  }
+  const STEP = {healsEarlier: true, faults: [], lastsMs: 0}
+
+  it("go only to an isolated node once its links are cut, and the lab's load resumes after the round", async () => {
+    const targets: EveryNode[] = []
+    const {requests, throttle} = requestsOf(async target => void targets.push(target))
+    const writes = () => [1, 2, 3].map(targets[0].writesAtOnce)
+    const ownWrite = () => throttle.write(0, async () => 'sent', AbortSignal.abort())
+    await requests.during(async () => {
+      await requests.beginStep({...STEP, hasBurst: true}, async () => undefined)
+      expect(writes()).toEqual([4, 1, 1])
+      await requests.beginStep({...STEP, writesOnlyTo: 2}, async () => expect(writes()).toEqual([0, 0, 0]))
+      expect(writes()).toEqual([0, 1, 0])
+      expect(await ownWrite()).toBeUndefined()
+    })
+    expect(await ownWrite()).toBe('sent')
+  })
+
+  it('keep an error that comes after their round', async () => {
+    const late = new AbortController()
+    const {requests} = requestsOf(() => once(late.signal, 'abort').then(() => Promise.reject(new RangeError())))
+    await requests.during(async () => undefined)
+    late.abort()
+    await new Promise(setImmediate)
+    expect(() => requests.throwIfFailed()).toThrow(RangeError)
+  })
+})
+
+describe('the timeline of a failure', () => {
+  /** Term N begins at N seconds, and a fault follows half a second later. */
+  function linesFor(verdict: object, requests = {}) {
+    const terms = Array.from({length: 30}, (_, at) => at + 1)
+    let nowMs = 0
+    const leaderships = terms.map(term => ({node: 1, term, atMs: 1_000 * term}))
+    const timeline = new Timeline(leaderships, () => nowMs)
+    for (const term of terms) {
+      nowMs = 1_000 * term + 500
+      timeline.add('partition 1')
+    }
+    const lines = timeline.linesFor({cites: [], ...verdict}, {calls: [], history: [], ...requests})
+    return lines.map(({text}) => Number.parseFloat(text))
+  }
+  const request = (number: number, invokedAtMs: number) => ({number, invokedAtMs, endedAtMs: invokedAtMs + 10})
+
+  it('reaches from the leader before a write to the one after the stale read', () => {
+    const calls = [request(1, 10_200), request(2, 10_700)]
+    expect(linesFor({calls}, {calls})).toEqual([9, 9.5, 10, 10.5, 11])
+  })
+
+  it('ends three leaders after a write that only the final read has missed', () => {
+    const history = [request(1, 10_200), request(2, 29_000)]
+    const cites = [1, 2].map(operation => ({kind: 'operation', operation}))
+    expect(linesFor({cites}, {history})).toEqual([9, 9.5, 10, 10.5, 11, 11.5, 12, 12.5, 13])
+  })
+
+  it('has the last events if no request is cited', () => {
+    const times = linesFor({})
+    expect([times.length, times.at(-1)]).toEqual([16, 30.5])
+  })
+})
