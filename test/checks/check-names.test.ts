@@ -21,7 +21,7 @@ it.each([
 })
 
 it('finds a check by its name or its short id, and finds nothing else', () => {
-  expect([findCheck('no-unexpected-exit'), findCheck('P5')]).toEqual([all.noUnexpectedExit, all.noUnexpectedExit])
+  expect(['no-unexpected-exit', 'P5'].map(name => findCheck(name)?.failureMeans)).toEqual(['crash', 'crash'])
   expect(['D88', 'E', 'toString', 'nobody-died-alone'].flatMap(name => findCheck(name) ?? [])).toEqual([])
 })
 
