@@ -114,6 +114,8 @@ export async function drain(
       await after(missingSinceMs === undefined ? RETRY_MS : MISSING_RETRY_MS)
     }
   }
+  // Without a record of this attempt, the checks would take an earlier final read for the current one.
+  if (reassigned) history.ended(history.invoke({...what, from: first, reassigned}), 'info', error ?? 'interrupted')
   if (signal.aborted) return
   const recordAsEmpty = (why: Pick<Operation, 'topicMissing' | 'unreadable'>): void => {
     const read = history.invoke({...what, from: 0, reassigned: true, ...why})

@@ -2,9 +2,11 @@ import {join} from 'node:path'
 import {describe, expect, it} from 'vitest'
 import {recordCounts} from '../../src/checks/record-counts.ts'
 import {readHistoryFile} from '../../src/lab/evidence/read-history.ts'
+import {historyVerdict} from '../../src/lab/history-verdict.ts'
 import {drain} from '../../src/workloads/drain.ts'
 import {HistoryFile} from '../../src/workloads/history-file.ts'
 import {Recorder} from '../../src/workloads/recorder.ts'
+import {about, evidence} from '../checks/evidence.ts'
 import {tempDir} from '../helpers/temp-dir.ts'
 
 const refuse = (type: string) => () => Promise.reject({type})
@@ -54,6 +56,30 @@ describe('the final read', () => {
     expect(await readBack({logStart}, true)).toBe('lost')
     expect(await readBack({logStart}, false)).toBe('unread')
     expect(await readBack({logStart: refuse('ECONNREFUSED')}, true)).toBe('unread')
+  })
+})
+
+describe('a second final read, after a fault', () => {
+  const healthy = {
+    logStart: async () => 0,
+    fetch: async () => ({records: [{offset: 0, value: 'a'}], highWatermark: 1, next: 1}),
+  }
+
+  it.each([
+    ['succeeds', healthy, 'pass'],
+    ['cannot find the start of the log', {logStart: refuse('ECONNREFUSED')}, 'unknown'],
+    ['cannot fetch', {...healthy, fetch: refuse('ECONNREFUSED')}, 'unknown'],
+  ])('does not rest on the first read if it %s', async (_, second, expected) => {
+    let ms = 0
+    const now = () => ++ms
+    const history = new Recorder(now)
+    history.acknowledged(history.invoke({process: 'p', do: 'send', topic: 't', partition: 0, value: 'a'}), 0)
+    for (const reader of [healthy, second]) {
+      const clients = {reader: async () => reader, drop: async () => {}} as never
+      const context = {history, clients, now, signal: new AbortController().signal, isTopicMissing: async () => false}
+      await drain(context, {topic: 't', partition: 0, from: 0}, {withinMs: 8})
+    }
+    expect(historyVerdict('', evidence({history: [...history.operations]}), about, '').result).toBe(expected)
   })
 })
 

@@ -22,7 +22,12 @@ export function finalDrain(p: PartitionColumns, c: Columns): Drain {
   let next: Offset | undefined
   for (const at of p.reads) {
     const o = c.history[at]
-    if (!o.final || o.result !== 'ok') continue
+    if (!o.final) continue
+    if (o.result !== 'ok') {
+      // A new pass has begun, so an earlier pass no longer shows what the partition holds.
+      if (o.reassigned) drain.complete = false
+      continue
+    }
     if (o.reassigned) {
       // The partition is read from its start again, and the newest pass counts.
       Object.assign(drain, {valueAt: drain.valueAt.fill(-1), end: 0, first: -1})

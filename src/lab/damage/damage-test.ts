@@ -122,8 +122,13 @@ export class DamageTest {
   async #serve(topic: string, node: NodeHandle, showsLeader: boolean): Promise<Refusal | undefined> {
     const {check, cluster, note} = this.#context
     const title = 'the damaged node becomes the leader'
-    const read = (): Promise<void> => this.#readBack(topic, 'every record is served unchanged after the damage')
     const refusal = (): Promise<Refusal | undefined> => cluster.seen(s => refusalOf(s, node), {withinMs: 0})
+    const read = async (): Promise<void> => {
+      const history = await this.#context.topics.readBack(topic, this.#within)
+      // A node that notices the damage during the read may refuse to serve it.
+      if (hasEnded(history) || !(await refusal()))
+        this.#judge('every record is served unchanged after the damage', history)
+    }
     if (!showsLeader) {
       check.notApplicable(
         title,
@@ -149,11 +154,9 @@ export class DamageTest {
   async #serveAlone(topic: string, node: NodeHandle): Promise<Refusal | undefined> {
     const {check, cluster, topics} = this.#context
     const history = await topics.readBack(topic, this.#within)
-    const last = history.operations.at(-1)
-    if (last?.result !== 'ok' || !last.final)
-      return (await cluster.seen(s => refusalOf(s, node), {withinMs: 0})) ?? 'refused the log'
+    if (!hasEnded(history)) return (await cluster.seen(s => refusalOf(s, node), {withinMs: 0})) ?? 'refused the log'
     check.history('no changed record is served after the damage', history)
-    if (last.topicMissing || !(await this.#write(topic))) return undefined
+    if (history.operations.at(-1)?.topicMissing || !(await this.#write(topic))) return undefined
     await cluster.act({do: 'kill', who: {nodes: [node.id]}, timeoutMs: 0})
     const refusal = await rejoin(this.#context, node)
     const title = 'records written after the damage survive a restart'
@@ -163,13 +166,16 @@ export class DamageTest {
   }
 
   async #readBack(topic: string, title: string): Promise<void> {
-    const {check, topics} = this.#context
-    const history = await topics.readBack(topic, this.#within)
+    this.#judge(title, await this.#context.topics.readBack(topic, this.#within))
+  }
+
+  #judge(title: string, history: History): void {
+    const {check} = this.#context
     const stuck = stuckRead(history)
     if (!stuck) check.history(title, history)
     else
       check.that(title, false, {
-        expected: `the records of ${topic}/0 up to the high watermark ${stuck.highWatermark}`,
+        expected: `the records of ${history.topic}/0 up to the high watermark ${stuck.highWatermark}`,
         seen: `every read at offset ${stuck.from} returns no record and no error`,
       })
   }
@@ -177,6 +183,12 @@ export class DamageTest {
   #unknown(title: string, seen: string): void {
     this.#context.check.that(title, undefined, {expected: title, seen})
   }
+}
+
+/** Whether the last request of the final read has had a response. */
+function hasEnded({operations}: History): boolean {
+  const last = operations.at(-1)
+  return last?.result === 'ok' && last.final === true
 }
 
 /** The last read, if reading ended with responses that report records at an offset but do not return them. */

@@ -82,6 +82,7 @@ export class KafkaCluster {
   /** A connection to the next bootstrap address, round-robin, so that an unresponsive one is not retried at once. */
   any(): KafkaConnection {
     const addresses = this.#bootstrap()
+    if (addresses.length === 0) throw new NoResponse('there is no broker to ask')
     return this.to(addresses[this.#turn++ % addresses.length])
   }
 

@@ -36,3 +36,8 @@ it.each([
   })
   expect(await cluster.currentLeader('t', 0, 1_000)).toBe(leader)
 })
+
+it('a request without any broker gets no response', async () => {
+  const cluster = new KafkaCluster({clock: new FakeClock(), network: new FakeNetwork()}, [], 'test')
+  await expect(cluster.refresh([], 1_000)).rejects.toBeInstanceOf(NoResponse)
+})
