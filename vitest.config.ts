@@ -30,7 +30,6 @@ export default defineConfig({
         setupFiles: ['test/helpers/clean-up.ts', ...(project.isolate === false ? ['test/helpers/no-mocks.ts'] : [])],
         hookTimeout: 120_000,
         disableConsoleIntercept: true,
-        tags: [{name: 'long', description: 'No test has this tag.'}],
       },
     })),
   },
