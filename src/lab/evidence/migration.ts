@@ -2,7 +2,6 @@
 // It adds no evidence: a check whose evidence a run lacks stays without a verdict.
 import type {About} from '../../checks/evidence.ts'
 import {nameOfStoredCheck} from '../../checks/short-ids.ts'
-import type {Judged} from './stored-evidence.ts'
 
 /** A parsed line, such as `{judged: …}`. */
 type Line = Record<string, unknown>
@@ -12,7 +11,7 @@ export function migrateLine(line: Line): Line[] {
   // 0.1.0 stored only the wall-clock time at 0 on the lab's clock, in the first line.
   if (line.wallAtZeroMs !== undefined) return [{clock: [0, Number(line.wallAtZeroMs)]}]
   if (!line.judged) return [line]
-  const judged = line.judged as Judged
+  const judged = line.judged as {check: string; about: About}
   // 0.1.0 listed the checks that an attached cluster could not decide. Without their record, their verdicts stay.
   if (judged.about.lacking?.[judged.check] !== undefined) return []
   return [{judged: {...judged, check: nameOfStoredCheck(judged.check), about: migrateAbout(judged.about)}}]

@@ -129,7 +129,9 @@ const HAS_REQUIRED_FIELDS: Record<MetadataCommand['do'], (c: Fields) => boolean>
     ),
 }
 
-/** The flags that commands have gained. They are off in an entry that lacks them, so that it replays as it always has. */
+/**
+ * The flags that commands have gained. They are off in an entry that lacks them, so that it replays as it always has.
+ */
 const LATER_FLAGS: Partial<Record<MetadataCommand['do'], Record<string, false>>> = {
   'create-topic': {alike: false, led: false, unlessLeft: false},
   'add-partitions': {unlessLeft: false},

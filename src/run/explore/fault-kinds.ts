@@ -10,7 +10,9 @@ import {
 } from '../../cluster/faults/catalogue.ts'
 import type {ScheduleStep} from '../../lab/schedule/model.ts'
 
-/** The faults in a `--faults` list. `default` stands for all that apply to the engine and that it promises to survive. */
+/**
+ * The faults in a `--faults` list. `default` stands for all that apply to the engine and that it promises to survive.
+ */
 export function chooseFaults(
   list: string,
   {fsyncs, fsyncsVotes, lacks}: {fsyncs: boolean; fsyncsVotes: boolean; lacks: Lacks},

@@ -1,8 +1,16 @@
 // Converts what a run of any release has stored of its faults and its load to today's types.
+
+import type {ActionRecord} from '../../cluster/faults/action-record.ts'
 import {migrateAction} from '../../cluster/supervisor/files/migration.ts'
-import type {LoadSpec} from '../../lab/api.ts'
-import type {Replay} from './stored-run.ts'
+import type {LabOptions, LoadSpec} from '../../lab/api.ts'
 import type {TestCase} from './test-case.ts'
+
+/** The part of `plan.json` that says what the lab did. */
+export interface Replay {
+  actions: ActionRecord[]
+  load?: LoadSpec
+  cluster?: LabOptions['cluster']
+}
 
 /** Converts `schedule.json`. */
 export function migrateSchedule(stored: TestCase): TestCase {

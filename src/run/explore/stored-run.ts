@@ -2,23 +2,14 @@ import {existsSync, readFileSync} from 'node:fs'
 import {join} from 'node:path'
 import {messageOf, UsageError} from '../../base/errors.ts'
 import {oneLine} from '../../base/one-line.ts'
-import type {ActionRecord} from '../../cluster/faults/action-record.ts'
-import type {LabOptions, LoadSpec} from '../../lab/api.ts'
 import {scheduleError} from '../../lab/schedule/validate.ts'
 import {SCHEDULE_FILE} from '../runs.ts'
-import {migrateReplay, migrateSchedule} from './migration.ts'
+import {migrateReplay, migrateSchedule, type Replay} from './migration.ts'
 import {recordedIncidents} from './recorded.ts'
 import type {TestCase} from './test-case.ts'
 
-/** The part of plan.json that says what the lab did. */
 interface Plan {
   replay?: Replay
-}
-
-export interface Replay {
-  actions: ActionRecord[]
-  load?: LoadSpec
-  cluster?: LabOptions['cluster']
 }
 
 /** The schedule of a run of `explore`, or the recorded actions of another lab. Undefined if the run has neither. */

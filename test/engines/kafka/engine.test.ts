@@ -13,6 +13,7 @@ import {findKafka, installedHome} from '../../../src/engines/kafka/find.ts'
 import {installKafka} from '../../../src/engines/kafka/install.ts'
 import {cutIn, loadedEnd, type Transition, transitionIn} from '../../../src/engines/kafka/log.ts'
 import {kafkaUuid, serverProperties} from '../../../src/engines/kafka/properties.ts'
+import {migrateEngineRef} from '../../../src/engines/migration.ts'
 import {projectRoot} from '../../helpers/chronik.ts'
 import {tempDir} from '../../helpers/temp-dir.ts'
 
@@ -297,10 +298,11 @@ describe('how Kafka is installed', () => {
     }
     await expect(chooseEngine('kafka')).rejects.toMatchObject({next: 'chronik engine install kafka'})
     // chronik 0.2 stored no release.
-    const stored = [{}, await createdWith('4.3.1'), await createdWith('4.4.0')]
+    const early = migrateEngineRef({engine: 'kafka', engineOptions: {}}).engineOptions
+    const stored = [early, await createdWith('4.3.1'), await createdWith('4.4.0')]
     expect(stored.map(options => findKafka(options).version)).toEqual(['4.3.1', '4.3.1', '4.4.0'])
     rmSync(installedHome('4.3.1'), {recursive: true})
-    expect(() => findKafka({})).toThrow(expect.objectContaining({next: 'chronik engine install kafka@4.3.1'}))
+    expect(() => findKafka(early)).toThrow(expect.objectContaining({next: 'chronik engine install kafka@4.3.1'}))
   })
 
   it('of two installations at the same time the first stays: nodes may run from it already', async () => {

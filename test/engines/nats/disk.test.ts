@@ -202,13 +202,13 @@ it('wal diff does not compare a stream with an earlier one of its name', async (
   })
 })
 
-it('wal dump takes a block without --engine', async ({onTestFinished}) => {
+it('wal dump takes a block without --engine', async () => {
   const home = new Home()
   const {stdout} = await home.ok('wal', 'dump', join(copy, BLOCK), '--index', '3')
   expect(stdout).toMatch(/^\S+ {2}my.orders\/0 {2}1.blk\n {2}@79 {2}Record {2}seq 3 my~orders "xx"\n$/)
 })
 
-it('wal ls and wal dump number messages as NATS does', async ({onTestFinished}) => {
+it('wal ls and wal dump number messages as NATS does', async () => {
   const home = new Home()
   const wal = async (...args: string[]) => (await home.ok('wal', ...args, join(copy, BLOCK))).stdout
   expect(JSON.parse(await wal('ls', '--json'))).toMatchObject({first: 1, last: 38})

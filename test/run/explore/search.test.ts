@@ -236,7 +236,10 @@ describe('search', () => {
     const runner = new FakeRunner(testCase => ({...reportWith([]), ...(losesPower(testCase) && {error})}))
     const warnings: string[] = []
     const {coverage} = await searched(runner, {warn: text => warnings.push(text)})
-    expect([coverage.runs.passed, warnings]).toEqual([29, ['Continuing without power-loss, power-loss-many. static program']])
+    expect([coverage.runs.passed, warnings]).toEqual([
+      29,
+      ['Continuing without power-loss, power-loss-many. static program'],
+    ])
   })
 
   it('an interruption keeps the finding and starts no further run', async () => {

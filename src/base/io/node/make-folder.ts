@@ -1,4 +1,4 @@
-import {existsSync, lstatSync, mkdirSync, mkdtempSync, readlinkSync, statSync} from 'node:fs'
+import {lstatSync, mkdirSync, mkdtempSync, readlinkSync, statSync} from 'node:fs'
 import {tmpdir} from 'node:os'
 import {dirname, join, resolve} from 'node:path'
 import {ChronikError, EXIT, environmentError, systemCode} from '../../errors.ts'
@@ -30,10 +30,11 @@ export function makeTemporaryFolder(prefix: string, root: string = tmpdir()): st
   }
 }
 
-/** The first of `path`, `path.2`, `path.3` and so on that does not exist. */
+/** The first of `path`, `path.2`, `path.3` and so on that does not exist, even as a dangling link. */
 export function unusedPath(path: string, separator = '.'): string {
   let candidate = path
-  for (let number = 2; existsSync(candidate); number++) candidate = `${path}${separator}${number}`
+  for (let number = 2; lstatSync(candidate, {throwIfNoEntry: false}); number++)
+    candidate = `${path}${separator}${number}`
   return candidate
 }
 

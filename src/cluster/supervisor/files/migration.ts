@@ -1,25 +1,17 @@
 // Converts the files of a cluster's directory, of any release, to today's types. No other code knows what earlier
-// releases wrote there. The logs and snapshots of the embedded broker are converted by their decoders.
+// releases wrote there. The options of an engine are converted in src/engines, and the logs and snapshots of the
+// embedded broker by their decoders.
 import {readFileSync} from 'node:fs'
 import {basename, dirname, join} from 'node:path'
-import type {EngineOptions} from '../../../base/contracts/engine.ts'
-import {DEFAULT_SETTINGS} from '../../../base/contracts/node-config.ts'
+import {DEFAULT_SETTINGS, type NodeSettings} from '../../../base/contracts/node-config.ts'
+import type {EngineRef} from '../../../engines/index.ts'
+import {migrateEngineRef} from '../../../engines/migration.ts'
 import {isSocketFolder} from './folder.ts'
 import {folderId, type OfFolder} from './folder-id.ts'
-import type {ClusterSpec} from './spec.ts'
 
 /** Converts `cluster.json`. A setting that was added later has its default, which changes nothing. */
-export function migrateSpec(stored: ClusterSpec): ClusterSpec {
-  const spec = {...stored, settings: {...DEFAULT_SETTINGS, ...stored.settings}}
-  return stored.engine === 'kafka' ? {...spec, engineOptions: migrateKafkaOptions(stored.engineOptions ?? {})} : spec
-}
-
-function migrateKafkaOptions(stored: EngineOptions): EngineOptions {
-  const {origin} = stored
-  // Up to 0.2.0, a cluster did not store the default release, which was this one.
-  const options = {defaultRelease: '4.3.1', ...stored}
-  // Those releases also inferred nothing from the file of `--config`, and so stored no summary of it.
-  return origin?.file && !origin.summary ? {...options, origin: {...origin, isLiteral: true}} : options
+export function migrateSpec<Spec extends EngineRef & {settings: NodeSettings}>(stored: Spec): Spec {
+  return {...migrateEngineRef(stored), settings: {...DEFAULT_SETTINGS, ...stored.settings}}
 }
 
 /** Converts an action of `actions.jsonl` or of a stored run. Up to 0.6.0, `timeoutMs` was stored as `patienceMs`. */
