@@ -119,6 +119,7 @@ describe('package', () => {
         'dist/nats-client.mjs',
         'dist/avro.mjs',
         'dist/protobuf.mjs',
+        'dist/protobuf-descriptor.mjs',
         'dist/rabbitmq-client.mjs',
         'dist/engine.d.ts',
         'dist/engine.mjs',

@@ -84,7 +84,7 @@ describe('report', () => {
     const {stdout} = await home.ok('report', 'compare', first, second)
     expect(stdout).toMatch(/^result +pass +fail$/m)
     expect(stdout).toMatch(/^differs {2}suite: good and bad$/m)
-    expect(stdout).toMatch(/^E +pass +fail +killed and back: nodes$/m)
+    expect(stdout).toMatch(/^lab-assertion +pass +fail +killed and back: nodes$/m)
     expect(stdout).toMatch(/^rejoin +5 ms +5 ms +1\.00 x$/m)
   })
 
