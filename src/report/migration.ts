@@ -1,6 +1,7 @@
 // Converts the report.json of any release to today's `Report`. No other code knows what earlier releases wrote.
 // A step recognizes old data by its shape, and adds only what the report implies: it never makes a run look better.
 import {parseArgs} from 'node:util'
+import {split} from 'shlex'
 import type {CrashCoverage, CrashFinding} from '../base/contracts/crash-search.ts'
 import {DEFAULT_FILE_SYSTEM} from '../base/contracts/power-loss.ts'
 import type {WorkItem} from '../base/contracts/work.ts'
@@ -70,10 +71,9 @@ const EARLY_FLAGS = {
 
 /** Up to 0.2.0, a report has only the command that repeats it, such as `chronik verify raft -n 5 --seed 7f3a91`. */
 function requestOf(command: string): RunRequest | undefined {
-  const quoted = command.match(/(?:'[^']*'|\\'|[^\s'])+/g) ?? []
-  const [suite, ...args] = quoted.slice(2).map(word => word.replace(/'([^']*)'|\\(')/g, '$1$2'))
   const numberOf = (text?: string): number | undefined => (text === undefined ? undefined : Number.parseFloat(text))
   try {
+    const [suite, ...args] = split(command).slice(2)
     const {values} = parseArgs({args, options: EARLY_FLAGS})
     const {nodes, controllers, rate, 'kafka-home': kafkaHome, 'power-loss': powerLoss, ...texts} = values
     if (texts.seed === undefined) return undefined

@@ -31,6 +31,15 @@ import {SUITES} from './suites.ts'
 /** Logs above this are not read into memory. */
 const LOG_BYTES_MAX = 512 << 20
 
+/** The checks that need neither a history nor a second replica. */
+const CHECKS_OF_EACH_DISK = [
+  'records-valid',
+  'payloads-decode',
+  'log-without-holes',
+  'hard-state-fits-log',
+  'one-vote-per-term',
+]
+
 /** No records are collected, because there is no history to compare them with. */
 const NOTHING = (): number => Number.POSITIVE_INFINITY
 
@@ -146,31 +155,14 @@ class DirectoryRun {
     const step = (title: string, from: Partial<Record<'disks', number>>, ids: string[], note: string): void => {
       this.#step({title, from, ids, note, about, again}, emit)
     }
-    step(
-      'disk contents',
-      {},
-      ['records-valid', 'payloads-decode', 'log-without-holes', 'hard-state-fits-log', 'one-vote-per-term'],
-      sumOf(evidence, metadata),
-    )
+    step('disk contents', {}, CHECKS_OF_EACH_DISK, sumOf(evidence, metadata))
     for (const node of nodes) this.#log(dir, node, o.logs.get(node), readLog)
     step('what the nodes recovered', {}, ['hard-state-recovered', 'entries-recovered'], '')
     const first = evidence.disks.length
     for (const [node, path] of after) this.#disk(dir, node, path, 'after')
     const comparable = evidence.disks.slice(first).filter(d => d.groups.some(g => g.highWatermark !== undefined))
     const replicas = comparable.length > 1 ? ['logs-match'] : []
-    step(
-      'the disks after it',
-      {disks: first},
-      [
-        'records-valid',
-        'payloads-decode',
-        'log-without-holes',
-        'hard-state-fits-log',
-        'one-vote-per-term',
-        ...replicas,
-      ],
-      '',
-    )
+    step('the disks after it', {disks: first}, [...CHECKS_OF_EACH_DISK, ...replicas], '')
     step('before and after', {}, ['persisted-state-kept', 'leader-in-logs'], '')
     const report = this.#report(dir, cluster, {nodes, metadata, again})
     const failure = verdictsOf(report).find(({result}) => result === 'fail')

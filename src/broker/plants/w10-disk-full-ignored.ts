@@ -8,7 +8,6 @@ export const w10: Plant = {
   name: 'disk-full-ignored',
   change: 'a write that fails with ENOSPC is treated as successful',
   caughtBy: 'records-valid',
-  caughtInSim: ['P4', 'records-valid'],
   scenarios: ['full-disks'],
   parts: {
     wal: {

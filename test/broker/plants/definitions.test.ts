@@ -12,10 +12,11 @@ describe('planted bugs', () => {
           ALL_SCENARIOS.map(s => s.name),
           plant.id,
         ).toContain(name)
-      for (const id of namedFor(plant)) expect([...SIM_CHECKS.map(c => c.id), ...OWED], plant.id).toContain(id)
+      for (const id of namedFor(plant))
+        expect(
+          SIM_CHECKS.map(c => c.id),
+          plant.id,
+        ).toContain(id)
     }
   })
 })
-
-/** Checks of the table that fire in the simulator under another name, or not yet. */
-const OWED = ['P4']
