@@ -1,4 +1,3 @@
-import {statSync} from 'node:fs'
 import {join} from 'node:path'
 import {createInterface} from 'node:readline'
 import type {Command} from '@oclif/core'
@@ -6,9 +5,8 @@ import {execa} from 'execa'
 import type {Requester} from '../base/contracts/action.ts'
 import type {NodeId} from '../base/ids.ts'
 import {nodeNames} from '../base/node-names.ts'
-import {oneLine} from '../base/one-line.ts'
 import {packageRoot} from '../base/package-root.ts'
-import {clockTime} from '../base/units.ts'
+import {OutputReader} from '../cluster/output/reader.ts'
 import {logFileOf} from '../cluster/supervisor/attached/attached.ts'
 import type {SupervisorClient} from '../cluster/supervisor/client.ts'
 import {type ClusterPlace, connect, readCluster, runsRoot} from '../cluster/supervisor/registry.ts'
@@ -25,10 +23,10 @@ import {ClusterReplicaFeed} from './dashboard/replica-feed.ts'
 import {suiteMenu} from './dashboard/suite-menu.ts'
 import {walFeed} from './dashboard/wal-feed.ts'
 import {withInvocation} from './invocation.ts'
+import {outputText} from './output-text.ts'
 import {recordedLab, verifyCommand} from './recorded-lab.ts'
 import {scaffold} from './scaffold.ts'
 import {tildePath} from './status-table.ts'
-import {Tail} from './tail.ts'
 import type {Feed, Host, MenuContext, ReplicaFeed, Running, RunningVerify} from './tui/host.ts'
 import type {MenuItem, MenuName} from './tui/menu.ts'
 
@@ -66,18 +64,8 @@ export class ClusterHost implements Host {
 
   logFeed(node: NodeId): Feed {
     const path = logFileOf(this.#place.dir, readCluster(this.#place).spec?.engineOptions, node)
-    const from = Math.max(0, sizeOf(path) - TAIL_BYTES)
-    const tail = new Tail(path, from)
-    let cut = from > 0
-    return () => {
-      const rows = [...tail.lines()].map(({text}) => ({text: ` ${logText(text)}`}))
-      // Reading began in the middle of the first line.
-      if (cut && rows.length > 0) {
-        rows.shift()
-        cut = false
-      }
-      return rows
-    }
+    const output = new OutputReader(path, {lastBytes: TAIL_BYTES})
+    return () => [...output.lines()].map(line => ({text: ` ${outputText(line)}`}))
   }
 
   run(words: readonly string[], onLine: (text: string) => void): Running {
@@ -139,21 +127,6 @@ function endOf(report: Report): string {
 
 function toneOf(report: Report): 'good' | 'bad' | 'warn' {
   return report.result === 'pass' && !report.loss ? 'good' : report.result === 'fail' ? 'bad' : 'warn'
-}
-
-/** Converts the timestamp of `2026-11-24T12:40:58.263Z INFO …` to local time. */
-function logText(text: string): string {
-  const line = oneLine(text)
-  const iso = /^\[?(\d{4}-\d\d-\d\dT\d\d:\d\d:\d\d(?:\.\d+)?Z)\]?/.exec(line)
-  return iso ? clockTime(Date.parse(iso[1])) + line.slice(iso[0].length) : line
-}
-
-function sizeOf(path: string): number {
-  try {
-    return statSync(path).size
-  } catch {
-    return 0
-  }
 }
 
 interface ChildOptions {

@@ -1,9 +1,9 @@
 import {join} from 'node:path'
 import type {JournalEvent} from '../base/contracts/journal.ts'
 import {UsageError} from '../base/errors.ts'
+import {Tail} from '../base/io/node/tail.ts'
 import {oneLine} from '../base/one-line.ts'
 import {parseDuration} from '../base/units.ts'
-import {Tail} from './tail.ts'
 
 /** Reads a cluster's journal from its file, so no supervisor is needed. */
 export class JournalFile {

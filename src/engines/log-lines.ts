@@ -77,7 +77,7 @@ function isNewline(bytes: Buffer, at: number, encoding: Encoding): boolean {
 }
 
 /** The text of a line, without prefixes or JSON wrapping. */
-function programText(saved: string): Pick<Line, 'text' | 'wallMs'> {
+export function programText(saved: string): Pick<Line, 'text' | 'wallMs'> {
   const outer = withoutTimes(saved.replace(CONTAINER, '').replace(PROGRAM, ''))
   const json = outer.text.startsWith('{') ? messageIn(outer.text) : undefined
   const inner = json ? withoutTimes(json.text.replace(ESCAPE_SEQUENCES, '').replace(/\r?\n$/, '')) : outer

@@ -69,6 +69,7 @@ After ten seconds, a command says on stderr what it is waiting for.
     actions.jsonl         the actions, for lab new --from-events
     supervisor.log        supervisor output
     node1.log             output of node 1, across restarts
+    node1.log.times       when that output arrived
     aside/                backups of data changed by disk faults
     verify-topics         topics that verify -c created and will delete
     fetched/n1/           files copied from attached node 1 (--exec fetch)

@@ -1,10 +1,10 @@
-import {existsSync, readdirSync, readFileSync} from 'node:fs'
+import {existsSync, readdirSync} from 'node:fs'
 import {join} from 'node:path'
 import {reportedIndexes} from '../../base/contracts/reported-indexes.ts'
 import type {Call, EvidenceSet, Operation} from '../../checks/evidence.ts'
 import type {Verdict} from '../../checks/verdict.ts'
 import {isMetadata} from '../../checks/words.ts'
-import {logLines} from '../../engines/log-lines.ts'
+import {keptLines} from '../../cluster/output/kept-logs.ts'
 import {wallAt} from '../../lab/evidence/clock-track.ts'
 import type {StoredEvidence} from '../../lab/evidence/stored-evidence.ts'
 import type {Report} from '../report.ts'
@@ -19,7 +19,8 @@ const EVENTS_MAX = 3_000
 const BINS = 240
 
 export interface LogLine {
-  at: number
+  /** Undefined if neither chronik nor the program has recorded a time. */
+  at: number | undefined
   text: string
 }
 
@@ -62,7 +63,7 @@ export function timelineOf(report: Report, dir: string, stored: StoredEvidence |
     })),
     logs: [...logs].map(([node, lines]) => ({
       node,
-      lines: lines.slice(0, LOG_LINES_MAX).map(l => [Math.round(l.at), l.text]),
+      lines: lines.slice(0, LOG_LINES_MAX).map(l => [Math.round(l.at ?? 0), l.text]),
       left: Math.max(0, lines.length - LOG_LINES_MAX),
     })),
     ...(app
@@ -170,7 +171,7 @@ function hardStatesOf(
     const places = placesOf(node, e)
     const lines = logs.get(node)
     if (lines) {
-      for (const {at, text} of lines) {
+      for (const {at = 0, text} of lines) {
         const match = PERSISTED.exec(text)
         if (!match) continue
         const [term, vote, commit] = match.slice(1).map(Number)
@@ -270,7 +271,7 @@ function citedCalls({calls: cited = []}: Verdict, calls: readonly Call[], time: 
   })
 }
 
-/** The lines of `nodes/nN.log` with their timestamps. A line without one continues the previous line. */
+/** The lines of `nodes/nN.log`. A line that has neither a stamp nor a time continues the previous line. */
 export function logsOf(dir: string, startWallMs: number): Map<number, LogLine[]> {
   const logs = new Map<number, LogLine[]>()
   const folder = join(dir, 'nodes')
@@ -279,8 +280,8 @@ export function logsOf(dir: string, startWallMs: number): Map<number, LogLine[]>
     const node = /^n(\d{1,3})\.log$/.exec(name)?.[1]
     if (node === undefined) continue
     const lines: LogLine[] = []
-    let at = 0
-    for (const {text, wallMs} of logLines(readFileSync(join(folder, name)).subarray(0, LOG_BYTES_MAX))) {
+    let at: number | undefined
+    for (const {text, wallMs} of keptLines(join(folder, name), LOG_BYTES_MAX)) {
       if (wallMs !== undefined) at = wallMs - startWallMs
       if (text !== '') lines.push({at, text: cut(text)})
     }

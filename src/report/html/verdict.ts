@@ -230,18 +230,22 @@ function logLines(v: NumberedVerdict, step: StepReport, facts: PageFacts): strin
   return [...new Set(v.nodes)]
     .slice(0, 3)
     .map(node => {
-      const lines = facts.logs.get(node)?.filter(l => l.at <= until) ?? []
+      const lines = facts.logs.get(node)?.filter(({at = 0}) => at <= until) ?? []
       const some = aroundStart(lines, facts.startOf(node, step))
       if (some.length === 0) return ''
-      const shown = some.map(l => `<span class="at">${inSeconds(l.at)}</span> ${text(l.text)}`).join('\n')
+      const shown = some.map(timedLine).join('\n')
       return `<figure class="log"><figcaption>Log of n${text(node)} <code>nodes/n${text(node)}.log</code></figcaption><pre tabindex="0">${shown}</pre></figure>`
     })
     .join('')
 }
 
+function timedLine(line: LogLine): string {
+  return line.at === undefined ? text(line.text) : `<span class="at">${inSeconds(line.at)}</span> ${text(line.text)}`
+}
+
 function aroundStart(lines: readonly LogLine[], startAt: number | undefined): LogLine[] {
   if (startAt === undefined) return lines.slice(-LOG_AFTER)
-  const first = lines.findIndex(l => l.at >= startAt)
+  const first = lines.findIndex(({at = 0}) => at >= startAt)
   return first < 0 ? lines.slice(-LOG_AFTER) : lines.slice(Math.max(0, first - LOG_BEFORE), first + LOG_AFTER)
 }
 

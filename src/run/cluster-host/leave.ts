@@ -1,10 +1,10 @@
 // Leaves the cluster after a lab: an existing one is healed and released, and a temporary one is removed.
-import {mkdirSync} from 'node:fs'
-import {copyFile} from 'node:fs/promises'
+
 import {join} from 'node:path'
 import {conclude} from '../../checks/conclusion.ts'
 import {type DataLoss, worstLoss} from '../../checks/verdict.ts'
 import {workOf} from '../../checks/work-of-verdicts.ts'
+import {keepLogs} from '../../cluster/output/kept-logs.ts'
 import type {SupervisorClient} from '../../cluster/supervisor/client.ts'
 import {takeDown} from '../../cluster/supervisor/take-down.ts'
 import type {LabCluster} from '../../lab/cluster.ts'
@@ -62,11 +62,11 @@ async function stopTemporaryCluster(
 ): Promise<number> {
   try {
     const running = cluster.snapshot().nodes.filter(n => RUNNING.has(n.state)).length
-    await keepLogs(run.runDir, cluster)
+    keepOutput(run.runDir, cluster)
     if (keep) {
       // The nodes are killed, so that the files are what a crash would leave.
       await client.act({do: 'kill', who: {role: 'all'}}).catch(() => undefined)
-      await keepLogs(run.runDir, cluster)
+      keepOutput(run.runDir, cluster)
       try {
         cluster.nodeDisks.keep()
       } catch {
@@ -82,8 +82,7 @@ async function stopTemporaryCluster(
 }
 
 /** Copies the nodes' output for the reports. For a passed run it is deleted once they are written. */
-async function keepLogs(runDir: string, cluster: LabCluster): Promise<void> {
-  mkdirSync(join(runDir, 'nodes'), {recursive: true, mode: 0o700})
-  for (const [id, logFile] of cluster.logFiles)
-    await copyFile(logFile, join(runDir, 'nodes', `n${id}.log`)).catch(() => undefined)
+function keepOutput(runDir: string, cluster: LabCluster): void {
+  const nodes = [...cluster.logFiles].map(([id, logFile]) => ({id, logFile}))
+  keepLogs(join(runDir, 'nodes'), nodes)
 }

@@ -8,7 +8,7 @@ import {takeLockOf, takeOver} from './take-over.ts'
 /** The files that chronik creates in a cluster's directory. All others are kept. */
 const FILES =
   /^((cluster|processes|faults)\.json|(events|actions)\.jsonl|supervisor\.(json|log|sock)|node[1-9]\d*\.(log|conf)|n[1-9]\d*\.sock|ca\.pem|(admin|client)\.properties|lock|reserve|routes|(verify|client)-topics)([.-]\w+)*$/
-const LOGS = /\.(log|jsonl)(\.1)?$/
+const LOGS = /\.(log|jsonl)(\.1|\.times)?$/
 const NODE = /^node[1-9]\d*$/
 const BESIDE_NODE = /^node[1-9]\d*\.(unsynced|conf\.d)$/
 

@@ -1,10 +1,7 @@
 // Reads a node's log, for the lines that explain why its process ended.
 
-import {copyFileSync, existsSync, mkdirSync} from 'node:fs'
-import {join} from 'node:path'
 import {stripVTControlCharacters} from 'node:util'
 import type {OutputExcerpt} from '../../../base/contracts/supervisor-protocol.ts'
-import type {NodeId} from '../../../base/ids.ts'
 import {type FileEnd, readFileEnd} from '../../../base/io/node/file-end.ts'
 import {type Explanation, explainServer, LINE_READ_MAX} from '../../../base/program-output.ts'
 import {withoutFrames} from '../../../base/stack-frames.ts'
@@ -61,14 +58,4 @@ function readEnd(logFile: string, from: number, bytesMax: number): FileEnd {
     // The log has been removed.
     return {start: from, bytes: Buffer.alloc(0)}
   }
-}
-
-/** Where the log of a temporary cluster's node is kept. */
-export function keptLog(logDir: string, node: NodeId): string {
-  return join(logDir, `n${node}.log`)
-}
-
-export function keepLogs(logDir: string, nodes: ReadonlyArray<{id: NodeId; logFile: string}>): void {
-  mkdirSync(logDir, {recursive: true, mode: 0o700})
-  for (const {id, logFile} of nodes) if (existsSync(logFile)) copyFileSync(logFile, keptLog(logDir, id))
 }

@@ -1,4 +1,4 @@
-import {closeSync, renameSync, statSync, truncateSync} from 'node:fs'
+import {closeSync} from 'node:fs'
 import {join} from 'node:path'
 import type {Duplex} from 'node:stream'
 import {execa} from 'execa'
@@ -12,7 +12,7 @@ import {
   PORT_TAKEN,
 } from '../../../base/contracts/supervisor-protocol.ts'
 import {ChronikError, EXIT} from '../../../base/errors.ts'
-import {type ChildLog, openChildLog} from '../../../base/io/node/child-log.ts'
+import type {ChildLog} from '../../../base/io/node/child-log.ts'
 import {GUARD_DISMISSED, guarded} from '../../../base/io/node/guarded.ts'
 import {newMark} from '../../../base/io/node/process-mark.ts'
 import {timeoutClock} from '../../../base/io/node/timeout-clock.ts'
@@ -20,19 +20,19 @@ import {within} from '../../../base/io/node/within.ts'
 import {describeOperation} from '../../../disk/tracer/sites.ts'
 import type {Engine, EngineCluster} from '../../../engines/engine.ts'
 import {parseFilePoint} from '../../faults/file-point.ts'
+import {OutputCapture} from '../../output/capture.ts'
+import {keptLog} from '../../output/kept-logs.ts'
 import {type ArmedRules, FileRules} from '../faults/file-rules.ts'
 import {isCrash, isCrashSignal} from './crash.ts'
 import {inheritedEnvironment} from './environment.ts'
 import {type NodeEvents, NodeHandle, notRunning} from './node-handle.ts'
-import {errorExcerpt, keptLog, outputLines} from './node-output.ts'
+import {errorExcerpt, outputLines} from './node-output.ts'
 import {NodeProcesses} from './node-processes.ts'
 import {isStopped, type ProcessId, signalProcess, startTimeOf} from './process-id.ts'
 import type {ProcessList} from './process-list.ts'
 import {SharedMemory} from './shared-memory.ts'
 
-/** A larger log is rotated at the next start of its node. While the node runs, it is truncated, with an event. */
 const LOG_BYTES_MAX = 256 * 1024 * 1024
-const LOG_POLL_MS = 1_000
 /** The time limit for SIGSTOP to take effect. */
 const STOPPED_MS = 1_000
 const DYING_MS = 1_000
@@ -163,7 +163,8 @@ export class ProcessHandle extends NodeHandle {
     const [command, args] = launch.guarded
       ? guarded(launch, {withGroup: isLauncher, mark})
       : [launch.command, launch.args]
-    const log = this.#openLog()
+    const output = this.#captureOutput()
+    const log = output.descriptor
     const env = {
       ...inheritedEnvironment(),
       ...launch.env,
@@ -187,7 +188,6 @@ export class ProcessHandle extends NodeHandle {
       if (launch.guarded || isLauncher)
         this.#tree = new NodeProcesses(this.id, {mark, isLauncher, sharedMemory: this.#sharedMemory})
     }
-    const looking = setInterval(() => this.#limitLogSize(), LOG_POLL_MS)
     // The crash search sets its rules without the supervisor.
     const unwatch = isLauncher && this.isTraced ? this.fileRules?.onKill(() => this.#kill()) : undefined
     this.become('starting')
@@ -200,9 +200,8 @@ export class ProcessHandle extends NodeHandle {
     this.#exited = exit.then(async how => {
       // SIGTERM ends a launcher script at once, while its program is still shutting down.
       await this.#tree?.end(() => how === 'SIGTERM' && this.#isInGracePeriod)
-      clearInterval(looking)
       unwatch?.()
-      this.#ended(how)
+      this.#ended(how, output)
     })
     const monitor = this.#engine.monitor(
       this.config,
@@ -268,30 +267,14 @@ export class ProcessHandle extends NodeHandle {
     return ['refused', `${refused.file.slice(refused.file.lastIndexOf('/') + 1)}@${refused.at}`]
   }
 
-  #openLog(): ChildLog {
-    try {
-      this.logFrom = statSync(this.logFile).size
-      if (this.logFrom > this.#logBytesMax) {
-        renameSync(this.logFile, `${this.logFile}.1`)
-        this.logFrom = 0
-      }
-    } catch {
+  #captureOutput(): OutputCapture {
+    const emptied = (bytes: number): void => {
       this.logFrom = 0
+      this.events.flooded(bytes)
     }
-    return openChildLog(this.logFile)
-  }
-
-  /** The node writes directly to the file, so excess output can only be discarded afterwards. */
-  #limitLogSize(): void {
-    try {
-      const {size} = statSync(this.logFile)
-      if (size <= this.#logBytesMax) return
-      truncateSync(this.logFile, 0)
-      this.logFrom = 0
-      this.events.flooded(size)
-    } catch {
-      // The file is gone or cannot be truncated, which is harmless.
-    }
+    const output = new OutputCapture(this.logFile, {bytesMax: this.#logBytesMax, emptied})
+    this.logFrom = output.from
+    return output
   }
 
   #failure(notStarted: string | undefined): NodeFailure {
@@ -302,7 +285,7 @@ export class ProcessHandle extends NodeHandle {
     return {notStarted, diskError: this.fileRules?.recentError(), output, log}
   }
 
-  #ended(how: string): void {
+  #ended(how: string, output: OutputCapture): void {
     this.#endFileRules()
     const expected = this.#expected
     const child = this.#child
@@ -314,6 +297,7 @@ export class ProcessHandle extends NodeHandle {
     this.#processes.gone(this.config.node)
     // Closing reads its log to the end.
     this.monitor?.close()
+    output.close()
     this.lastLoggedState = this.monitor?.loggedState?.()
     this.monitor = undefined
     this.stateError = undefined
