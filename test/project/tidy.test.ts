@@ -85,7 +85,7 @@ describe('tidy', () => {
   ])('the engine %s reaches the supervisor through chronik/engine alone', name => {
     // The others are libraries, as a user's engine would have its own. Quirks are not public.
     const allowed = new RegExp(
-      `^src/(engines/((api|go-program)\\.ts|remedies/|defined/(definition|contract)\\.ts|${name}/)|base/|protocol/)`,
+      `^src/(engines/((api|bolt|go-program)\\.ts|remedies/|defined/(definition|contract)\\.ts|${name}/)|base/|protocol/)`,
     )
     const used = files.filter(file => file.startsWith(`src/engines/${name}/`)).flatMap(file => imports.get(file) ?? [])
     expect(used).toContain('src/engines/api.ts')

@@ -1,8 +1,8 @@
 // The records that etcd decodes from its database at each start (its package storage/schema).
 import {isUtf8} from 'node:buffer'
+import {Message, unlessMalformed} from '../../../protocol/protobuf-message.ts'
 import {isOlder} from '../../api.ts'
-import type {Flaw, Pair} from './bolt.ts'
-import {Message, unlessMalformed} from './message.ts'
+import type {Flaw, Pair} from '../../bolt.ts'
 import {isRevision} from './revisions.ts'
 
 export const BUCKETS = 'alarm auth authRoles authUsers cluster key lease members members_removed meta'.split(' ')

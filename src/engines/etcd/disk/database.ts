@@ -1,7 +1,8 @@
 // `member/snap/db` holds the state that results from the entries up to its consistent index.
-import {BoltError, BoltWalk, EFFECTS, type Flaw, metaPages, type Pair} from './bolt.ts'
+
+import {type FileReader, withFile} from '../../../base/io/node/file-reader.ts'
+import {BoltError, BoltWalk, EFFECTS, type Flaw, metaPages, type Pair} from '../../bolt.ts'
 import {BUCKETS, flawOfPair} from './buckets.ts'
-import {type FileReader, withFile} from './file.ts'
 import {isFile} from './layout.ts'
 import {memberName, type Peer, peerOf} from './requests.ts'
 import {Revisions} from './revisions.ts'

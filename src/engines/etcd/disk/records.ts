@@ -1,5 +1,5 @@
 // The records of etcd's WAL (walpb/record.proto and raftpb/raft.proto).
-import {Message, unlessMalformed} from './message.ts'
+import {Message, unlessMalformed} from '../../../protocol/protobuf-message.ts'
 
 export interface WalEntry {
   kind: 'entry'

@@ -1,6 +1,6 @@
 // Describes the data of an entry. The field numbers are those of etcd's raft_internal.proto and rpc.proto.
 import {isUtf8} from 'node:buffer'
-import {Message, unlessMalformed} from './message.ts'
+import {Message, unlessMalformed} from '../../../protocol/protobuf-message.ts'
 import type {WalEntry} from './records.ts'
 
 const KEY_BYTES = 200

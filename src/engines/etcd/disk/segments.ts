@@ -4,8 +4,8 @@
  *   | length (7 bytes, little-endian) | 0x80 + padding, or 0 | record | padding |
  */
 import {crc32c} from '../../../base/crc32c.ts'
+import {FileReader, withFile} from '../../../base/io/node/file-reader.ts'
 import type {FilePosition} from '../../api.ts'
-import {FileReader, withFile} from './file.ts'
 import {decodeEnvelope, type Envelope, type WalRecord} from './records.ts'
 
 const WORD = 8

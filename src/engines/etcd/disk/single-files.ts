@@ -1,10 +1,10 @@
 // A backup, a database or a snapshot file without the rest of its member.
 import {createHash} from 'node:crypto'
 import {basename, dirname, join} from 'node:path'
+import {type FileReader, withFile} from '../../../base/io/node/file-reader.ts'
 import {once} from '../../../base/once.ts'
 import type {DiskEntry, DiskFile, DiskMarker, DiskProblem, DiskState} from '../../api.ts'
 import {type Database, isDatabase, readDatabase} from './database.ts'
-import {type FileReader, withFile} from './file.ts'
 import {isFile, isNumbered, numberedFiles} from './layout.ts'
 import {USE_ANOTHER_COPY} from './next-steps.ts'
 import {databaseFile, databaseMarker} from './snap-problems.ts'

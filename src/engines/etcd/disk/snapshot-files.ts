@@ -1,8 +1,8 @@
 // A `.snap` file holds a CRC-32C and a Raft snapshot with the members. The keys are in the database.
 import {crc32c} from '../../../base/crc32c.ts'
 import {contentOf} from '../../../base/io/node/live-files.ts'
+import {Message, unlessMalformed} from '../../../protocol/protobuf-message.ts'
 import {numbersOf} from './layout.ts'
-import {Message, unlessMalformed} from './message.ts'
 
 export interface SnapshotFile {
   file: string

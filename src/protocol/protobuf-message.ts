@@ -1,4 +1,4 @@
-import {ProtobufError, ProtobufReader} from '../../../protocol/protobuf.ts'
+import {ProtobufError, ProtobufReader} from './protobuf.ts'
 
 const EMPTY = Buffer.alloc(0)
 
@@ -8,7 +8,7 @@ export class Message {
   readonly fields: number[] = []
   readonly #values: Array<number | bigint | Buffer> = []
 
-  /** The lowest number of a field with a fixed width, which no message of etcd has. */
+  /** The lowest number of a field with a fixed width. */
   #firstFixed = Infinity
 
   constructor(bytes: Buffer) {

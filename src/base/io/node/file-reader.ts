@@ -1,5 +1,5 @@
 import {closeSync, fstatSync, openSync, readSync} from 'node:fs'
-import {systemCode} from '../../../base/errors.ts'
+import {systemCode} from '../../errors.ts'
 
 /** Reads a file through a window. A buffer that it returns stays valid. */
 export class FileReader {
@@ -9,7 +9,7 @@ export class FileReader {
   #window = Buffer.alloc(0)
   #from = 0
 
-  /** Undefined if the file has gone: a running member removes old ones at any time. */
+  /** Undefined if the file has gone: a running server removes old ones at any time. */
   static open(path: string, windowBytes = 0): FileReader | undefined {
     try {
       return new FileReader(openSync(path, 'r'), windowBytes)

@@ -1,5 +1,5 @@
 /**
- * A bbolt file: two meta pages, and a B+tree of buckets. All numbers are little-endian.
+ * A file of bbolt or BoltDB: two meta pages, and a B+tree of buckets. All numbers are little-endian.
  *   page:           | id 8 | flags 2 | count 2 | overflow pages 4 | elements of 16 bytes | keys and values
  *   branch element: | key offset 4 | key size 4 | page 8 |
  *   leaf element:   | flags 4 | key offset 4 | key size 4 | value size 4 |
@@ -8,7 +8,7 @@
  *                   | txid 8 | FNV-1a 8 |
  *   freelist:       | page ids of 8 bytes, after their number if `count` is 0xffff |
  */
-import type {FileReader} from './file.ts'
+import type {FileReader} from '../base/io/node/file-reader.ts'
 
 const HEADER = 16
 const META_BYTES = 64
@@ -19,8 +19,10 @@ const FREELIST = 16
 const NO_FREELIST = 2 ** 64
 const PAGE_SIZES = [4_096, 8_192, 16_384, 32_768, 65_536]
 const DEPTH_MAX = 64
+/** The most that is read for one page with its overflow pages. */
+const PAGE_BYTES_MAX = 1 << 30
 
-/** What damage does to etcd's start. `unnoticed`: it starts, with wrong or missing data. From best to worst. */
+/** What damage does to a program that reads the page. `unnoticed`: it gets wrong or no data. From best to worst. */
 export const EFFECTS = ['unnoticed', 'unknown', 'fatal'] as const
 
 export interface Flaw {
@@ -53,12 +55,34 @@ export interface Pair {
   value: Buffer
   isBucket: boolean
   page: number
+  /** The position of the value in the file. */
+  at: number
 }
 
 /** The keys of a page are at least `from`, and below `to`. */
 interface Bounds {
   from?: Buffer
   to?: Buffer
+}
+
+/** A leaf page, or with `flaw` and no pairs, a subtree that cannot be read. */
+export interface Leaf extends Bounds {
+  pairs: Pair[]
+  flaw?: Flaw
+}
+
+export interface Direction {
+  isReversed?: boolean
+  /** Skips the pages that have no key beyond this one. */
+  beyond?: Buffer
+}
+
+/** A page that is still to be read. */
+interface Subtree extends Bounds {
+  page: number
+  depth: number
+  /** The page of a small bucket, which is stored in the bucket's value. */
+  inline?: {bytes: Buffer; at: number}
 }
 
 /** The valid meta pages, the newest first. */
@@ -82,7 +106,7 @@ export class BoltWalk {
   readonly #report: (flaw: Flaw) => void
   /** 1 for each page that has been reached, or is free. */
   readonly #seen: Uint8Array
-  /** etcd stores no freelist, so bbolt checks the whole tree to build one. Its tools do store one. */
+  /** Where no freelist is stored, as in etcd, bbolt checks the whole tree to build one. */
   readonly #inconsistent: Flaw['effect']
 
   /** `report` gets the damage after which the walk can continue. */
@@ -96,15 +120,31 @@ export class BoltWalk {
 
   /** The buckets at the top. */
   buckets(): Pair[] {
-    return [...this.pairsOf({value: this.#meta.root, page: 0})]
+    return [...this.pairsOf({value: this.#meta.root, page: 0, at: 0})]
   }
 
-  pairsOf({value, page}: Pick<Pair, 'value' | 'page'>): Iterable<Pair> {
+  *pairsOf(bucket: Pick<Pair, 'value' | 'page' | 'at'>): Generator<Pair> {
+    for (const {pairs, flaw} of this.leavesOf(bucket)) {
+      if (flaw) throw new BoltError(flaw)
+      yield* pairs
+    }
+  }
+
+  /** It does not throw, but continues after a damaged page. The pairs of each leaf are in ascending order. */
+  *leavesOf(bucket: Pick<Pair, 'value' | 'page' | 'at'>, {isReversed, beyond}: Direction = {}): Generator<Leaf> {
+    const {value, page, at} = bucket
     const root = value.length < HEADER ? 0 : uint64(value, 0)
-    if (root !== 0) return this.#pairsIn(this.#take(root), root, {}, 0)
-    if (value.length < 2 * HEADER || value.readUInt16LE(HEADER + 8) !== LEAF)
-      throw fatal(page, 'has a bucket without a root page')
-    return this.#pairsIn(value.subarray(HEADER), page, {}, 0, 'unknown')
+    if (root === 0 && (value.length < 2 * HEADER || value.readUInt16LE(HEADER + 8) !== LEAF))
+      return yield {pairs: [], flaw: fatal(page, 'has a bucket without a root page').flaw}
+    const inline = root === 0 ? {bytes: value.subarray(HEADER), at: at + HEADER} : undefined
+    const isWanted = ({from, to}: Bounds): boolean =>
+      !beyond || (isReversed ? !from || from.compare(beyond) < 0 : !to || to.compare(beyond) > 0)
+    const pending: Subtree[] = [{page: root || page, depth: 0, inline}]
+    for (let next = pending.pop(); next; next = pending.pop()) {
+      const content = this.#read(next)
+      if (!Array.isArray(content)) yield content
+      else for (const child of isReversed ? content : content.reverse()) if (isWanted(child)) pending.push(child)
+    }
   }
 
   /** Call it after every bucket has been read. */
@@ -139,38 +179,41 @@ export class BoltWalk {
     // This also ends a cycle.
     const twice = this.#seen.subarray(id, end).indexOf(1)
     if (twice >= 0) throw flawed(id + twice, 'is referenced twice', this.#inconsistent)
-    this.#seen.fill(1, id, end)
     const length = (end - id) * pageSize
+    if (length > PAGE_BYTES_MAX) throw flawed(id, `claims to have ${length} bytes`, 'unknown')
+    this.#seen.fill(1, id, end)
     const bytes = this.#file.read(id * pageSize, length)
     // A mapping has zeros after the end of its file.
     return bytes.length < length ? Buffer.concat([bytes], length) : bytes
   }
 
-  *#pairsIn(
-    bytes: Buffer,
-    page: number,
-    bounds: Bounds,
-    depth: number,
-    disorder = this.#inconsistent,
-  ): Generator<Pair> {
+  #read(subtree: Subtree): Leaf | Subtree[] {
+    try {
+      return this.#contentOf(subtree)
+    } catch (error) {
+      if (error instanceof BoltError) return {from: subtree.from, to: subtree.to, pairs: [], flaw: error.flaw}
+      throw error
+    }
+  }
+
+  #contentOf({page, depth, inline, from, to}: Subtree): Leaf | Subtree[] {
+    const {bytes, at} = inline ?? {bytes: this.#take(page), at: page * this.#meta.pageSize}
+    const disorder = inline ? 'unknown' : this.#inconsistent
     const flags = bytes.readUInt16LE(8)
     if (flags !== BRANCH && flags !== LEAF) throw fatal(page, 'is neither a branch nor a leaf')
-    const elements = this.#elementsOf(bytes, page, flags === BRANCH)
+    const elements = this.#elementsOf(bytes, page, at, flags === BRANCH)
     if (depth > DEPTH_MAX || (flags === BRANCH && elements.length === 0)) throw fatal(page, 'is an invalid branch')
-    if (!isOrdered(elements, bounds)) this.#report(flawed(page, 'has keys out of order', disorder).flaw)
+    if (!isOrdered(elements, {from, to})) this.#report(flawed(page, 'has keys out of order', disorder).flaw)
     if (depth > 0 && elements.length === 0) this.#report(flawed(page, 'is an empty leaf', 'unnoticed').flaw)
-    if (flags === LEAF) return yield* elements
+    if (flags === LEAF) return {from, to, pairs: elements}
     // Checked first, because the keys of a repeated child are also out of order.
     const ids = elements.map((_, i) => uint64(bytes, HEADER * (i + 1) + 8))
     const repeated = ids.toSorted((a, b) => a - b).find((id, i, all) => id === all[i - 1])
     if (repeated !== undefined) throw flawed(repeated, `is referenced twice by page ${page}`, this.#inconsistent)
-    for (const [i, id] of ids.entries()) {
-      const child = {from: elements[i].key, to: elements[i + 1]?.key ?? bounds.to}
-      yield* this.#pairsIn(this.#take(id), id, child, depth + 1)
-    }
+    return ids.map((id, i) => ({page: id, depth: depth + 1, from: elements[i].key, to: elements[i + 1]?.key ?? to}))
   }
 
-  #elementsOf(bytes: Buffer, page: number, isBranch: boolean): Pair[] {
+  #elementsOf(bytes: Buffer, page: number, pageAt: number, isBranch: boolean): Pair[] {
     const end = HEADER * (1 + bytes.readUInt16LE(10))
     if (end > bytes.length) throw fatal(page, 'has more elements than fit')
     const elements: Pair[] = []
@@ -185,7 +228,7 @@ export class BoltWalk {
       next = valueEnd
       const key = bytes.subarray(keyAt, valueAt)
       const value = bytes.subarray(valueAt, valueEnd)
-      elements.push({key, value, isBucket: !isBranch && (bytes[at] & 1) === 1, page})
+      elements.push({key, value, isBucket: !isBranch && (bytes[at] & 1) === 1, page, at: pageAt + valueAt})
     }
     return elements
   }
