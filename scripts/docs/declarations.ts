@@ -19,7 +19,7 @@ export interface Declaration extends Documented {
 }
 
 const ROOT = join(import.meta.dirname, '../..')
-const UTILITY_TYPES = ['Omit', 'Partial', 'Pick', 'Required']
+const UTILITY_TYPES = ['Iterable', 'Omit', 'Partial', 'Pick', 'Required']
 const printer = ts.createPrinter({removeComments: true})
 const parsed = new Map<string, ts.SourceFile>()
 

@@ -20,12 +20,14 @@ import type {NodeSettings} from '../base/contracts/node-config.ts'
 import type {GroupState, LoggedState, LogLine, PartitionState, RoleWord} from '../base/contracts/node-state.ts'
 import type {TopicSeen} from '../protocol/client/agreed-topics.ts'
 import type {WorkloadClients} from '../workloads/client-interfaces.ts'
+import type {BrokerId, DiskState} from './disk-api.ts'
 
 export {NODE_NUMBER_MAX} from '../base/contracts/first-members.ts'
 export * from '../base/contracts/generated-calls.ts'
 export type * from '../base/contracts/log-client.ts'
 export {DEFAULT_SETTINGS} from '../base/contracts/node-config.ts'
 export type * from '../workloads/client-interfaces.ts'
+export type * from './disk-api.ts'
 export {cacheDir, isOlder} from './releases.ts'
 export type {
   BrokerRules,
@@ -44,9 +46,6 @@ export type Role = RoleWord
 export type TopicMetadata = TopicSeen
 /** What a node's output says about its recovery, with the position of each line. */
 export type LoggedRecovery = LoggedState
-
-/** The id by which a broker knows one of its nodes. */
-export type BrokerId = string | number
 
 /** Converts to `host:port` in a template string or a command. */
 export interface Address {
@@ -125,157 +124,6 @@ export interface PartitionReplica extends LogAddress {
   raft?: RaftState
   /** Names that group, if a partition can get a new one whose terms start again, as after a deletion of its topic. */
   raftId?: string
-}
-
-/** A position in a file, whose path is relative to the data directory. */
-export interface FilePosition {
-  file: string
-  at?: number
-  bytes?: number
-}
-
-interface DiskItem extends FilePosition {
-  /** The text that `wal dump` shows. */
-  summary?: string
-  /** What `wal diff` compares between replicas. Without it, or a record's `value`, they never count as identical. */
-  content?: Uint8Array | string
-}
-
-/** An entry of a Raft log, or a snapshot with the index and term of its last entry. */
-export interface DiskEntry extends DiskItem {
-  index: number
-  term: number
-  /** An index up to which the log is known to be committed, if `hardState` does not have it. */
-  commit?: number
-  /** It is still in the file, but a later entry or snapshot has replaced it. `wal diff` skips it. */
-  overwritten?: boolean
-}
-
-/** A record that a log holds beside its entries. With `HardState` markers, `hardstate --history` works. */
-export type DiskMarker = FilePosition &
-  (
-    | {marker: 'HardState'; term: number; vote: BrokerId | null; commit?: number}
-    | {marker: 'SnapshotMarker'; index: number; term: number; summary?: string}
-    | {marker: 'Metadata'; summary: string}
-  )
-
-/**
- * What the broker will do at its next start. It starts with `truncates`, `repairs` and `none`. `unknown`: the files do
- * not determine it. `text` is a sentence for `wal verify`.
- */
-export interface NextStart {
-  action: 'refuses-to-start' | 'truncates' | 'repairs' | 'none' | 'unknown'
-  text: string
-}
-
-/**
- * One part of what a `NextStep` loses. `tail`, `since-backup` and `unbounded` are losses whose size the files do not
- * show. `none` names what is kept, and `state` a loss other than records, such as settings. With `unless`, the
- * statement does not hold under that condition.
- */
-export type Loss = {unless?: string} & (
-  | {kind: 'none' | 'state' | 'since-backup' | 'unbounded'; what: string}
-  | {kind: 'bounded'; atMost: number; unit: 'record' | 'message' | 'entry'; log: string}
-  | {kind: 'tail'; from: number; known?: number; unit: 'record' | 'message' | 'entry'; log: string}
-)
-
-/** What an operator can do about damage. */
-export interface NextStep {
-  /** The ids of the remedies that it combines. */
-  remedies?: readonly string[]
-  /** Sentences that say when the step applies, and what to do. */
-  text: string
-  /** Lines for a shell. They are printed without wrapping. */
-  commands?: readonly string[]
-  /** Completes the sentence "This loses …", without its full stop. */
-  loses: string
-  /** The same as data, from which the built-in readers make `loses`. Empty if nothing is lost. */
-  losses?: readonly Loss[]
-  /** The address of the documentation. */
-  source?: string
-  /** A sentence that names the processes which use the directory. `wal verify` prints it before anything else. */
-  inUse?: string
-}
-
-/** A file that the broker needs beside its logs. */
-export interface DiskFile extends FilePosition {
-  /** What it holds, in a few words. */
-  summary: string
-  /** False: the reader cannot tell whether it is intact, and `wal verify` lists it as NOT CHECKED. */
-  checked: boolean
-  /** False: it holds nothing that clients wrote, so `wal verify --strict` accepts it unchecked. Default: true. */
-  holdsData?: boolean
-}
-
-/** A client's record, where the broker stores records apart from its Raft log. */
-export interface DiskRecord extends DiskItem {
-  offset: number
-  /** The broker's own number, if that is not the offset. The `wal` commands show it, and `--index` selects by it. */
-  sequence?: number
-  /** As `LogClient.read` returns it. With values, replicas are compared by their disks. */
-  value?: string
-  /** This item marks the record at `offset` as deleted. */
-  deleted?: boolean
-  /** With `deleted`: all records from this offset to `offset` are deleted. */
-  deletedFrom?: number
-  /**
-   * How replicas remove records without a marker, for `wal diff`. After this record, only the newest `perKey` records
-   * of its `key` are kept. A record that `expires` may be removed at any time.
-   */
-  retention?: {key?: string; perKey?: number; expires?: boolean}
-}
-
-/**
- * Bytes that are no valid item. `torn`: an incomplete last write. `undecoded`: the reader cannot tell. `warning`:
- * suspicious, but the files do not prove a fault.
- */
-export interface DiskProblem extends FilePosition {
-  problem: 'corrupt' | 'torn' | 'undecoded' | 'warning'
-  /**
-   * With `torn` or `warning`: acknowledged data is missing, or will be after the next start. `wal verify` reports a
-   * `known` loss as CORRUPT, and one that the files leave `possible` as UNKNOWN.
-   */
-  loss?: 'known' | 'possible'
-  why: string
-  nextStart?: NextStart
-}
-
-/** The lists are in file order. Each is iterated at most once, so they can be generators. */
-export interface DiskLog {
-  /** Absent: none has been written yet. */
-  hardState?: FilePosition & {term: number; vote: BrokerId | null; commit?: number}
-  /** Damage because of which `hardState` may not be the last one written. */
-  hardStateProblem?: DiskProblem
-  snapshots?: Iterable<DiskEntry | DiskMarker | DiskProblem>
-  entries?: Iterable<DiskEntry | DiskMarker | DiskProblem>
-  /**
-   * Lets the dashboard follow a long log without reading it again. Like `entries`, but from the position of an earlier
-   * entry on, if one is given. It need not set `overwritten`, and gives snapshots as `SnapshotMarker`s.
-   */
-  entriesFrom?(position?: {file: string; at: number}): Iterable<DiskEntry | DiskMarker | DiskProblem>
-  records?: Iterable<DiskRecord | DiskProblem>
-  /** All other files that the broker needs, and their problems. Only `wal verify` and `wal ls` read them. */
-  files?: Iterable<DiskFile | DiskProblem>
-  /** Equal on all replicas, and different after the log has been deleted and created again. For `wal diff`. */
-  id?: string
-  /** Without `id`: a replica that was created after another's last write may be of a recreated log. Epoch times. */
-  lifetime?: {createdMs?: number; lastWriteMs?: number}
-}
-
-/** What a data directory holds: the log of the cluster's metadata, and those of partitions. */
-export interface DiskState extends DiskLog {
-  partitions?: ReadonlyArray<LogAddress & DiskLog>
-  /** With all problems taken together. */
-  nextStart?: NextStart
-  /** Without `nextStart`, this completes "The files do not show whether the node will start: …". */
-  whyUndecided?: string
-  /** The alternatives, of which the first that applies loses the least. Empty or absent if there is nothing to do. */
-  nextSteps?: readonly NextStep[]
-  /**
-   * Whether a file holds nothing that the broker needs. With this function, `wal verify` lists every other file that
-   * the reader has not reported as NOT CHECKED.
-   */
-  isUnused?(file: string): boolean
 }
 
 export type KafkaFeature = (typeof KAFKA_FEATURES)[number]
@@ -416,9 +264,10 @@ export interface EngineDefinition<Port extends string = never> {
   partitions?(node: EngineNode<Port>, options: {signal: AbortSignal}): Awaitable<readonly PartitionReplica[]>
   /**
    * Reads a data directory or a copy of one, synchronously, and throws if it cannot be decoded. Adds `hardstate`,
-   * the `wal` commands and the HardState checks.
+   * the `wal` commands and the checks of disks. In place of a function, it can name one of chronik's own readers, such
+   * as `'etcd-wal'` or `'hashicorp-raft'`.
    */
-  disk?(dir: string): DiskState
+  disk?: string | ((dir: string) => DiskState)
   /** Lets `verify crash-points` check most crash states on one node, without an election. */
   alone?: LoneNode<NoInfer<Port>>
   /** Glob patterns, relative to `node.dir`, of the files that suites may truncate, corrupt or delete. */

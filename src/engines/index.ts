@@ -9,7 +9,6 @@ import {oneLine} from '../base/one-line.ts'
 import {shellWord} from '../base/shell-word.ts'
 import {attachedContract} from './attached/contract.ts'
 import {ENGINES} from './built-in.ts'
-import {type DiskReader, diskReaderOf, findsLogs} from './disk-reader.ts'
 import {embedded} from './embedded.ts'
 import type {Availability, Engine} from './engine.ts'
 
@@ -66,18 +65,6 @@ function load(path: string): Promise<Engine> {
 export async function engineOf(ref: EngineRef): Promise<Engine> {
   const file = fileOf(ref)
   return file ? load(file.path) : builtIn(ref.engine)
-}
-
-/** The engine's own disk reader; undefined if it has none, or chronik knows its files. */
-export async function ownDiskReader(ref: EngineRef): Promise<DiskReader | undefined> {
-  if (ref.engine === ATTACHED || contractOf(ref).lacks?.['disk-reader']) return undefined
-  return diskReaderOf(await engineOf(ref))
-}
-
-/** The built-in engine whose own reader finds a log at this path. */
-export function engineOfFiles(path: string): EngineRef | undefined {
-  const found = ENGINES.find(engine => findsLogs(engine, path))
-  return found && {engine: found.name}
 }
 
 export const OPTION_FLAGS = {binary: '--binary', kafkaHome: '--kafka-home', properties: '--set'} as const

@@ -8,7 +8,7 @@ import {changesFiles} from '../checks/damage.ts'
 import type {DiskReading} from '../checks/evidence.ts'
 import {logsKeptSince} from '../checks/node-changes.ts'
 import type {DiskReader} from '../engines/disk-reader.ts'
-import {ownDiskReader} from '../engines/index.ts'
+import {ownDiskReader} from '../engines/find-reader.ts'
 import {readNode, recordsByLog} from '../engines/node-logs.ts'
 import type {Codecs} from '../protocol/kafka/codecs.ts'
 import type {ClusterObserver} from './cluster-observer.ts'
@@ -116,7 +116,7 @@ export class NodeDisks {
           this.#book.evidence,
         )
     try {
-      reading.groups = ownReadings(read(join(this.#runDir, dir)), earlier)
+      reading.groups = ownReadings(read.logsOfNode(join(this.#runDir, dir)), earlier)
       this.#book.disk(reading)
     } catch (error) {
       if (!wasDamaged) this.readerError ??= `n${node}: ${messageOf(error)}`

@@ -23,7 +23,7 @@ export function* decodedItems(
   partition: GroupName | undefined,
   from?: LogItem,
 ): Generator<LogItem> {
-  const log = read(dir).find(({group}) => partition === undefined || group === partition)
+  const log = read.logsOfNode(dir, partition).at(0)
   if (!log) return
   const kinds = new Set<DecodedItem['kind']>()
   for (const item of resumed(log, from)) {

@@ -2,7 +2,7 @@ import type {ClusterSnapshot, NodeView} from '../../base/contracts/supervisor-pr
 import type {GroupName, Index} from '../../base/ids.ts'
 import type {DecodedEntry, GroupLogs} from '../../cluster/replica-logs/model.ts'
 import {ClusterLogs, whyNoLogs} from '../../cluster/replica-logs/read/cluster-logs.ts'
-import {ownDiskReader} from '../../engines/index.ts'
+import {ownDiskReader} from '../../engines/find-reader.ts'
 import type {ReplicaFeed} from '../tui/host.ts'
 import {HighWatermarks} from './high-watermarks.ts'
 

@@ -3,8 +3,8 @@ import {ChronikError, EXIT, UsageError} from '../../base/errors.ts'
 import {linkedFiles} from '../../base/io/node/linked-files.ts'
 import {readSpecFile, specPath} from '../../cluster/supervisor/files/spec.ts'
 import {type DiskFormat, formatOf, formatOfNode, isNodeDirectory} from '../../engines/disk-format.ts'
-import {findsLogs} from '../../engines/disk-reader.ts'
-import {type EngineRef, engineOf, engineOfFiles, ownDiskReader, resolveEngine} from '../../engines/index.ts'
+import {builtInReader, formatAt, ownDiskReader} from '../../engines/find-reader.ts'
+import {type EngineRef, resolveEngine} from '../../engines/index.ts'
 import {isKafkaNode} from '../../engines/kafka/disk/node.ts'
 import {findOtherFormat} from '../../engines/wal/other-formats.ts'
 import {BaseCommand} from '../base.ts'
@@ -73,9 +73,9 @@ export async function nodesOf(
   ref: EngineRef | undefined,
   skipsEmpty: boolean,
 ): Promise<{targets: Target[]; absent: Absent[]}> {
-  const engine = ref && (await ownDiskReader(ref)) ? await engineOf(ref) : undefined
+  const engine = ref && (await ownDiskReader(ref))
   const isNode = (path: string): boolean =>
-    engine ? findsLogs(engine, path) : engineOfFiles(path) !== undefined || isNodeDirectory(linkedFiles, path)
+    engine ? engine.recognises(path) : formatAt(path) !== undefined || isNodeDirectory(linkedFiles, path)
   const hasLog = ({node, path}: Target): boolean =>
     node === undefined ? !isEmpty(path) : engine ? isNode(path) : formatOfNode(linkedFiles, path) !== undefined
   const withLog = skipsEmpty && given.some(hasLog) ? given.filter(hasLog) : given
@@ -115,7 +115,7 @@ export async function detect(targets: readonly Target[], engine?: EngineRef): Pr
     throw new UsageError(`${a} and ${b} have different file formats. Inspect them separately.`)
   }
   if (format in INSPECTORS) return INSPECTORS[format as DiskFormat]()
-  return (await inspectorOfEngine({engine: format}, targets)) as Inspector
+  return (await import('./engine/index.ts')).engineInspector(builtInReader(format), targets)
 }
 
 async function named(name: string): Promise<EngineRef> {
@@ -128,5 +128,5 @@ async function named(name: string): Promise<EngineRef> {
 /** A `DiskFormat`, or the name of the built-in engine whose `disk` function reads the target. */
 function formatOfTarget({node, path}: Target): string | undefined {
   if (node !== undefined) return formatOfNode(linkedFiles, path)
-  return engineOfFiles(path)?.engine ?? formatOf(linkedFiles, path)
+  return formatAt(path) ?? formatOf(linkedFiles, path)
 }

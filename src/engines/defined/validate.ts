@@ -7,7 +7,8 @@ import type {BrokerRules} from '../../base/contracts/engine.ts'
 import {ALL_VOTE_MAX} from '../../base/contracts/first-members.ts'
 import {WORKLOAD_NAMES} from '../../base/contracts/workload-names.ts'
 import {nearest} from '../../base/nearest.ts'
-import type {BrokerId, DiskLog, DiskState, Durability, EngineDefinition} from '../api.ts'
+import type {BrokerId, DiskList, DiskLog, DiskState, Durability, EngineDefinition} from '../api.ts'
+import {READER_NAMES} from '../readers.ts'
 import {type Definition, hasOwnClient} from './definition.ts'
 import {mistakeIn, thrownBy} from './mistakes.ts'
 import {numberOf, portsOf} from './node.ts'
@@ -96,7 +97,7 @@ const DEFINITION = object({command: func}, {
   state: func,
   isLeader: func,
   partitions: func,
-  disk: func,
+  disk: z.union([func, oneOf(...READER_NAMES)], `a function, or one of ${READER_NAMES.join(', ')}`),
   alone: object({read: func}, {command: func}),
   damage: list(text.check(z.regex(/^(?!\/|.*\.\.)./, 'a pattern inside the data directory'))),
   client: func,
@@ -166,6 +167,7 @@ const PROBLEM = z.object({
   why: text,
   nextStart: z.optional(NEXT_START),
 })
+const ITEMS = z.custom(value => Symbol.iterator in Object(value), 'an array or another iterable')
 const COMMAND = list(word).check(z.minLength(1, 'a program and its arguments'))
 const RECOVERED_LOG = object(
   {name: text},
@@ -217,15 +219,16 @@ function resultsOf(definition: Definition): Partial<Record<keyof Definition, z.Z
     },
     'an object',
   )
-  const items = z.custom(value => Symbol.iterator in Object(value), 'an array or another iterable')
   const hardState = z.object({...POSITION, term: count, vote: node, commit: z.optional(count)}, 'an object')
   const log = {
     hardState,
     hardStateProblem: PROBLEM,
-    snapshots: items,
-    entries: items,
-    records: items,
-    files: items,
+    snapshots: ITEMS,
+    entries: ITEMS,
+    entriesFrom: func,
+    records: ITEMS,
+    hasChecksums: flag,
+    files: ITEMS,
     id: text,
     lifetime: object({}, {createdMs: count, lastWriteMs: count}),
   }
@@ -302,7 +305,7 @@ export function validated(exported: unknown, file: string): Definition {
     if (typeof call === 'function') Reflect.set(definition, part, checked(call.bind(exported), schema, file, part))
   }
   const {disk} = definition
-  if (disk) definition.disk = dir => withCheckedItems(disk(dir), file)
+  if (typeof disk === 'function') definition.disk = dir => withCheckedItems(disk(dir), file)
   if (definition.membership) definition.membership = checkedMethods(definition.membership, MEMBERSHIP_RESULTS, file)
   if (definition.alone) definition.alone = checkedMethods(definition.alone, ALONE_RESULTS, file)
   if (definition.membership?.move && hasOwnClient(definition) && !definition.partitions)
@@ -361,11 +364,32 @@ function withCheckedItems(disk: DiskState, file: string): DiskState {
     }
     if (problem) throw mistakeIn(file, 'disk', problem.message)
   }
+  function calling<Result>(call: () => Result): Result {
+    try {
+      return call()
+    } catch (thrown) {
+      throw thrownBy(file, 'disk', thrown)
+    }
+  }
+  function checkedList<Item>(list: DiskList<Item>, schema: z.ZodMiniType, name: string): DiskList<Item> {
+    const readParts = list.fromEnd?.bind(list)
+    function* fromEnd(): Generator<Iterable<Item>> {
+      const parts = calling(() => readParts?.() ?? [])
+      for (const part of each(parts, ITEMS, `${name}.fromEnd()`)) yield each(part, schema, name)
+    }
+    return {[Symbol.iterator]: () => each(list, schema, name), fromEnd: readParts && fromEnd}
+  }
   const checkedLog = <Log extends DiskLog>(log: Log): Log => ({
     ...log,
     snapshots: log.snapshots && each(log.snapshots, ENTRY, 'snapshots'),
-    entries: log.entries && each(log.entries, ENTRY, 'entries'),
-    records: log.records && each(log.records, RECORD, 'records'),
+    entries: log.entries && checkedList(log.entries, ENTRY, 'entries'),
+    entriesFrom:
+      log.entriesFrom &&
+      ((position: {file: string; at: number}) => {
+        const entries = calling(() => log.entriesFrom?.(position) ?? [])
+        return each(entries, ENTRY, 'entriesFrom()')
+      }),
+    records: log.records && checkedList(log.records, RECORD, 'records'),
     files: log.files && each(log.files, FILE, 'files'),
   })
   return {...checkedLog(disk), partitions: disk.partitions?.map(checkedLog)}

@@ -1,7 +1,6 @@
 import type {Definition} from '../defined/definition.ts'
 import {describeProgram, findProgram, installProgram, releaseOfProgram} from '../go-program.ts'
 import {alone} from './alone.ts'
-import {readDataDirectory} from './disk/index.ts'
 import {checkSettings, flagsOf, hasSerializableReads, variablesOf} from './flags.ts'
 import {membership} from './membership.ts'
 import {ETCD} from './program.ts'
@@ -27,7 +26,7 @@ export const etcdDefinition: Definition<never> = {
   command: node => [findProgram(ETCD, node.options), ...flagsOf(node)],
   env: variablesOf,
   state: raftState,
-  disk: readDataDirectory,
+  disk: 'etcd-wal',
   alone,
   maintenanceSettings: {'auto-compaction-retention': '1s', 'max-wals': '1'},
   damage: ['member/wal/*.wal', 'member/snap/*.snap', 'member/snap/db'],

@@ -3,7 +3,6 @@ import {describeProgram, findProgram, installProgram, releaseOfProgram} from '..
 import {readAlone} from './alone.ts'
 import {COMPACTION_INTERVAL} from './compaction.ts'
 import {serverConfig, settingsOf} from './config.ts'
-import {readStore} from './disk/index.ts'
 import {membership} from './membership.ts'
 import {META_GROUP, peerId, serverName} from './names.ts'
 import {NATS_SERVER} from './program.ts'
@@ -55,7 +54,7 @@ export const natsDefinition: Definition<'http'> = {
   command: node => [findProgram(NATS_SERVER, node.options), '--config', node.configFile],
   state: (node, {signal}) => metaState(node.listen.http, signal),
   partitions: (node, {signal}) => streamReplicas(node, signal),
-  disk: readStore,
+  disk: 'nats',
   alone: {
     command: node => [findProgram(NATS_SERVER, node.options), '--config', node.configFile, '--debug'],
     read: readAlone,

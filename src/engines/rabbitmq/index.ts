@@ -1,7 +1,6 @@
 import type {Definition} from '../defined/definition.ts'
 import {AGENT, AGENT_SOURCE} from './agent.ts'
 import {environment, serverConfig, validateSettings, vmArguments} from './config.ts'
-import {readDataDirectory} from './disk/index.ts'
 import {METADATA_GROUP, nodeName} from './names.ts'
 import {compile, findServer} from './program.ts'
 import {isReady, metadataState, queueReplicas} from './state.ts'
@@ -37,7 +36,7 @@ export const rabbitmqDefinition: Definition<'agent'> = {
   ready: isReady,
   state: metadataState,
   partitions: queueReplicas,
-  disk: readDataDirectory,
+  disk: 'rabbitmq',
   maintenanceSettings: {'raft.wal_max_entries': '200', 'raft.segment_max_entries': '256'},
   damage: ['*/quorum/*/*.wal', '*/quorum/*/*/*.segment'],
   workloads: {queue: async ([broker]) => (await import('./client.ts')).connectQueue(broker)},

@@ -3,7 +3,7 @@ import {messageOf} from '../../base/errors.ts'
 import {type GroupName, type Offset, splitGroupName} from '../../base/ids.ts'
 import {nodeFiles} from '../../base/io/node/read-only-files.ts'
 import type {FinalLog} from '../../checks/history/final-log.ts'
-import type {DiskReader} from '../../engines/disk-reader.ts'
+import type {DecodedLog, DiskReader} from '../../engines/disk-reader.ts'
 import {recordsByLog} from '../../engines/node-logs.ts'
 import type {Codecs} from '../../protocol/kafka/codecs.ts'
 import {TOPIC_MISSING} from '../../workloads/clients/checked-client.ts'
@@ -52,10 +52,10 @@ export function builtInDiskRecords(codecs: Codecs | undefined): DiskRecords {
 /** For an engine whose `disk` function returns the `value` of each record. */
 export function engineDiskRecords(read: DiskReader): DiskRecords {
   return dataDir => {
-    let logs: ReturnType<DiskReader> | undefined
+    let logs: DecodedLog[] | undefined
     return group =>
       orError(() => {
-        logs ??= read(dataDir)
+        logs ??= read.logsOfNode(dataDir)
         const records: Records = new Map()
         for (const item of logs.find(log => log.group === group)?.items ?? []) {
           if (item.kind !== 'Record') continue

@@ -20,7 +20,8 @@ import {hasJournal, readHeader} from '../../disk/power-loss/undo/journal.ts'
 import {whyDataIsOutside} from '../../disk/power-loss/undo/outside-data.ts'
 import {mistakeIn} from '../../engines/defined/mistakes.ts'
 import {DATA} from '../../engines/defined/node.ts'
-import {contractOf, ownDiskReader} from '../../engines/index.ts'
+import {ownDiskReader} from '../../engines/find-reader.ts'
+import {contractOf} from '../../engines/index.ts'
 import {readNode} from '../../engines/node-logs.ts'
 import {describeStorm, LONGER_TIMEOUTS, type Storm, TermRises} from '../../lab/elections/storm.ts'
 import {engineClientsOf} from '../../lab/engine-clients.ts'
@@ -235,7 +236,7 @@ export class EngineProbes {
   async disk(): Promise<string> {
     await this.#supervisor.act({do: 'kill', who: ALL})
     const [{dataDir}] = this.#cluster.nodes
-    const own = (await ownDiskReader(this.#cluster))?.(dataDir)[0]
+    const own = (await ownDiskReader(this.#cluster))?.logsOfNode(dataDir)[0]
     const {hardState} = own ?? readNode(nodeFiles, dataDir).find(g => g.group === this.#cluster.group) ?? {}
     if (!hardState) throw new Error('no HardState was found on the disk of n1')
     const entries = own

@@ -4,7 +4,7 @@ import {describe, expect, it, vi} from 'vitest'
 import {packageRoot} from '../../../src/base/package-root.ts'
 import {decodedItems, kafkaBatches} from '../../../src/cli/dashboard/log-items.ts'
 import {type LogItem, rereadFeed} from '../../../src/cli/dashboard/reread-feed.ts'
-import {ownDiskReader} from '../../../src/engines/index.ts'
+import {ownDiskReader} from '../../../src/engines/find-reader.ts'
 import {tempDir} from '../../helpers/temp-dir.ts'
 
 const FIXTURES = join(packageRoot(), 'test', 'fixtures')
@@ -71,7 +71,7 @@ describe('WAL pane of an external engine', () => {
   it('reads the files of NATS, and resumes at an entry that is still there', async () => {
     const read = await ownDiskReader({engine: 'nats'})
     const itemsFrom = (from?: LogItem): LogItem[] => [
-      ...decodedItems(dir => read?.(dir, 'store') ?? [], join(FIXTURES, 'nats'), undefined, from),
+      ...decodedItems({...read!, logsOfNode: read!.logsAt}, join(FIXTURES, 'nats/store'), undefined, from),
     ]
     const items = itemsFrom()
     expect(itemsFrom(items[1])).toEqual(items.slice(1))

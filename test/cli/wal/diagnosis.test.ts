@@ -13,7 +13,11 @@ async function verified(log: Partial<DecodedLog>, asJson = true, strict = false)
   const read = () => [{group: groupName('m', 0), items: [], files: [FILE], ...log}]
   const screen = {asJson, out: (line: string) => lines.push(line), json: (row: unknown) => rows.push(row)}
   const inspection = {targets: [], cluster: '', dir: '', group: undefined, ...screen}
-  const exit = await verify(engineInspector(read, [{name: 'copy', path: '/copy'}]), inspection, {strict})
+  const exit = await verify(
+    engineInspector({recognises: () => true, logsAt: read, logsOfNode: read}, [{name: 'copy', path: '/copy'}]),
+    inspection,
+    {strict},
+  )
   return {exit, lines, rows}
 }
 

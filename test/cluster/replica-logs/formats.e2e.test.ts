@@ -3,7 +3,7 @@ import {basename, join} from 'node:path'
 import {afterAll, expect, it} from 'vitest'
 import {lengthOf, termAt} from '../../../src/base/term-runs.ts'
 import {ClusterLogs, whyNoLogs} from '../../../src/cluster/replica-logs/read/cluster-logs.ts'
-import {ownDiskReader} from '../../../src/engines/index.ts'
+import {ownDiskReader} from '../../../src/engines/find-reader.ts'
 import {killedNode, snapshot} from '../../cli/tui/sample.ts'
 import {Home, projectRoot} from '../../helpers/chronik.ts'
 
@@ -19,7 +19,8 @@ it.each([
 ])('%s', async (engine, fixture, named) => {
   const view = {...killedNode(1), live: undefined, dataDir: join(projectRoot, 'test/fixtures', fixture)}
   const reader = await ownDiskReader({engine})
-  const group = named ?? reader!(view.dataDir, '.').findLast(log => [...log.items].some(i => i.kind === 'Entry'))!.group
+  const group =
+    named ?? reader!.logsAt(view.dataDir).findLast(log => [...log.items].some(i => i.kind === 'Entry'))!.group
   const [topic, partition] = group.split('/')
   const {stdout} = await home.ok('wal', 'dump', view.dataDir, '-t', topic, '--partition', partition, '--json')
   const rows = stdout
@@ -30,7 +31,7 @@ it.each([
   const entries = new Map(dumped.map(row => [row.index ?? row.lastOffset, row]))
   expect(entries.size).toBeGreaterThan(2)
 
-  const files = new ClusterLogs(reader && (dir => reader(dir, '.')))
+  const files = new ClusterLogs(reader && {...reader, logsOfNode: reader.logsAt})
   const read = () => files.read(snapshot({engine, nodes: [view]}), [group], Infinity)[0].replicas[0]
   const log = read()
   expect(read()).toEqual(log)

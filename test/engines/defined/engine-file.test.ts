@@ -1,7 +1,7 @@
 import {existsSync, readFileSync, writeFileSync} from 'node:fs'
 import {join} from 'node:path'
 import {beforeEach, describe, expect, it} from 'vitest'
-import {diskReaderOf} from '../../../src/engines/disk-reader.ts'
+import {diskReaderOf} from '../../../src/engines/find-reader.ts'
 import {chooseEngine, contractOf, resolveEngine} from '../../../src/engines/index.ts'
 import {lackedForSync} from '../../../src/run/promise.ts'
 import {scriptedConfig} from '../../helpers/scripted-node.ts'
@@ -122,8 +122,8 @@ it('refuses an option that the engine would ignore', async () => {
 it('maps a vote to the number of its node, and refuses an unknown id', async () => {
   const disk = "disk: dir => ({hardState: {file: 'tav', term: 3, vote: dir.split('/')[1]}})"
   const read = diskReaderOf((await resolveEngine(file(PROMISE, COMMAND, disk, "nodeId: n => 's' + n"))).engine)!
-  expect(read('/s2')[0].hardState).toMatchObject({file: 'data/tav', term: 3, vote: 2})
-  expect(() => read('/other')).toThrow(
+  expect(read.logsOfNode('/s2')[0].hardState).toMatchObject({file: 'data/tav', term: 3, vote: 2})
+  expect(() => read.logsOfNode('/other')).toThrow(
     "disk().hardState.vote must be null or the id of a node (see nodeId); got 'other'",
   )
 })

@@ -6,7 +6,7 @@ import {withFile} from '../../../src/base/io/node/file-reader.ts'
 import {BoltWalk, metaPages} from '../../../src/engines/bolt.ts'
 import {readDataDirectory} from '../../../src/engines/etcd/disk/index.ts'
 import {Revisions} from '../../../src/engines/etcd/disk/revisions.ts'
-import {engineOfFiles} from '../../../src/engines/index.ts'
+import {formatAt} from '../../../src/engines/find-reader.ts'
 import {Home, projectRoot} from '../../helpers/chronik.ts'
 import {tempDir} from '../../helpers/temp-dir.ts'
 import {MemberFiles} from './damage.ts'
@@ -154,7 +154,7 @@ describe('a single file', () => {
     ['a copy of a database', DATABASE, [], false],
   ])('%s', (_name, bytes, problems, isChecked) => {
     const path = saved(bytes)
-    expect(engineOfFiles(path)).toEqual({engine: 'etcd'})
+    expect(formatAt(path)).toEqual('etcd-wal')
     expect(diagnosis(path)).toMatchObject({
       problems: problems.map(problem => ({problem})),
       action: undefined,
@@ -172,6 +172,6 @@ describe('a single file', () => {
   it('is not taken for etcd if it has other buckets', () => {
     const other = Buffer.from(DATABASE)
     for (const name of ['auth', 'members']) replace(other, name, name.toUpperCase())
-    expect(engineOfFiles(saved(other))).toBeUndefined()
+    expect(formatAt(saved(other))).toBeUndefined()
   })
 })

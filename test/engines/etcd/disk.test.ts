@@ -7,9 +7,8 @@ import {stateHistory, storedStates} from '../../../src/cli/wal/engine/hardstate.
 import {Disk} from '../../../src/cli/wal/engine/sources.ts'
 import {checkFiles} from '../../../src/cli/wal/engine/verify.ts'
 import {etcd} from '../../../src/engines/built-in.ts'
-import {diskReaderOf} from '../../../src/engines/disk-reader.ts'
 import {numberedName} from '../../../src/engines/etcd/disk/layout.ts'
-import {engineOfFiles} from '../../../src/engines/index.ts'
+import {diskReaderOf, formatAt} from '../../../src/engines/find-reader.ts'
 import {ProtobufWriter} from '../../../src/protocol/protobuf.ts'
 import {Home, projectRoot} from '../../helpers/chronik.ts'
 import {tempDir} from '../../helpers/temp-dir.ts'
@@ -36,7 +35,7 @@ describe('the files of a real member', () => {
 
   it('are detected and verified, also in part', async () => {
     for (const path of [FIXTURE, join(FIXTURE, 'member'), join(FIXTURE, 'member/wal'), ...segments]) {
-      expect(engineOfFiles(path)).toEqual({engine: 'etcd'})
+      expect(formatAt(path)).toEqual('etcd-wal')
       const files = await checkFiles([diskOf(path)], undefined)
       expect(new Set(files.map(file => file.verdict))).toEqual(new Set(['OK']))
     }

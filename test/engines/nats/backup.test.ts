@@ -2,7 +2,7 @@ import {cpSync, readFileSync, writeFileSync} from 'node:fs'
 import {join} from 'node:path'
 import {afterAll, expect, it} from 'vitest'
 import {crc32c} from '../../../src/base/crc32c.ts'
-import {engineOfFiles} from '../../../src/engines/index.ts'
+import {formatAt} from '../../../src/engines/find-reader.ts'
 import {readStore} from '../../../src/engines/nats/disk/index.ts'
 import {Home, projectRoot} from '../../helpers/chronik.ts'
 import {tempDir} from '../../helpers/temp-dir.ts'
@@ -50,5 +50,5 @@ it('recognises a renamed backup, but no other S2 stream', () => {
   const [backup, other] = ['monday', 'other.s2'].map(name => join(home.dir, name))
   writeFileSync(backup, REAL)
   writeFileSync(other, framed('some text'))
-  expect([backup, other].map(engineOfFiles)).toEqual([{engine: 'nats'}, undefined])
+  expect([backup, other].map(formatAt)).toEqual(['nats', undefined])
 })

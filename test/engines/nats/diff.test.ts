@@ -3,7 +3,7 @@ import {basename, join} from 'node:path'
 import {expect, it} from 'vitest'
 import {compareDecoded, DecodedReplica} from '../../../src/cli/wal/engine/compare.ts'
 import {nats} from '../../../src/engines/built-in.ts'
-import {diskReaderOf} from '../../../src/engines/disk-reader.ts'
+import {diskReaderOf} from '../../../src/engines/find-reader.ts'
 import {checksumKey} from '../../../src/engines/nats/disk/checksum.ts'
 import {highwayHash} from '../../../src/engines/nats/disk/highway-hash.ts'
 import {tempDir} from '../../helpers/temp-dir.ts'
@@ -39,7 +39,7 @@ function replica(dir: string, messages: Message[], files: Record<string, string 
   mkdirSync(join(path, 'msgs'), {recursive: true})
   for (const [name, bytes] of Object.entries({...files, 'msgs/1.blk': Buffer.concat(records)}))
     writeFileSync(join(path, name), bytes)
-  return new DecodedReplica(diskReaderOf(nats)!(store, '.').at(-1)!)
+  return new DecodedReplica(diskReaderOf(nats)!.logsAt(store).at(-1)!)
 }
 
 /** One letter per sequence is the subject; in upper case it has `headers`. `.` is absent, and `-` a placeholder. */

@@ -7,8 +7,7 @@ import {diff} from '../../../src/cli/wal/diff.ts'
 import {engineInspector} from '../../../src/cli/wal/engine/index.ts'
 import {verify} from '../../../src/cli/wal/verify.ts'
 import {nats} from '../../../src/engines/built-in.ts'
-import {diskReaderOf} from '../../../src/engines/disk-reader.ts'
-import {engineOfFiles} from '../../../src/engines/index.ts'
+import {diskReaderOf, formatAt} from '../../../src/engines/find-reader.ts'
 import {messagesOf} from '../../../src/engines/nats/disk/blocks.ts'
 import {CHECKSUM_BYTES, checksumKey} from '../../../src/engines/nats/disk/checksum.ts'
 import {highwayHash} from '../../../src/engines/nats/disk/highway-hash.ts'
@@ -31,7 +30,7 @@ beforeEach(() => {
   cpSync(ORIGINAL, copy, {recursive: true})
 })
 
-const logOf = (group: string) => reader(copy, '.').find(log => log.group === group)!
+const logOf = (group: string) => reader.logsAt(copy).find(log => log.group === group)!
 const items = (kind: string, group = 'my.orders/0') => [...logOf(group).items].filter(item => item.kind === kind)
 const change = (file: string, edit: (bytes: Buffer) => Uint8Array) =>
   writeFileSync(join(copy, file), edit(readFileSync(join(ORIGINAL, file))))
@@ -67,7 +66,7 @@ describe('the reader', () => {
   })
 
   it('finds the Raft group of a stream in the snapshot and in the log of the metadata', () => {
-    const groups = reader(copy, '.').map(log => log.hardState && log.group)
+    const groups = reader.logsAt(copy).map(log => log.hardState && log.group)
     expect(groups).toEqual(['_meta_/0', 'late/0', 'my.orders/0', 'my.orders/1'])
     rmSync(join(copy, META, 'msgs/1.blk'))
     expect([logOf('my.orders/1').hardState, logOf('late/0').hardState]).toEqual([expect.anything(), undefined])
@@ -105,9 +104,8 @@ describe('the reader', () => {
   })
 
   it('recognises a store from any path in it', () => {
-    for (const path of ['.', 'jetstream', STREAM, BLOCK, META])
-      expect(engineOfFiles(join(copy, path))).toEqual({engine: 'nats'})
-    expect(engineOfFiles(FIXTURES)).toBeUndefined()
+    for (const path of ['.', 'jetstream', STREAM, BLOCK, META]) expect(formatAt(join(copy, path))).toEqual('nats')
+    expect(formatAt(FIXTURES)).toBeUndefined()
   })
 
   it('decompresses the repeats of S2, and refuses a copy from before the start', () => {
@@ -194,8 +192,13 @@ it.each<[string, () => void, number, string]>([
 it('wal diff does not compare a stream with an earlier one of its name', async () => {
   expect(logOf('late/0').id).toBe('S-R3F-JQsoxiiS')
   flip(BLOCK, SUBJECT_LENGTH_AT)
-  const recreated: typeof reader = (dir, folder) =>
-    reader(dir, folder).map(log => (dir === copy && log.group === 'my.orders/0' ? {...log, id: 'S-R3F-new'} : log))
+  const recreated: typeof reader = {
+    ...reader,
+    logsAt: (dir, only) =>
+      reader
+        .logsAt(dir, only)
+        .map(log => (dir === copy && log.group === 'my.orders/0' ? {...log, id: 'S-R3F-new'} : log)),
+  }
   expect(await wal('diff', [ORIGINAL, copy], undefined, recreated)).toEqual({
     code: 3,
     text: expect.stringContaining('S-R3F-544TSpwp and S-R3F-new'),

@@ -2,8 +2,9 @@ import {basename, join} from 'node:path'
 import {UsageError} from '../../../base/errors.ts'
 import type {GroupName, NodeId} from '../../../base/ids.ts'
 import {hardStateWords} from '../../../checks/words.ts'
+import {folderIn} from '../../../engines/decoded-disk.ts'
 import {DATA} from '../../../engines/defined/node.ts'
-import {type DecodedHardState, type DecodedLog, type DiskReader, folderIn} from '../../../engines/disk-reader.ts'
+import type {DecodedHardState, DecodedLog, DiskReader} from '../../../engines/disk-reader.ts'
 import {noLog, type Target} from '../targets.ts'
 
 /** A node or a path, with the reader of its files. */
@@ -22,8 +23,7 @@ export class Disk {
 
   /** Reads the files again: all logs, or the one that is named. */
   logs(group?: GroupName): DecodedLog[] {
-    const all = this.#reader(this.#path, this.node === undefined ? folderIn(this.#path) : undefined)
-    return all.filter(log => group === undefined || log.group === group)
+    return this.node === undefined ? this.#reader.logsAt(this.#path, group) : this.#reader.logsOfNode(this.#path, group)
   }
 
   /** Without `--topic`, a node stands for its metadata log, and a path for everything in it. */

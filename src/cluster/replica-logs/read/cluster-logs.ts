@@ -4,7 +4,7 @@ import {messageOf} from '../../../base/errors.ts'
 import {type GroupName, type Index, splitGroupName} from '../../../base/ids.ts'
 import {nodeFiles} from '../../../base/io/node/read-only-files.ts'
 import {syncedLengths} from '../../../disk/power-loss/synced-length.ts'
-import type {DiskReader} from '../../../engines/disk-reader.ts'
+import type {DecodedLog, DiskReader} from '../../../engines/disk-reader.ts'
 import {contractOf} from '../../../engines/index.ts'
 import {logDirOf} from '../../../engines/kafka/disk/node.ts'
 import {groupDirIn} from '../../../engines/wal/node.ts'
@@ -95,10 +95,10 @@ export class ClusterLogs {
   }
 
   #sourcesIn(dataDir: string): SourceOf {
-    let logs: ReturnType<DiskReader> | undefined
+    let logs: DecodedLog[] | undefined
     return group => {
       if (this.#ownReader) {
-        logs ??= this.#ownReader(dataDir)
+        logs ??= this.#ownReader.logsOfNode(dataDir)
         const log = logs.find(one => one.group === group)
         return log && engineSource(dataDir, log)
       }

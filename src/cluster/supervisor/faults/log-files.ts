@@ -108,7 +108,9 @@ function decodedFiles(dataDir: string, reader: DiskReader): LogFiles {
   }
   return {
     segmentsOf(group = METADATA_GROUP) {
-      const logs = reader(dataDir).filter((log, i) => (group === METADATA_GROUP ? i === 0 : log.group === group))
+      const logs = reader
+        .logsOfNode(dataDir)
+        .filter((log, i) => (group === METADATA_GROUP ? i === 0 : log.group === group))
       const files: string[] = []
       for (const [file, record] of recordsOf(logs)) {
         if (kept?.file !== file) {
@@ -122,7 +124,8 @@ function decodedFiles(dataDir: string, reader: DiskReader): LogFiles {
     *recordsIn(file) {
       if (kept?.file !== file) {
         kept = {file, records: []}
-        for (const [holder, record] of recordsOf(reader(dataDir))) if (holder === file) kept.records.push(record)
+        for (const [holder, record] of recordsOf(reader.logsOfNode(dataDir)))
+          if (holder === file) kept.records.push(record)
       }
       // Several logs can share a file, and a reader need not give positions.
       yield* kept.records.filter(({bytes}) => bytes > 0).sort((a, b) => a.at - b.at)

@@ -1,4 +1,4 @@
-import {ownDiskReader} from '../../../engines/index.ts'
+import {ownDiskReader} from '../../../engines/find-reader.ts'
 import {damageNodes} from '../faults/damage.ts'
 import type {Verb} from './verb.ts'
 

@@ -4,7 +4,7 @@ import {afterAll, expect, it} from 'vitest'
 import type {DamageTarget} from '../../../../src/base/contracts/damage.ts'
 import {damageFile} from '../../../../src/cluster/supervisor/faults/damage-file.ts'
 import {chooseFile} from '../../../../src/cluster/supervisor/faults/damage-target.ts'
-import {ownDiskReader} from '../../../../src/engines/index.ts'
+import {ownDiskReader} from '../../../../src/engines/find-reader.ts'
 import {Home, projectRoot} from '../../../helpers/chronik.ts'
 import {tempDir} from '../../../helpers/temp-dir.ts'
 

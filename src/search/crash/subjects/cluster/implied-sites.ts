@@ -1,20 +1,21 @@
 // The file operations that an engine's description leads one to expect, and whether a trace has them.
-import {join} from 'node:path'
 import picomatch from 'picomatch'
 import type {Step} from '../../../../disk/power-loss/states/step.ts'
 import {shownPath} from '../../../../disk/tracer/sites.ts'
-import {DATA} from '../../../../engines/defined/node.ts'
+import type {DiskReader} from '../../../../engines/disk-reader.ts'
 import type {Engine} from '../../../../engines/engine.ts'
+import {diskReaderOf} from '../../../../engines/find-reader.ts'
 import type {Timeline} from '../../trace/timeline.ts'
 
 const REMOVALS: ReadonlySet<string> = new Set(['unlink', 'rename', 'truncate'])
 
 /** `nodeDirs`: those of the stopped nodes. See `Timeline.implied`. */
 export function impliedSites(
-  {contract, definition}: Pick<Engine, 'contract' | 'definition'>,
+  engine: Pick<Engine, 'contract' | 'definition' | 'ports'>,
   timeline: Timeline,
   nodeDirs: readonly string[],
 ): Map<string, boolean> {
+  const {contract} = engine
   const steps = [...timeline.disks.values()].flatMap(disk => disk.steps)
   const paths = [...new Set(steps.flatMap(({operation: {path, to}}) => [path, to]))].filter(Boolean)
   const implied = new Map<string, boolean>()
@@ -28,7 +29,7 @@ export function impliedSites(
       ? "despite the engine's maintenanceSettings"
       : 'for which the engine may need maintenanceSettings'
   implied.set(`a compaction or another removal of stored data, ${remedy}`, removesData(timeline, steps))
-  const snapshots = nodeDirs.flatMap(dir => hasSnapshot(definition, dir) ?? [])
+  const snapshots = nodeDirs.flatMap(dir => hasSnapshot(diskReaderOf(engine), dir) ?? [])
   if (snapshots.length > 0) implied.set("a snapshot, which the engine's disk reader reads", snapshots.includes(true))
   return implied
 }
@@ -41,9 +42,9 @@ function removesData(timeline: Timeline, steps: readonly Step[]): boolean {
 }
 
 /** Undefined: the engine reads no snapshots. */
-function hasSnapshot(definition: Engine['definition'], nodeDir: string): boolean | undefined {
+function hasSnapshot(reader: DiskReader | undefined, nodeDir: string): boolean | undefined {
   try {
-    const snapshots = definition?.disk?.(join(nodeDir, DATA)).snapshots
+    const snapshots = reader?.logsOfNode(nodeDir)[0].snapshots
     return snapshots && [...snapshots].length > 0
   } catch {
     // The suites report a reader that fails.

@@ -13,7 +13,7 @@ function traced(phase: string) {
 }
 
 it.each([
-  ['writes', [{}], [true, false, true, true]],
+  ['writes', [{file: 'snap', index: 1, term: 1}], [true, false, true, true]],
   ['clean stop', [], [true, false, false, false]],
   ['writes', undefined, [true, false, true]],
 ])('says which files, removals and snapshots have appeared: %s, %j', (phase, snapshots, expected) => {

@@ -8,8 +8,9 @@ import {timeoutClock} from '../../../../../base/io/node/timeout-clock.ts'
 import {formatDuration} from '../../../../../base/units.ts'
 import {explanationIn} from '../../../../../cluster/supervisor/processes/node-output.ts'
 import type {Image} from '../../../../../disk/power-loss/states/image.ts'
-import {type DiskReader, diskReaderOf} from '../../../../../engines/disk-reader.ts'
+import type {DiskReader} from '../../../../../engines/disk-reader.ts'
 import type {Engine} from '../../../../../engines/engine.ts'
+import {diskReaderOf} from '../../../../../engines/find-reader.ts'
 import type {LoneNodes} from '../../../subject.ts'
 import type {ClusterTimeline} from '../cluster-timeline.ts'
 import {describeFailure, LOG} from '../session.ts'
@@ -116,7 +117,8 @@ export class SupervisedNodes implements LoneNodes {
 
   #entries(dataDir: string): RecoveredLog['unapplied'] {
     try {
-      return this.#disk?.(dataDir)
+      return this.#disk
+        ?.logsOfNode(dataDir)
         .flatMap(log => [...log.items])
         .flatMap(item =>
           (item.kind === 'Entry' || item.kind === 'Snapshot') && !item.overwritten

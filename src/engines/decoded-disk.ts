@@ -1,0 +1,170 @@
+// The reader for a `disk` function.
+import {existsSync} from 'node:fs'
+import {join, relative, resolve} from 'node:path'
+import {systemCode} from '../base/errors.ts'
+import {type GroupName, groupName, type NodeId} from '../base/ids.ts'
+import type {
+  BrokerId,
+  DiskEntry,
+  DiskList,
+  DiskMarker,
+  DiskProblem,
+  DiskRecord,
+  DiskState,
+  FilePosition,
+} from './api.ts'
+import {DATA} from './defined/node.ts'
+import type {
+  DecodedFile,
+  DecodedHardState,
+  DecodedItem,
+  DecodedLog,
+  DiskReader,
+  Naming,
+  Position,
+} from './disk-reader.ts'
+
+type Place = (position: FilePosition) => Position
+type Item = DiskEntry | DiskRecord | DiskMarker | DiskProblem
+type ListKind = 'Snapshot' | 'Entry' | 'Record'
+
+export function decodedWith(disk: (dir: string) => DiskState): (naming: Naming) => DiskReader {
+  return naming => {
+    const read = (path: string, folder: string, only: GroupName | undefined): DecodedLog[] => {
+      const dir = join(path, folder)
+      const state = disk(dir)
+      const logs: Array<[GroupName, DiskState]> = [[naming.metadataGroup, state]]
+      for (const log of state.partitions ?? []) logs.push([groupName(log.topic, log.partition), log])
+      const wanted = logs.filter(([group]) => only === undefined || group === only)
+      return wanted.map(([group, log]) => decoded(naming, group, log, {path, dir}))
+    }
+    return {
+      recognises: path => hasLogs(() => disk(join(path, folderIn(path)))),
+      logsOfNode: (nodeDir, only) => read(nodeDir, DATA, only),
+      logsAt: (path, only) => read(path, folderIn(path), only),
+    }
+  }
+}
+
+/** Where the broker's files are: a path is a node's directory as chronik keeps it, or the broker's own. */
+export function folderIn(path: string): string {
+  return existsSync(join(path, 'node.json')) ? DATA : '.'
+}
+
+function hasLogs(read: () => DiskState): boolean {
+  try {
+    const {entries, partitions} = read()
+    return Boolean(entries ?? partitions?.length)
+  } catch (error) {
+    // The reader of another format may not need the directory that cannot be listed.
+    if (systemCode(error)) return false
+    throw error
+  }
+}
+
+/** The function names files relative to `dir`, and the result names them relative to `path`. */
+function decoded(
+  naming: Naming,
+  group: GroupName,
+  log: DiskState,
+  {path, dir}: {path: string; dir: string},
+): DecodedLog {
+  const files = new Map<string, string>()
+  const place: Place = ({file, at = 0, bytes = 0}) => {
+    const shown = files.get(file) ?? relative(path, resolve(dir, file))
+    files.set(file, shown)
+    return {file: shown, at, bytes}
+  }
+  const snapshots = log.snapshots && listOf(naming, 'Snapshot', log.snapshots, place)
+  const entries = log.entries && listOf(naming, 'Entry', log.entries, place)
+  const records = log.records && listOf(naming, 'Record', log.records, place)
+  return {
+    group,
+    get hardState() {
+      return log.hardState && hardStateOf(naming, log.hardState, place)
+    },
+    get hardStateProblem() {
+      return log.hardStateProblem && {...log.hardStateProblem, ...place(log.hardStateProblem)}
+    },
+    get nextStart() {
+      return log.nextStart
+    },
+    get whyUndecided() {
+      return log.whyUndecided
+    },
+    get nextSteps() {
+      return log.nextSteps
+    },
+    isUnused: log.isUnused,
+    get id() {
+      return log.id
+    },
+    get lifetime() {
+      return log.lifetime
+    },
+    hasChecksums: log.hasChecksums,
+    files: filesOf(log, place),
+    snapshots,
+    entries,
+    records,
+    items: inTurn([snapshots, entries, records]),
+    entriesFrom:
+      log.entriesFrom &&
+      (from => {
+        const items = log.entriesFrom?.(from && {file: resolve(path, from.file), at: from.at})
+        return itemsOf(naming, 'Entry', items ?? [], place)
+      }),
+  }
+}
+
+function hardStateOf(naming: Naming, state: Required<DiskState>['hardState'], place: Place): DecodedHardState {
+  return {term: state.term, ...voteOf(naming, state.vote), commit: state.commit, ...place(state)}
+}
+
+function voteOf(naming: Naming, id: BrokerId | null): {vote: NodeId; voteId?: BrokerId} {
+  if (id === null) return {vote: 0}
+  const vote = naming.nodeOf(id)
+  return vote === undefined ? {vote: 0, voteId: id} : {vote}
+}
+
+function* itemsOf(naming: Naming, kind: ListKind, items: Iterable<Item>, place: Place): Generator<DecodedItem> {
+  for (const item of items)
+    if ('problem' in item) yield problemOf(item, place)
+    else if ('marker' in item) yield markerOf(naming, item, place)
+    else if (kind === 'Record') {
+      const {offset, sequence, value, deleted, deletedFrom, retention, summary, content} = item as DiskRecord
+      yield {kind, offset, sequence, value, deleted, deletedFrom, retention, summary, content, ...place(item)}
+    } else {
+      const {index, term, commit, overwritten, summary, content} = item as DiskEntry
+      yield {kind, index, term, commit, overwritten, summary, content, ...place(item)}
+    }
+}
+
+function listOf(naming: Naming, kind: ListKind, list: DiskList<Item>, place: Place): DiskList<DecodedItem> {
+  function* fromEnd(): Generator<Iterable<DecodedItem>> {
+    for (const part of list.fromEnd?.() ?? []) yield itemsOf(naming, kind, part, place)
+  }
+  return {[Symbol.iterator]: () => itemsOf(naming, kind, list, place), fromEnd: list.fromEnd && fromEnd}
+}
+
+function* inTurn(lists: ReadonlyArray<Iterable<DecodedItem> | undefined>): Generator<DecodedItem> {
+  for (const list of lists) if (list) yield* list
+}
+
+function* filesOf(log: DiskState, place: Place): Generator<DecodedFile> {
+  for (const item of log.files ?? [])
+    yield 'problem' in item
+      ? problemOf(item, place)
+      : {kind: 'File', summary: item.summary, checked: item.checked, holdsData: item.holdsData, ...place(item)}
+}
+
+function problemOf(item: DiskProblem, place: Place): DecodedItem & {kind: 'Problem'} {
+  const {problem, loss, why, nextStart} = item
+  return {kind: 'Problem', problem, loss, why, nextStart, ...place(item)}
+}
+
+function markerOf(naming: Naming, item: DiskMarker, place: Place): DecodedItem {
+  if (item.marker === 'HardState') return {kind: item.marker, ...hardStateOf(naming, item, place)}
+  if (item.marker === 'Metadata') return {kind: item.marker, summary: item.summary, ...place(item)}
+  return {kind: item.marker, index: item.index, term: item.term, summary: item.summary, ...place(item)}
+}
