@@ -3,6 +3,7 @@
  * `defineEngine`; `chronik verify recovery --engine ./mine.ts` tests that broker.
  */
 
+import type {Readable} from 'node:stream'
 import type {KAFKA_FEATURES} from '../base/contracts/capabilities.ts'
 import type {
   BrokerRules,
@@ -10,14 +11,29 @@ import type {
   EngineOptions,
   EngineRules,
   FsyncSetting,
+  REPORTS,
   SafeSetting,
 } from '../base/contracts/engine.ts'
+import type {FirstMembers} from '../base/contracts/first-members.ts'
 import type {GeneratedCalls} from '../base/contracts/generated-calls.ts'
+import type {DiskFaults} from '../base/contracts/inside.ts'
 import type {ProcessRole} from '../base/contracts/layout.ts'
 import type {Broker, LogAddress, LogClient} from '../base/contracts/log-client.ts'
 import type {RecoveredLog} from '../base/contracts/lone-node.ts'
 import type {NodeSettings} from '../base/contracts/node-config.ts'
-import type {GroupState, LoggedState, LogLine, PartitionState, RoleWord} from '../base/contracts/node-state.ts'
+import type {
+  GroupChange,
+  GroupState,
+  LoggedState,
+  LogLine,
+  NodeLive,
+  PartitionState,
+  RoleWord,
+} from '../base/contracts/node-state.ts'
+import type {Rebuild} from '../base/contracts/rebuild.ts'
+import type {ClusterSecurity, FirstUser} from '../base/contracts/security.ts'
+import type {CrashPoint} from '../base/io/crash-points.ts'
+import type {PowerLoss} from '../disk/power-loss/lossy/power-loss.ts'
 import type {TopicSeen} from '../protocol/client/agreed-topics.ts'
 import type {WorkloadClients} from '../workloads/client-interfaces.ts'
 import type {BrokerId, DiskState} from './disk-api.ts'
@@ -31,14 +47,19 @@ export type * from './disk-api.ts'
 export {cacheDir, isOlder} from './releases.ts'
 export type {
   BrokerRules,
+  CrashPoint,
+  DiskFaults,
   EngineContract,
   EngineOptions,
   EngineRules,
   FsyncSetting,
+  GroupChange,
   GroupState,
   LogLine,
   NodeSettings,
+  PowerLoss,
   ProcessRole,
+  Rebuild,
   RecoveredLog,
   SafeSetting,
 }
@@ -71,6 +92,8 @@ export interface Member<Port extends string = never> {
   readonly listen: Addresses<Port>
   /** The addresses of the proxies: for clients, and for nodes whose connections cannot be intercepted. */
   readonly advertise: Addresses<Port>
+  /** 32 hex digits. An emptied disk gets a new one, which the other nodes learn only from `cluster replace`. */
+  readonly directoryId: string
 }
 
 export interface EngineNode<Port extends string = never> extends Member<Port> {
@@ -86,13 +109,29 @@ export interface EngineNode<Port extends string = never> extends Member<Port> {
   readonly members: ReadonlyArray<Member<Port>>
   /** Its disk comes from `cluster add` or `replace`, so it joins a cluster that exists. */
   readonly isAdded: boolean
-  /** 32 hex digits each. */
+  /** 32 hex digits. */
   readonly clusterId: string
-  readonly directoryId: string
+  /** 64 hex digits that all nodes share, for example to authenticate each other. Reports omit it. */
+  readonly secret: string
+  /** The voters and observers with which the cluster was created. */
+  readonly firstMembers: FirstMembers
+  /**
+   * Paths for Unix sockets. `control` is for the engine's own requests to the node. With the `peerProtocol` `chronik`,
+   * the node listens for clients at `client`, and reaches each peer at `peers[number]`, unless the links are direct.
+   */
+  readonly sockets: {control: string; client?: string; peers: Readonly<Record<number, string>>}
   /** chronik's own settings, such as `default.replication.factor`. */
   readonly settings: NodeSettings
   /** The options that the cluster was created with; see `EngineDefinition.accepts`. */
   readonly options: EngineOptions
+  /** From `--security`: what the client port must require. chronik's clients log in as `ownUser`, with SASL/PLAIN. */
+  readonly security?: ClusterSecurity & {ownUser: FirstUser}
+  /** One of `crashPoints`, which must be armed from the start of this process. */
+  readonly crashAt?: string
+  /** From `--plant`: the name of one of `plants`. */
+  readonly plant?: string
+  /** With `simulatedDisk` and `--disk lossy`: a directory in which the node records what it has not fsynced. */
+  readonly unsyncedDir?: string
 }
 
 /** A node's state in a Raft group. */
@@ -183,6 +222,60 @@ export interface Membership<Port extends string = never> {
   move?(replica: LogAddress & {from: Member<Port>; to: Member<Port>}, call: MembershipCall<Port>): Awaitable<unknown>
 }
 
+/**
+ * For a broker that changes its Raft configurations and moves replicas by itself. chronik follows each change in the
+ * reports `partition-raft` and `raft-members`.
+ */
+export interface Reconfiguration<Port extends string = never> {
+  /** Tells a running node that `node.peers` has changed. */
+  updatePeers(node: EngineNode<Port>, options: {signal: AbortSignal}): Awaitable<unknown>
+  /** Makes a node that is about to leave transfer all its leaderships. */
+  transferLeadership(node: EngineNode<Port>, options: {signal: AbortSignal}): Awaitable<unknown>
+  /** Adds a node with its `directoryId`. The broker must refuse that node on any other disk. */
+  admit(node: Member<Port>, call: MembershipCall<Port>): Awaitable<unknown>
+  /** Takes a node out of all groups. With `returns`, it gets its replicas back when it is admitted again. */
+  retire(node: Member<Port>, call: MembershipCall<Port> & {returns: boolean}): Awaitable<unknown>
+  /** Prepares the empty disk of a replaced node, so that each replica votes only once it has been rebuilt. */
+  prepareRebuild(node: EngineNode<Port>, replicas: readonly Rebuild[]): void
+}
+
+/** Places in the program's code at which it kills itself with SIGKILL, if that place is armed. */
+export interface CrashPoints<Port extends string = never> {
+  /** A name consists of letters, digits, `.`, `_` and `-`. */
+  points: readonly CrashPoint[]
+  /** Arms one point of a running node, or none. A node that is down gets the point as `node.crashAt` instead. */
+  arm(node: EngineNode<Port>, name: string | undefined, options: {signal: AbortSignal}): Awaitable<unknown>
+}
+
+/** For a program that wraps its own file operations. chronik then needs no tracer for them, which macOS lacks. */
+export interface SimulatedDisk<Port extends string = never> {
+  /**
+   * Replaces the faults of a running node's disk: `roomBytes`, `eio` and `syncDelayMs`. It returns what the node
+   * measures afterwards, which confirms them.
+   */
+  setFaults(
+    node: EngineNode<Port>,
+    faults: DiskFaults,
+    options: {signal: AbortSignal},
+  ): Awaitable<{freeBytes: number; syncMs?: number}>
+  /** After a kill, reverts what `node.unsyncedDir` lists: `all` of it, or a part that depends only on `seed`. */
+  losePower(node: EngineNode<Port>, options: {seed: string; all: boolean}): PowerLoss
+}
+
+/** A deliberate change of the program, which shows whether the checks can fail. */
+export interface Plant {
+  name: string
+  /** What it changes, in a sentence. */
+  change: string
+  /** A short alias, such as `R01`. */
+  id?: string
+  /** The check that is expected to fail. */
+  caughtBy?: string
+  /** It is no bug, so no check may fail. Only the self-test uses it, with these values for `--set`. */
+  harmless?: boolean
+  settings?: Record<string, number | string>
+}
+
 /** How to start and read a node while its peers are down. */
 export interface LoneNode<Port extends string = never> {
   /** Default: the usual command. Undefined: the node cannot start alone on what `node.dir` holds. */
@@ -209,7 +302,10 @@ export interface EngineDefinition<Port extends string = never> {
   lightweight?: boolean
   /** The name of the Raft group that `state` reports, as `topic/partition`. Default: `__metadata/0`. */
   metadataGroup?: string
-  /** The most nodes that a cluster can have (9). Use 1 for a broker that does not replicate. */
+  /**
+   * The most nodes that a cluster can have (9). Use 1 for a broker that does not replicate. With `reconfiguration`, up
+   * to 51: a cluster of more than 9 has observers, see `node.firstMembers`.
+   */
   maxNodes?: number
   /** The fewest (1). */
   minNodes?: number
@@ -220,6 +316,8 @@ export interface EngineDefinition<Port extends string = never> {
   separateControllers?: boolean
   /** Enables `cluster add`, `remove` and `replace`. */
   membership?: Membership<NoInfer<Port>>
+  /** In place of `membership`, for a broker that moves replicas by itself. */
+  reconfiguration?: Reconfiguration<NoInfer<Port>>
   /** The broker's own id for node 1, 2, …, as it appears in votes and in Kafka's Metadata. */
   nodeId?(number: number): BrokerId
   /** The names of further ports, such as `['http']`. */
@@ -229,6 +327,11 @@ export interface EngineDefinition<Port extends string = never> {
    * library, for example under a debugger. Network faults then need `advertise`.
    */
   intercept?: boolean
+  /**
+   * The program is a single process, and exits when its standard input closes. It then runs without the guard process
+   * that kills a node whose supervisor has died.
+   */
+  exitsWithStdin?: boolean
   /**
    * The working directory, which must exist. Return `node.dir` for a program that stores its data there. A relative
    * path is relative to the engine file. Default: the cluster's directory, which all nodes share.
@@ -290,8 +393,20 @@ export interface EngineDefinition<Port extends string = never> {
   /** Features that suites must not use although ApiVersions lists them, each with the reason for the report. */
   unsupported?: Partial<Record<KafkaFeature, string>>
 
-  /** What fills `node.options`: `--binary`, `--kafka-home`, `--set` for `properties`, `NAME@VERSION` for `release`. */
-  accepts?: ReadonlyArray<'binary' | 'kafkaHome' | 'properties' | 'release'>
+  /** Enables `kill --at NAME`. Without it, the crash points are the file operations on `--disk lossy`. */
+  crashPoints?: CrashPoints<NoInfer<Port>>
+  /** Injects disk faults and power losses in place of chronik's tracer. */
+  simulatedDisk?: SimulatedDisk<NoInfer<Port>>
+  /** Enables `fault clock`: sets the offset of a running node's wall clock, and returns the time that it reads then. */
+  setClock?(node: EngineNode<Port>, offsetMs: number, options: {signal: AbortSignal}): Awaitable<{wallMs: number}>
+  /** Enables `--plant`, which sets `node.plant`. */
+  plants?(): Awaitable<readonly Plant[]>
+
+  /**
+   * What fills `node.options`: `--binary`, `--kafka-home`, `--set` for `properties`, `NAME@VERSION` for `release`.
+   * `security` enables `--security`. `settings`: the broker applies all of `node.settings`, so reports list those.
+   */
+  accepts?: ReadonlyArray<'binary' | 'kafkaHome' | 'properties' | 'release' | 'security' | 'settings'>
   /** The release that `install` fetches by default. `verify durability` tries it if an older one loses data. */
   latestRelease?: string
   /** The release that these options select, for reports. Default: `options.release`. */
@@ -312,6 +427,8 @@ export interface EngineDefinition<Port extends string = never> {
   portLayout?: PortLayout<NoInfer<Port>>
   /** Replaces `ready` and `state`, for a broker whose state has to be followed in its output. */
   monitor?(node: EngineNode<Port>, process: NodeProcess): NodeMonitor
+  /** The capabilities that `monitor` adds by what it reports. Each enables further checks. */
+  reports?: ReadonlyArray<(typeof REPORTS)[number]>
 }
 
 export interface UserSettings {
@@ -345,20 +462,27 @@ export interface PortLayout<Port extends string = never> {
   listenOffset: number
   /** Ports that get no proxy. */
   direct?: readonly Port[]
-  /** Lets chronik send a request over a link to confirm a network fault. */
-  peerProtocol?: 'kafka' | 'http2'
+  /**
+   * Lets chronik send a request over a link to confirm a network fault. With `chronik`, the protocol of its own broker,
+   * the proxies are at `node.sockets`, and `listenOffset` is not used.
+   */
+  peerProtocol?: 'kafka' | 'http2' | 'chronik'
 }
 
 /** One process of a node, as its monitor sees it. */
 export interface NodeProcess {
   /** The name of its output file in reports, and the byte at which this process begins there. */
   readonly output: {file: string; from: number}
+  /** With `exitsWithStdin`: what the process writes to its file descriptor 3. */
+  readonly pipe?: Readable
   /** Reports that the node has started. */
   ready(): void
-  /** Reports that it cannot start. chronik ends the process. */
-  failed(message: string, options?: {portInUse?: boolean}): void
+  /** Reports that it cannot start. chronik ends the process. `isDamaged`: it has refused its files. */
+  failed(message: string, options?: {portInUse?: boolean; isDamaged?: boolean}): void
   /** Records a change of role, term or vote as evidence. `votes`: the numbers of the nodes that elected it. */
   changed(state: GroupState, votes?: number[]): void
+  /** In place of `changed`, for a change that the node itself has numbered and timed. */
+  pushed(change: GroupChange): void
   /** Publishes the result of `NodeMonitor.status`. */
   publish(): void
   /** Sends Kafka's Metadata request to this node. Undefined: no response. */
@@ -381,6 +505,8 @@ export interface NodeStatus {
   brokers?: number
   /** In place of `group`. */
   isLeader?: boolean
+  /** In place of all other fields: the whole state, for a node that also has `pushed` changes. */
+  complete?: Omit<NodeLive, 'incarnation'>
 }
 
 /** Follows one process of a node. */
@@ -393,6 +519,8 @@ export interface NodeMonitor {
   start?(): Promise<void>
   /** Queries the node, before `status` is used as evidence. */
   refresh?(): Promise<void>
+  /** In place of `refresh`: only this response counts as evidence. Undefined: there was none in time. */
+  query?(withinMs: number): Promise<NodeStatus | undefined>
   /** Undefined: the state is unknown. */
   status(): NodeStatus | undefined
   recovery?(): LoggedRecovery | undefined

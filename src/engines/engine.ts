@@ -1,14 +1,14 @@
 import type {Readable} from 'node:stream'
 import type {ExecVerb} from '../base/contracts/attached.ts'
 import type {EngineContract, EngineName, EngineOptions, EnginePorts} from '../base/contracts/engine.ts'
-import type {InsideRequest, InsideResponses} from '../base/contracts/inside.ts'
+import type {InsideRequest} from '../base/contracts/inside.ts'
 import type {NodeConfig, ReadyLine} from '../base/contracts/node-config.ts'
-import type {MembersRequest} from '../base/contracts/node-control.ts'
 import type {GroupChange, NodeLive} from '../base/contracts/node-state.ts'
+import type {Rebuild} from '../base/contracts/rebuild.ts'
 import type {NodeReading} from '../base/contracts/supervisor-protocol.ts'
 import type {GroupName, NodeId} from '../base/ids.ts'
 import type {Mechanism} from '../disk/power-loss/undo/mechanism.ts'
-import type {EngineNode} from './api.ts'
+import type {EngineNode, PowerLoss} from './api.ts'
 import type {CommandResult} from './attached/command.ts'
 import type {Definition} from './defined/definition.ts'
 
@@ -24,8 +24,9 @@ export interface Engine {
   readonly portOffsets?: Readonly<Record<string, number>>
   /** Its nodes' connections to each other are intercepted, if the machine allows that. */
   readonly intercepts?: boolean
-  /** Absent for the embedded broker, which has a control socket. */
-  readonly definition?: Definition
+  readonly definition: Definition
+  /** The folder of the broker's files within a node's directory: `data`, or `.` for that directory itself. */
+  readonly dataFolder: string
   /** Whether the broker is installed. Uses no network, and leaves no process running. */
   availability(options: EngineOptions): Promise<Availability>
   /**
@@ -39,8 +40,33 @@ export interface Engine {
   loneLaunch?(node: EngineNode<string>): Promise<NodeLaunch | undefined>
   /** Monitors one incarnation of a node until it exits. */
   monitor(node: NodeConfig, incarnation: ProcessIncarnation, cluster: EngineCluster): IncarnationMonitor
-  /** Absent: its nodes cannot be changed, or take such requests through their monitors. */
+  /** Has a running node inject a fault into itself. Rejects with the node's error, or on a timeout. */
+  inject<Request extends InsideRequest>(
+    node: NodeConfig,
+    request: Request,
+    cluster: EngineCluster,
+  ): Promise<Measured[Request['call']]>
+  /** The power loss of the definition's `simulatedDisk`. */
+  losePower?(node: NodeConfig, options: {seed: string; all: boolean}, cluster: EngineCluster): PowerLoss
+  /** An engine has at most one of these two. With neither, its nodes cannot be changed. */
   membership?(cluster: EngineCluster): EngineMembership
+  reconfiguration?(cluster: EngineCluster): EngineReconfiguration
+}
+
+/** What a node measures after it has injected a fault. */
+export interface Measured {
+  disk: {freeBytes: number; syncMs?: number}
+  clock: {wallMs: number}
+  point: unknown
+}
+
+/** `Reconfiguration` of api.ts, with node numbers and time limits. */
+export interface EngineReconfiguration {
+  updatePeers(node: NodeConfig): Promise<unknown>
+  transferLeadership(node: NodeConfig): Promise<unknown>
+  admit(via: NodeConfig, node: NodeId): Promise<unknown>
+  retire(via: NodeConfig, node: NodeId, options: {returns: boolean}): Promise<unknown>
+  prepareRebuild(node: NodeConfig, replicas: readonly Rebuild[]): void
 }
 
 /** `Membership` of api.ts, with node numbers and time limits. Each request goes to the node `via`. */
@@ -132,8 +158,8 @@ export interface StateError {
 
 /** A process that chronik has started. */
 export interface ProcessIncarnation extends Incarnation {
-  /** File descriptor 3, which carries its `ReadyLine`. */
-  readyStream: Readable
+  /** Its file descriptor 3. Absent: the guard process uses that. */
+  pipe?: Readable
 }
 
 export interface IncarnationMonitor {
@@ -149,13 +175,6 @@ export interface IncarnationMonitor {
   ask(withinMs: number): Promise<NodeLive | undefined>
   /** For nodes that report their recovery only in their log. */
   loggedState?(): NodeReading['told']
-  /**
-   * Injects a fault into the node, and returns the node's measurement of it. Absent: not supported. Rejects with the
-   * node's error, or on a timeout.
-   */
-  inject?<O extends InsideRequest>(run: O, withinMs: number): Promise<InsideResponses[O['call']]>
-  /** Requests a membership change. Absent: not supported. Rejects like `inject`. */
-  members?(run: MembersRequest, withinMs: number): Promise<void>
   /** The process has exited. */
   close(): void
 }

@@ -5,10 +5,7 @@ import {isInternalTopic} from '../base/ids.ts'
 import type {TopicSeen} from '../protocol/client/metadata.ts'
 import type {Incarnation} from './engine.ts'
 
-/**
- * Translates a monitor's observations of one incarnation into the messages of the control protocol, for brokers that do
- * not speak it.
- */
+/** Translates a monitor's observations of one incarnation into the states and changes that the supervisor records. */
 export class IncarnationReporter {
   /** Random id for this process: 16 hex digits. */
   readonly incarnation = randomBytes(8).toString('hex')
@@ -24,7 +21,6 @@ export class IncarnationReporter {
     this.#incarnation = incarnation
   }
 
-  /** The line that the embedded broker would write. */
   get readyLine(): ReadyLine {
     const {kafka, raft} = this.#node
     const {pid} = this.#incarnation
@@ -44,7 +40,7 @@ export class IncarnationReporter {
   /** The group changed. `votes`: the voters that elected it leader. */
   changed(state: GroupState, votes?: number[]): void {
     const {group, topicId, role, leader, term, vote, commit, applied, lastIndex, synced, serving} = state
-    const change: GroupChange = {
+    this.deliver({
       sequence: ++this.#sequence,
       monotonicMs: performance.now() - this.#startedMs,
       wallMs: Date.now(),
@@ -62,8 +58,11 @@ export class IncarnationReporter {
       unreported: state.unreported,
       serving,
       votes,
-    }
-    // A change must not arrive before the supervisor knows the process.
+    })
+  }
+
+  /** A change must not arrive before the supervisor knows the process. */
+  deliver(change: GroupChange): void {
     if (this.#watched) this.#incarnation.changed(change)
     else this.#early.push(change)
   }

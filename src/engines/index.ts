@@ -8,8 +8,7 @@ import {ChronikError, EXIT, UsageError} from '../base/errors.ts'
 import {oneLine} from '../base/one-line.ts'
 import {shellWord} from '../base/shell-word.ts'
 import {attachedContract} from './attached/contract.ts'
-import {ENGINES} from './built-in.ts'
-import {embedded} from './embedded.ts'
+import {ENGINES, embedded} from './built-in.ts'
 import type {Availability, Engine} from './engine.ts'
 
 export {ENGINES}
@@ -70,13 +69,16 @@ export async function engineOf(ref: EngineRef): Promise<Engine> {
 export const OPTION_FLAGS = {binary: '--binary', kafkaHome: '--kafka-home', properties: '--set'} as const
 export type UserOptions = Pick<EngineOptions, keyof typeof OPTION_FLAGS>
 
-export function accepts({definition}: Engine, option: keyof UserOptions | 'release'): boolean {
-  return definition?.accepts?.includes(option) ?? false
+export function accepts(
+  {definition}: Engine,
+  option: keyof UserOptions | 'release' | 'security' | 'settings',
+): boolean {
+  return definition.accepts?.includes(option) ?? false
 }
 
-export function notAccepted(option: keyof UserOptions): UsageError {
+export function notAccepted(option: keyof UserOptions | 'security'): UsageError {
   const names = ENGINES.filter(engine => accepts(engine, option)).map(engine => engine.name)
-  const flag = OPTION_FLAGS[option]
+  const flag = {...OPTION_FLAGS, security: '--security'}[option]
   return new UsageError(`${flag} is for --engine ${names.join(', ')}, or an engine file that accepts '${option}'.`)
 }
 
@@ -107,8 +109,9 @@ export function withRelease(name: string, release: string | undefined): string {
 
 /** The release that a cluster runs, if its engine can tell. */
 export async function releaseOf(ref: EngineRef): Promise<string | undefined> {
-  if (ref.engine === ATTACHED || !ref.engineOptions) return undefined
-  return (await (await engineOf(ref)).definition?.release?.(ref.engineOptions)) ?? ref.engineOptions.release
+  if (ref.engine === ATTACHED) return undefined
+  const options = ref.engineOptions ?? {}
+  return (await (await engineOf(ref)).definition.release?.(options)) ?? options.release
 }
 
 /** The engine for `NAME[@VERSION]` or an engine file, with the options to store. It need not be installed. */
@@ -120,7 +123,7 @@ export async function resolveEngine(
   const isFile = ENGINE_FILE.test(word)
   const path = isFile && existsSync(word) ? realpathSync(word) : resolve(word)
   const engine = isFile ? await load(path) : builtIn(word)
-  const options: EngineOptions = {...engine.definition?.defaults?.(process.env)}
+  const options: EngineOptions = {...engine.definition.defaults?.(process.env)}
   for (const option of Object.keys(OPTION_FLAGS) as Array<keyof UserOptions>)
     if (given[option] !== undefined && !accepts(engine, option)) throw notAccepted(option)
   if (release && !accepts(engine, 'release')) throw new UsageError(`${engine.name} has no releases: omit @${release}.`)
@@ -140,11 +143,11 @@ export async function resolveEngine(
 export async function chooseEngine(
   word: string,
   given: UserOptions = {},
-): Promise<{engine: EngineName; engineOptions?: EngineOptions}> {
+): Promise<{engine: EngineName; engineOptions: EngineOptions}> {
   const {engine, options} = await resolveEngine(word, given)
   const {available, missing, next} = await engine.availability(options)
   if (!available) throw new ChronikError('CHRONIK_ENGINE_MISSING', EXIT.environment, oneLine(missing), {next})
-  return engine.definition ? {engine: engine.name, engineOptions: options} : {engine: engine.name}
+  return {engine: engine.name, engineOptions: options}
 }
 
 /** Which built-in engines are installed, in the order of `ENGINES`. */

@@ -12,7 +12,7 @@ export async function installEngine(
   {name, definition}: Engine,
   {options, log, freePort}: {options: EngineOptions; log(line: string): void; freePort(): Promise<number>},
 ): Promise<{home: string}> {
-  if (!definition?.install) throw new UsageError(`The engine ${name} has no installer.`, 'chronik engine ls')
+  if (!definition.install) throw new UsageError(`The engine ${name} has no installer.`, 'chronik engine ls')
   const dir = makeTemporaryFolder('chronik-install-')
   const settings = {...DEFAULT_SETTINGS, 'min.insync.replicas': 1, 'default.replication.factor': 1}
   const node = {node: 1, peers: [], dataDir: dir, clusterId: randomBytes(16).toString('hex'), settings}

@@ -1,8 +1,7 @@
 // The engines of runs that were recorded elsewhere, and readers for their saved output.
 import type {LoggedState} from '../base/contracts/node-state.ts'
-import {chronikServer, kafka} from './built-in.ts'
+import {chronikServer, embedded, kafka} from './built-in.ts'
 import {RecoveryReader} from './chronik-server/log-reader.ts'
-import {embedded} from './embedded.ts'
 import type {Engine} from './engine.ts'
 import {KafkaLogReader} from './kafka/log-reader.ts'
 import {logLines} from './log-lines.ts'

@@ -66,7 +66,7 @@ export async function configuredEngine(
   const word = named ?? (source && (await import('./deployment/index.ts')).engineOfSource(source))
   const resolved = await resolveEngine(word, options)
   const {engine} = resolved
-  const {configure, readsDeployments} = engine.definition ?? {}
+  const {configure, readsDeployments} = engine.definition
   if (config !== undefined && !configure && !readsDeployments)
     throw new UsageError(
       `The engine ${engine.name} reads no configuration file. Use --set NAME=VALUE. A file of Kafka or NATS needs no --engine.`,
@@ -108,7 +108,7 @@ export function splitSettings(
   engine: Engine,
   set: Readonly<Record<string, string>>,
 ): {properties: Record<string, string>; settings: Partial<NodeSettings>} {
-  const {properties, settings = {}} = engine.definition?.configure?.({set}) ?? split(set, true)
+  const {properties, settings = {}} = engine.definition.configure?.({set}) ?? split(set, true)
   const own = Object.entries(settings).map(([name, value]) => [name, typed(name, value, 'settings:')])
   return {properties, settings: Object.fromEntries(own)}
 }
@@ -122,7 +122,7 @@ async function readFile(
   const {available} = await engine.availability(options)
   // A location that has no broker is reported as such, whatever the file says.
   if (!available && (binary ?? kafkaHome)) await chooseEngine(engine.name, {binary, kafkaHome})
-  const installed = available ? await engine.definition?.release?.(options) : undefined
+  const installed = available ? await engine.definition.release?.(options) : undefined
   return readDeployment({
     ...request,
     engine: engine.name,

@@ -7,6 +7,7 @@ import {
   lacksWithoutCommitIndex,
   NEED_NAMES,
   type Need,
+  offers,
   unmetNeed,
   withDisksOf,
 } from '../base/contracts/capabilities.ts'
@@ -17,7 +18,7 @@ import type {FileSystemModel} from '../base/contracts/power-loss.ts'
 import type {ClusterSnapshot, NodeReading, NodeView} from '../base/contracts/supervisor-protocol.ts'
 import {ChronikError, EXIT} from '../base/errors.ts'
 import type {GroupName, NodeId} from '../base/ids.ts'
-import {CRASH_POINTS, type CrashPoint} from '../base/io/crash-points.ts'
+import type {CrashPoint} from '../base/io/crash-points.ts'
 import {timeoutClock} from '../base/io/node/timeout-clock.ts'
 import {SeededRandom} from '../base/random.ts'
 import {lastingDamage} from '../checks/damage.ts'
@@ -25,6 +26,7 @@ import type {DiskReading} from '../checks/evidence.ts'
 import {replicasOf} from '../checks/replicas.ts'
 import {type ActionRecord, actionRecord} from '../cluster/faults/action-record.ts'
 import type {Action} from '../cluster/faults/catalogue.ts'
+import {frequentCrashPoints} from '../cluster/faults/crash-point.ts'
 import {isFilePoint} from '../cluster/faults/file-point.ts'
 import type {RequestFault} from '../cluster/faults/kinds/request.ts'
 import {nemesis} from '../cluster/faults/nemesis.ts'
@@ -131,7 +133,7 @@ export class LabCluster implements Cluster {
       const reason = 'some brokers are voters, and the quorum cannot lose one'
       this.addLacks({failover: reason, 'broker-failover': reason})
     }
-    this.crashPoints = cannot['crash-points'] === undefined ? CRASH_POINTS : []
+    this.crashPoints = contract.crashPoints ?? []
     this.cannot = withDisksOf(o.snapshot, cannot)
     this.failoverTimeoutMs = rules.leaderWithinMs
     this.servesStaleMetadata = rules.servesStaleMetadata ?? true
@@ -140,7 +142,12 @@ export class LabCluster implements Cluster {
     this.acks = rules.loadAcks
     const {catchesUpByIsr = false} = rules
     const opaqueTopics = !hasPartitionGroups(contract)
-    const observer = new ClusterObserver({...o, waits: this.waits, catchesUpByIsr, isPushed: Boolean(contract.bundled)})
+    const observer = new ClusterObserver({
+      ...o,
+      waits: this.waits,
+      catchesUpByIsr,
+      isPushed: offers(contract, 'pushed-changes'),
+    })
     this.#observer = observer
     this.#catchUp = new CatchUp({observer, book: o.book, has: need => this.has(need), catchesUpByIsr})
     // No lab damages the files of a named cluster, but a power loss may truncate them.
@@ -347,7 +354,7 @@ export class LabCluster implements Cluster {
     at: string,
     {withinMs: waitMs, powerLoss}: {withinMs: number; powerLoss?: boolean},
   ): Promise<CompletedAction | undefined> {
-    if (!isFilePoint(at) && !CRASH_POINTS.some(p => p.name === at))
+    if (!isFilePoint(at) && !this.crashPoints.some(p => p.name === at))
       throw new ChronikError('CHRONIK_LAB', EXIT.usage, `there is no point ${at}`)
     const loss = powerLoss && {powerLoss, seed: this.#random.u32().toString(16)}
     const untilMs = this.#book.now() + waitMs
@@ -403,7 +410,7 @@ export class LabCluster implements Cluster {
 
   nemesis(spec: NemesisSpec): Promise<NemesisResult> {
     const nodes = this.nodes.map(node => node.id)
-    const lacks = {links: this.whyNot('peers'), ...this.cannot}
+    const lacks = {...this.#brokerLacks, links: this.whyNot('peers'), ...this.cannot}
     const driver = {
       act: (action: Action) => this.act(action),
       // Only elections need the CPU time that a busy machine withholds.
@@ -411,7 +418,7 @@ export class LabCluster implements Cluster {
       sleep: (ms: number) => after(ms, this.#signal),
       signal: this.#signal,
     }
-    return nemesis(spec, {seed: this.#seed.toString(16), nodes, lacks}, driver)
+    return nemesis(spec, {seed: this.#seed.toString(16), nodes, lacks, crashPoints: frequentCrashPoints(this)}, driver)
   }
 
   heal(): Promise<CompletedAction> {

@@ -32,7 +32,7 @@ export async function withDisks<Up>(
   const when = powerLossOptional || (testsFsync && 'if-promised')
   let whyNot = when ? (request.whyNoPowerLoss ?? whyNoPowerLoss(request, when)) : undefined
   const testsPowerLoss = (disk || testsFsync) && whyNot === undefined
-  // The embedded broker injects its own disk faults, and a named cluster has the disks that it was created with.
+  // A simulated disk injects its own faults, and a named cluster has the disks that it was created with.
   const needsInterception = testsDiskFaults && !request.cluster && contractOf(request).cannot.disk !== undefined
   const mustIntercept = needsInterception && testsDiskFaults === true
   if (testsPowerLoss || mustIntercept || (needsInterception && request.whyNoPowerLoss === undefined))

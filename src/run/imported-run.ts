@@ -1,6 +1,7 @@
 import {copyFileSync, readdirSync, readFileSync, statSync, writeFileSync} from 'node:fs'
 import {basename, join, resolve} from 'node:path'
 import {performance} from 'node:perf_hooks'
+import {offers} from '../base/contracts/capabilities.ts'
 import {UsageError} from '../base/errors.ts'
 import {type GroupName, METADATA_GROUP, type NodeId} from '../base/ids.ts'
 import {nodeFiles} from '../base/io/node/read-only-files.ts'
@@ -132,7 +133,7 @@ class DirectoryRun {
     const {evidence} = this.#book
     for (const [node, path] of before) this.#disk(dir, node, path, 'before')
     const {engine, readLog, leaderWithinMs} = engineOf(evidence, [...before.values()])
-    const own = engine.contract.bundled ? undefined : engine.contract
+    const own = offers(engine.contract, 'wal-format') ? undefined : engine.contract
     const metadata = own?.metadataGroup ?? METADATA_GROUP
     const cluster: ClusterReport = {
       scratch: false,

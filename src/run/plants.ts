@@ -1,37 +1,21 @@
 import {UsageError} from '../base/errors.ts'
-import {programPath} from '../base/package-root.ts'
+import type {Plant} from '../engines/api.ts'
+import {contractOf, type EngineRef, engineOf} from '../engines/index.ts'
 
-/** A planted bug, as the planted node program lists it. The runner has no list of its own. */
-export interface PlantInfo {
-  id: string
-  name: string
-  change: string
-  caughtBy: string
+/** The planted bugs and harmless changes of an engine. */
+export async function listChanges(engine: EngineRef = {}): Promise<readonly Plant[]> {
+  const whyNot = contractOf(engine).cannot.plants
+  if (whyNot !== undefined) throw new UsageError(`--plant: ${whyNot}.`)
+  return (await (await engineOf(engine)).definition.plants?.()) ?? []
 }
 
-/** A planted bug, or a harmless change. */
-export interface Change {
-  id?: string
-  name: string
-  change: string
-  settings?: Record<string, number | string>
-  harmless?: true
-}
-
-export const listPlants = (): Promise<PlantInfo[]> => listed('--list')
-
-/** Planted bugs and harmless changes. */
-export const listChanges = (): Promise<Change[]> => listed('--list-all')
-
-async function listed<T>(flag: '--list' | '--list-all'): Promise<T[]> {
-  const {execa} = await import('execa')
-  const {stdout} = await execa(process.execPath, [programPath('node-planted'), flag], {lines: true, timeout: 10_000})
-  return stdout.filter(Boolean).map(line => JSON.parse(line) as T)
+export async function listPlants(engine: EngineRef = {}): Promise<Plant[]> {
+  return (await listChanges(engine)).filter(({harmless}) => !harmless)
 }
 
 /** The plant's name, by name or id. */
-export async function plantNamed(word: string): Promise<string> {
-  const plants = await listPlants()
+export async function plantNamed(word: string, engine: EngineRef = {}): Promise<string> {
+  const plants = await listPlants(engine)
   const found = plants.find(p => p.name === word || p.id === word.toUpperCase())
   if (!found)
     throw new UsageError(

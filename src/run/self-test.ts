@@ -1,9 +1,10 @@
 import type {Requester} from '../base/contracts/action.ts'
 import {cpusAllowed} from '../base/io/node/cpus-allowed.ts'
+import type {Plant} from '../engines/api.ts'
 import type {NumberedVerdict} from '../lab/results.ts'
 import type {HostLine} from '../lab/run-events.ts'
 import type {Report} from '../report/report.ts'
-import {type Change, listChanges} from './plants.ts'
+import {listChanges} from './plants.ts'
 import {drawSeed, type RunningSuite, startSuite} from './run.ts'
 import {removeRun} from './runs.ts'
 import {CONTROL, type Place, placesOf, SELF_TEST_CASES, type SelfTestCase} from './self-test-plan.ts'
@@ -48,7 +49,7 @@ export interface SelfTest {
 
 interface RunOptions {
   plant?: string
-  settings?: Change['settings']
+  settings?: Plant['settings']
   isControl?: boolean
   /** Whether the run ends when this check fails. */
   endsAt?(check: string): boolean
@@ -112,7 +113,7 @@ export async function selfTest(
     emit(`${row.plant} ${name}: ${caught ? 'caught' : 'ESCAPED'} (${runs} ${runs === 1 ? 'run' : 'runs'})`)
     done.plants[at] = {...row, name, caught, runs, by: [...by], also: [...also].sort()}
   })
-  const harmless: Array<Place & Change> = [
+  const harmless: Array<Place & Plant> = [
     ...placesOf([CONTROL, ...SELF_TEST_CASES]).map(place => ({
       ...place,
       name: 'nothing',

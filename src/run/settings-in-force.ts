@@ -11,7 +11,7 @@ import {readSpec} from '../cluster/supervisor/files/spec.ts'
 import {readBrokerSettings, settingNotes} from '../engines/broker-settings.ts'
 import {derivedSettings} from '../engines/defined/derived-settings.ts'
 import {nodeOf} from '../engines/defined/node.ts'
-import {contractOf, engineOf, releaseOf} from '../engines/index.ts'
+import {accepts, engineOf, releaseOf} from '../engines/index.ts'
 import type {ClusterReport, GivenSettings} from '../lab/results.ts'
 import type {BrokerConfig} from '../protocol/client/broker-configs.ts'
 
@@ -83,14 +83,15 @@ export async function searchSettings(snapshot: ClusterSnapshot, first: GivenSett
 }
 
 async function givenSettings(snapshot: ClusterSnapshot, {isRunning}: {isRunning: boolean}): Promise<GivenSettings> {
-  if (contractOf(snapshot).bundled) return {settings: sortedAndRedacted(changed(snapshot.settings))}
   const {dir, attached} = snapshot
   const spec = readSpec(dir)
   const options = spec?.engineOptions ?? {}
   const settings = sortedAndRedacted(options.properties ?? {})
   if (!spec || attached || Object.keys(changed(snapshot.settings)).length === 0) return {settings}
-  const {definition} = await engineOf(spec)
-  if (!definition) return {settings}
+  const engine = await engineOf(spec)
+  if (accepts(engine, 'settings'))
+    return {settings: sortedAndRedacted({...changed(snapshot.settings), ...options.properties})}
+  const {definition} = engine
   // A user's `command` may prepare a start, for example by removing a lock file, which would harm a running node.
   const launch = isRunning && options.file ? {...definition, command: undefined} : definition
   const config = nodeConfigs(dir, spec, dir).find(({node}) => !spec.controllers?.includes(node))

@@ -28,7 +28,7 @@ export function scratchRequest(
   return {
     nodes,
     controllers,
-    withinMs: startLimitMs({...run, nodes: nodes + controllers, typedMs: run.withinMs}),
+    withinMs: startLimitMs({nodes: nodes + controllers, typedMs: run.withinMs}),
     ...(engine ? {engine, engineOptions} : {}),
     ...(run.request.plant ? {plant: run.request.plant} : {}),
     ...(powerLoss ? {disk: 'lossy' as const} : {}),

@@ -49,7 +49,6 @@ export class Nodes {
       nodes.configs.push({
         formatVersion: 1,
         clusterId,
-        clusterName: 'test',
         node,
         dataDir,
         kafka: {host, port: ports[node - 1]},

@@ -3,7 +3,7 @@ import {join} from 'node:path'
 import {DEFAULT_SETTINGS, type NodeConfig} from '../../src/base/contracts/node-config.ts'
 import {ProcessHandle} from '../../src/cluster/supervisor/processes/process-handle.ts'
 import {ProcessList} from '../../src/cluster/supervisor/processes/process-list.ts'
-import {embedded} from '../../src/engines/embedded.ts'
+import {embedded} from '../../src/engines/built-in.ts'
 import type {Engine} from '../../src/engines/engine.ts'
 
 /** What a scripted node prints where a broker says that it is ready. */
@@ -13,7 +13,6 @@ export function scriptedConfig(dir: string): NodeConfig {
   return {
     formatVersion: 1,
     clusterId: '0'.repeat(32),
-    clusterName: 'default',
     node: 1,
     dataDir: join(dir, 'node1'),
     kafka: {host: '127.0.0.1', port: 1},
@@ -53,7 +52,7 @@ export function scripted(
     {
       engine: {
         ...embedded,
-        contract: {...embedded.contract, bundled: o.isTracked ? undefined : true},
+        losePower: o.isTracked ? undefined : embedded.losePower,
         launch:
           o.launch ??
           (async (node, at) => ({...(await embedded.launch(node, at)), args: [file, join(at.dir, 'node1.conf')]})),

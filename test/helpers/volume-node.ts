@@ -13,7 +13,14 @@ export async function volumeNode(dir: string, properties: Record<string, string>
     toString: () => `127.0.0.1:${port}`,
   }))
   const listen = {client, peer}
-  const member = {number: 1, id: 0, roles: ['broker', 'controller'], listen, advertise: listen} as const
+  const member = {
+    directoryId: '',
+    number: 1,
+    id: 0,
+    roles: ['broker', 'controller'],
+    listen,
+    advertise: listen,
+  } as const
   // The fixture's records do not expire, but one with timestamp 0 does.
   const retention = {'retention.ms': String(Math.round(Date.now() / 2))}
   return {
@@ -25,7 +32,9 @@ export async function volumeNode(dir: string, properties: Record<string, string>
     members: [member],
     isAdded: false,
     clusterId: '',
-    directoryId: '',
+    secret: '',
+    firstMembers: {voters: [1]},
+    sockets: {control: '', peers: {}},
     settings: {...DEFAULT_SETTINGS, 'default.replication.factor': 1, 'min.insync.replicas': 1},
     options: {...kafkaDefaults(process.env), properties: {...retention, ...properties}},
   }

@@ -1,4 +1,4 @@
-import type {Capability, EngineContract, EngineFault} from './engine.ts'
+import type {Capability, DeclaredCapability, EngineContract, EngineFault} from './engine.ts'
 import {NO_COMMIT_INDEX} from './reported-indexes.ts'
 import type {WorkloadName} from './workload-names.ts'
 
@@ -43,6 +43,13 @@ export const NEEDS: Readonly<Record<Need, {absent: string; requires?: readonly N
   'create-partitions': {absent: 'no CreatePartitions', requires: ['kafka-protocol']},
   'delete-records': {absent: 'no DeleteRecords', requires: ['kafka-protocol']},
   internals: {absent: 'no broker internals'},
+  'raft-members': {absent: 'no reported voters', requires: ['raft-state']},
+  'state-hash': {absent: 'no state hash', requires: ['raft-state']},
+  'pushed-changes': {absent: 'polled state', requires: ['raft-state']},
+  quiescence: {absent: 'no quiescence', requires: ['raft-state']},
+  'simulated-disk': {absent: 'no simulated disk'},
+  reconfiguration: {absent: 'no automatic reconfiguration', requires: ['members']},
+  'wal-format': {absent: 'another log format'},
   conformance: {absent: 'no exact responses', requires: ['kafka-protocol']},
   'generated-calls': {absent: 'no generated calls'},
   peers: {absent: 'single node'},
@@ -81,21 +88,38 @@ export function unmetNeed(lacks: Lacks | undefined, needs: readonly Need[] = [])
   return undefined
 }
 
+/** Why an engine lacks a capability that it does not declare. */
+export const UNDECLARED: Readonly<Record<DeclaredCapability, string>> = {
+  'partition-raft': "the engine's `reports` does not list partition-raft",
+  'raft-members': "the engine's `reports` does not list raft-members",
+  'state-hash': "the engine's `reports` does not list state-hash",
+  'pushed-changes': "the engine's `reports` does not list pushed-changes",
+  quiescence: "the engine's `reports` does not list quiescence",
+  'simulated-disk': 'the engine has no `simulatedDisk`',
+  reconfiguration: 'the engine has no `reconfiguration`',
+  'wal-format': "the logs are not in chronik's WAL format",
+}
+
+export function offers(contract: Pick<EngineContract, 'offers'>, capability: DeclaredCapability): boolean {
+  return contract.offers?.includes(capability) ?? false
+}
+
 /** False: partitions are no Raft groups that chronik decodes, so only the frames of their logs are checked. */
-export function hasPartitionGroups(contract: EngineContract): boolean {
-  return lacksOfEngine(contract)['partition-raft'] === undefined
+export function hasPartitionGroups(contract: Pick<EngineContract, 'offers'>): boolean {
+  return offers(contract, 'partition-raft')
 }
 
 /** What an engine lacks on every cluster: what its contract lists, and what follows from its rules. */
-export function lacksOfEngine({bundled, cannot, hasGeneratedCalls, lacks: listed, rules}: EngineContract): Lacks {
+export function lacksOfEngine(contract: EngineContract): Lacks {
+  const {cannot, hasGeneratedCalls, lacks: listed, rules} = contract
   const lacks: Lacks = {...cannot, ...listed}
   if (!hasGeneratedCalls) lacks['generated-calls'] ??= 'the engine has no generatedCalls'
-  if (!bundled) lacks['partition-raft'] ??= 'the nodes do not report partitions as Raft groups'
+  for (const capability of Object.keys(UNDECLARED) as DeclaredCapability[])
+    if (!offers(contract, capability)) lacks[capability] ??= UNDECLARED[capability]
   if (rules.loadAcks !== 'all') lacks['acks-all'] ??= 'this engine is tested with acks=1 only'
   if (lacks['kafka-protocol'] === undefined)
     for (const name of ['kv', 'watch'] as const) lacks[name] ??= "Kafka's protocol has no key-value store"
-  // Bugs can be planted only in a broker that chronik builds itself.
-  if (cannot.plants !== undefined) lacks.internals ??= 'needs the internals of the embedded broker'
+  if (lacks['wal-format']) lacks.internals ??= 'needs the internals of the embedded broker'
   if (lacks.internals && !rules.conformsWith)
     lacks.conformance ??= "this engine does not promise Kafka's exact responses"
   const showsIsr = rules.catchesUpByIsr && lacks['partition-leaders'] === undefined

@@ -1,4 +1,5 @@
 import type {GroupName} from '../ids.ts'
+import type {CrashPoint} from '../io/crash-points.ts'
 import type {AttachedOptions} from './attached.ts'
 import type {SharedProxies} from './node-config.ts'
 import type {WorkloadName} from './workload-names.ts'
@@ -65,6 +66,20 @@ export type Capability =
   | 'delete-records'
   /** The nodes run chronik's own broker, so its settings, limits, file layout and state hashes are known. */
   | 'internals'
+  /** The nodes report the voters and learners of each group from their own logs, also after a replica has left it. */
+  | 'raft-members'
+  /** The nodes report a hash of their applied state, and their snapshots hold it too. */
+  | 'state-hash'
+  /** The nodes report each change of role, term, vote, commit index and fsynced index, instead of being polled. */
+  | 'pushed-changes'
+  /** An idle group suspends its heartbeats, and its replicas report that. */
+  | 'quiescence'
+  /** The broker simulates its own disk faults and power losses, so its file operations are not traced. */
+  | 'simulated-disk'
+  /** The broker moves replicas by itself when a node joins or leaves. A wiped node is refused until it is replaced. */
+  | 'reconfiguration'
+  /** The logs are in chronik's WAL format, so a lab can find and damage each record and each kind of file. */
+  | 'wal-format'
   /** The exact response to every request is known: that of Apache Kafka. */
   | 'conformance'
   /** The engine describes its calls and its state, for `verify restart`. */
@@ -75,6 +90,12 @@ export type Capability =
   | 'broker-failover'
   /** At least three brokers and three controllers, combined or not, so that any one node may fail. */
   | 'failover'
+
+/** What the `monitor` of an engine may report beyond the state of the metadata group. */
+export const REPORTS = ['partition-raft', 'raft-members', 'state-hash', 'pushed-changes', 'quiescence'] as const
+
+/** The capabilities that an engine has only if it declares them. */
+export type DeclaredCapability = (typeof REPORTS)[number] | 'simulated-disk' | 'reconfiguration' | 'wal-format'
 
 /** The metadata group of an engine file that does not name it. */
 export const DEFAULT_METADATA_GROUP: GroupName = '__metadata/0'
@@ -90,6 +111,10 @@ export interface EngineContract {
   cannot: Partial<Record<EngineFault, string>>
   /** The capabilities that this engine does not offer, each with a short reason: `no disk reader`. */
   lacks?: Partial<Record<Capability | WorkloadName, string>>
+  /** Those of its capabilities that an engine has to declare. */
+  offers?: readonly DeclaredCapability[]
+  /** The named points at which a node can crash itself. */
+  crashPoints?: readonly CrashPoint[]
   /** Glob patterns, relative to a node's data directory, of the files that may be damaged. */
   damage?: readonly string[]
   /** Broker settings that make rolls, snapshots and other maintenance frequent. */
@@ -102,13 +127,10 @@ export interface EngineContract {
   minNodes?: number
   /** Brokers and controllers can run as separate nodes (`--controllers`). */
   separateControllers?: boolean
-  /**
-   * The broker is part of chronik: it supports the client's API versions and `--security`, and tracks its own unsynced
-   * writes.
-   */
-  bundled?: true
   /** Its nodes use little CPU and memory, so `explore` runs more clusters in parallel. */
   lightweight?: boolean
+  /** Its timeouts are so short that a run keeps one CPU busy, instead of waiting for them. */
+  isCpuBound?: boolean
 }
 
 /** The flat form that clusters and reports store. */
@@ -222,7 +244,7 @@ export interface KafkaOptions {
   jvmOptions?: string[]
 }
 
-/** What the user configured for an engine that is not part of chronik; stored with the cluster. */
+/** What the user configured for an engine; stored with the cluster. */
 export interface EngineOptions extends KafkaOptions {
   /** The version in `--engine NAME@VERSION`. */
   release?: string

@@ -13,7 +13,6 @@ export const LOOPBACK = '127.0.0.1'
 export interface NodeConfig extends FirstMembers, Layout {
   formatVersion: 1
   clusterId: string
-  clusterName: string
   node: NodeId
   dataDir: string
   /** The directory id that the supervisor expects; the node itself relies on its `node.json`. */

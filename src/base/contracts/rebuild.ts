@@ -10,9 +10,13 @@ export const REBUILD_FILE = 'rebuild.json'
  * covers every committed entry.
  */
 export interface Rebuild {
-  formatVersion: 1
   group: GroupName
   term: Term
   vote: NodeId
   until: Index
+}
+
+/** The contents of `REBUILD_FILE`. */
+export interface RebuildFile extends Rebuild {
+  formatVersion: 1
 }

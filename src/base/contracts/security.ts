@@ -1,4 +1,5 @@
 import {toHex, utf8} from '../bytes.ts'
+import type {Credentials} from '../credentials.ts'
 import {hmacSha256} from '../hash.ts'
 
 /**
@@ -56,4 +57,12 @@ export const SUPER_USERS: readonly string[] = [SUPER_USER, OWN_USER].map(name =>
 /** The credentials of `OWN_USER`. They derive from the cluster's secret, so no change of users can lock it out. */
 export function ownLogin(secret: string): FirstUser {
   return {username: OWN_USER, password: toHex(hmacSha256(utf8(secret), utf8('kafka')))}
+}
+
+/** What chronik's own clients need to connect to a cluster with this security. */
+export function ownCredentials(security: ClusterSecurity | undefined, secret: string): Credentials {
+  return {
+    ...(security && tlsOf(security) && {tls: {ca: security.ca}}),
+    ...(security?.users && {login: {mechanism: 'PLAIN', ...ownLogin(secret)}}),
+  }
 }

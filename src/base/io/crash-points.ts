@@ -4,7 +4,10 @@ import type {Connection, ConnectionHandlers, Disk, DiskFile, Network} from './po
 /** A named place where a node can be made to crash. */
 export interface CrashPoint {
   name: string
+  /** When it is reached, such as `before a segment is fsynced`. */
   means: string
+  /** Every replica reaches it within seconds under load, so random faults may choose it. */
+  isFrequent?: boolean
 }
 
 /** Names for the files in a data directory; the first pattern that matches counts. */
@@ -55,6 +58,8 @@ const NETWORK: readonly CrashPoint[] = [
   {name: 'client.answer.after', means: "after writing a response to a client's socket"},
 ]
 
+const FREQUENT = /^partition-wal\.(append|sync)|^peer\.(send|receive)|^client\.answer/
+
 /** All crash points, in the order in which `fault points` lists them. */
 export const CRASH_POINTS: readonly CrashPoint[] = [
   ...FILES.flatMap(([file, description]) =>
@@ -63,7 +68,7 @@ export const CRASH_POINTS: readonly CrashPoint[] = [
     ),
   ),
   ...NETWORK,
-]
+].map(point => (FREQUENT.test(point.name) ? {...point, isFrequent: true} : point))
 
 function whensOf(call: Call): readonly When[] {
   return call === 'append' ? ['before', 'inside', 'after'] : ['before', 'after']

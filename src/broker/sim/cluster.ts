@@ -79,7 +79,6 @@ function configOf(node: number, nodes: number, settings: NodeSettings): NodeConf
   return {
     formatVersion: 1,
     clusterId: 'simulated',
-    clusterName: 'simulated',
     node,
     dataDir: `/n${node}`,
     kafka: {host: `n${node}`, port: KAFKA_PORT},

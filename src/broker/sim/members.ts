@@ -1,7 +1,7 @@
 import {utf8} from '../../base/bytes.ts'
 import {isObserver} from '../../base/contracts/first-members.ts'
 import type {MembersRequest} from '../../base/contracts/node-control.ts'
-import {REBUILD_FILE, type Rebuild} from '../../base/contracts/rebuild.ts'
+import {REBUILD_FILE, type RebuildFile} from '../../base/contracts/rebuild.ts'
 import {type GroupName, groupName, type Index, METADATA_GROUP, type NodeId} from '../../base/ids.ts'
 import type {Group} from '../server/group/group.ts'
 import {METADATA_DIR, METADATA_SNAPSHOT_DIR} from '../server/metadata/open.ts'
@@ -288,7 +288,7 @@ function snapshotDirOf(group: GroupName): string {
 }
 
 function requestRebuild({disk}: Machine, group: GroupName, {raft: {term, leader: vote}}: Group, until: Index): void {
-  const request: Rebuild = {formatVersion: 1, group, term, vote, until}
+  const request: RebuildFile = {formatVersion: 1, group, term, vote, until}
   disk.put(`${dirOf(group)}/${REBUILD_FILE}`, utf8(`${JSON.stringify(request)}\n`))
 }
 

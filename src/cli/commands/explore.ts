@@ -171,7 +171,7 @@ export default class Explore extends BaseCommand {
     if (more.length > 0) throw new UsageError('explore takes one engine.')
     this.inform(fileSummary(engine))
     const {controllers, nodes, rate, 'file-system': fileSystem} = flags
-    const plant = flags.plant === undefined ? undefined : await plantNamed(flags.plant)
+    const plant = flags.plant === undefined ? undefined : await plantNamed(flags.plant, engine)
     const withinMs = this.typed.has('timeout') ? this.timeoutMs : undefined
     const options = {
       nodes,

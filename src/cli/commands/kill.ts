@@ -1,10 +1,12 @@
 import {constants} from 'node:os'
 import {Flags, type Interfaces} from '@oclif/core'
 import {type ExitCode, UsageError} from '../../base/errors.ts'
-import {CRASH_POINTS} from '../../base/io/crash-points.ts'
 import {nearest} from '../../base/nearest.ts'
+import {requireCrashPoint} from '../../cluster/faults/crash-point.ts'
 import {isFilePoint, parseFilePoint} from '../../cluster/faults/file-point.ts'
+import {readCluster} from '../../cluster/supervisor/registry.ts'
 import {whenHolds} from '../../cluster/supervisor/verbs/when.ts'
+import {contractOf} from '../../engines/index.ts'
 import {duration, integer} from '../base.ts'
 import {FaultCommand} from '../fault.ts'
 import {fileSystemFlag} from '../file-system.ts'
@@ -71,7 +73,8 @@ export default class Kill extends FaultCommand {
     const {at, when} = flags
     if (at !== undefined && flags.signal !== undefined)
       throw new UsageError('--at always uses SIGKILL and cannot be combined with --signal')
-    if (at !== undefined) knownPoint(at)
+    if (at !== undefined && isFilePoint(at)) parseFilePoint(at)
+    else if (at !== undefined) requireCrashPoint(at, contractOf(readCluster(this.place()).spec ?? {}))
     if (when !== undefined) whenHolds(when)
     // The supervisor times out first, so that it can report the outcome.
     const waitMs = at === undefined && when === undefined ? undefined : this.timeoutMs
@@ -96,14 +99,6 @@ export default class Kill extends FaultCommand {
       ((flags.for ?? 0) + (waitMs ?? 0)) * (flags.repeat ?? 1),
     )
   }
-}
-
-function knownPoint(name: string): void {
-  if (isFilePoint(name)) return void parseFilePoint(name)
-  const names = CRASH_POINTS.map(p => p.name)
-  if (names.includes(name)) return
-  const like = nearest(name, names)
-  throw new UsageError(`Unknown crash point "${name}".${like ? ` Did you mean: ${like}` : ''}`, 'chronik fault points')
 }
 
 /** `SIGTERM`, `term` and `15` are the same signal. */

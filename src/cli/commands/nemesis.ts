@@ -3,6 +3,7 @@ import {type Lacks, lacksOfEngine, lacksOfSize, withDisksOf} from '../../base/co
 import type {ClusterSnapshot} from '../../base/contracts/supervisor-protocol.ts'
 import {ChronikError, EXIT, type ExitCode, UsageError} from '../../base/errors.ts'
 import {FAULTS, type FaultName, parseFaults} from '../../cluster/faults/catalogue.ts'
+import {frequentCrashPoints} from '../../cluster/faults/crash-point.ts'
 import {type InjectedFault, lacksOfSetup, NEMESIS_FAULTS, nemesis, skippedFaults} from '../../cluster/faults/nemesis.ts'
 import type {Driver, FaultOutcome} from '../../cluster/faults/runner.ts'
 import {contractOf} from '../../engines/index.ts'
@@ -55,7 +56,12 @@ export default class Nemesis extends BaseCommand {
     }
     try {
       const snapshot = await client.snapshot()
-      const cluster = {seed, nodes: snapshot.nodes.map(n => n.id), lacks: lacksOf(snapshot)}
+      const cluster = {
+        seed,
+        nodes: snapshot.nodes.map(n => n.id),
+        lacks: lacksOf(snapshot),
+        crashPoints: frequentCrashPoints(contractOf(snapshot)),
+      }
       const {supported, skipped} = this.#supported(requested, cluster.lacks)
       const spec = {faults: supported, everyMs: flags.every, forMs: flags.for}
       const again = `chronik nemesis --faults ${supported.join(',')} --every ${flags.every}ms --for ${flags.for}ms --seed ${seed}`

@@ -7,7 +7,9 @@ import type {NodeId} from '../../base/ids.ts'
 import {invariant} from '../../base/invariant.ts'
 import {selectorFlags} from '../../cluster/faults/arguments.ts'
 import {type Action, actionArguments, definitionOf, hasTarget, presetsFor} from '../../cluster/faults/catalogue.ts'
+import {frequentCrashPoints} from '../../cluster/faults/crash-point.ts'
 import type {Preset} from '../../cluster/faults/definition.ts'
+import {contractOf} from '../../engines/index.ts'
 import {BaseCommand} from '../base.ts'
 import {nodeFlags} from '../nodes.ts'
 import {splitArguments} from '../split-arguments.ts'
@@ -18,7 +20,7 @@ import type {Field, MenuItem} from '../tui/menu.ts'
 const ON = 'on'
 
 export function faultMenu(commands: readonly Command.Cached[], lacks: Lacks, context: MenuContext): MenuItem[] {
-  return presetsFor(lacks).map(preset => {
+  return presetsFor(lacks, frequentCrashPoints(contractOf(context.snapshot))).map(preset => {
     const line = actionArguments(preset.action)
     const command = commands.find(one => `${line} `.startsWith(`${nameOf(one)} `))
     invariant(command !== undefined, 'every fault has a command', {line})

@@ -120,7 +120,7 @@ async function runOwnTasks(
 /** A single suite, repeated or on several engines, runs alone by default, so that its timings can be compared. */
 function defaultJobsOf({isSequential, planned, suiteCount}: BatchOptions): number {
   if (isSequential || suiteCount === 1) return 1
-  return defaultJobs(planned.every(run => contractOf(run).bundled) ? 'bundled' : 'other')
+  return defaultJobs(planned.every(run => contractOf(run).isCpuBound) ? 'cpuBound' : 'other')
 }
 
 function hasFailure(finished: ReadonlyMap<string, FinishedRun>): boolean {

@@ -95,7 +95,7 @@ export async function rerunCalls(words: readonly string[], flags: VerifyFlags): 
 export async function planRuns(calls: readonly SuiteCall[]): Promise<PlannedRun[]> {
   // A configuration file is read only once, because it may be a pipe.
   const engines = new Map<string, EngineChoice[]>()
-  const plants = new Map<string | undefined, string>()
+  const plants = new Map<string, string>()
   const runs: PlannedRun[] = []
   for (const call of calls) {
     const flags = flagsForSuite(call.flags, call.suite)
@@ -104,13 +104,15 @@ export async function planRuns(calls: readonly SuiteCall[]): Promise<PlannedRun[
     const key = JSON.stringify([flags.engine, flags.binary, flags['kafka-home'], flags.config, flags.set, size])
     const choices = engines.get(key) ?? (await chosenEngines(flags))
     engines.set(key, choices)
-    if (flags.plant !== undefined && !plants.has(flags.plant)) plants.set(flags.plant, await plantNamed(flags.plant))
     for (const choice of choices) {
+      const plantKey = JSON.stringify([choice.engine, flags.plant])
+      if (flags.plant !== undefined && !plants.has(plantKey))
+        plants.set(plantKey, await plantNamed(flags.plant, choice))
       if (flags.controllers) plannedSize({...choice, ...size, ...choice.layout})
       const upgrade = call.suite === UPGRADE ? await upgradeOf(choice, flags.to) : undefined
       const engineOptions = choice.engineOptions && {...choice.engineOptions, upgrade}
       const to = upgrade && engineWord({...choice, engineOptions: {...upgrade, file: engineOptions?.file}})
-      const resolved = {...engineOptionsAsTyped(choice, flags), ...choice.layout, to, plant: plants.get(flags.plant)}
+      const resolved = {...engineOptionsAsTyped(choice, flags), ...choice.layout, to, plant: plants.get(plantKey)}
       runs.push({
         ...choice,
         engineOptions,
@@ -161,8 +163,7 @@ async function acceptedOf(flags: VerifyFlags, engine?: EngineChoice['engine']): 
 }
 
 async function upgradeOf(from: EngineChoice, to: string | undefined): Promise<EngineOptions['upgrade']> {
-  if (to === undefined || !from.engineOptions)
-    throw new UsageError('verify upgrade needs an old and a new release.', UPGRADE_EXAMPLE)
+  if (to === undefined) throw new UsageError('verify upgrade needs an old and a new release.', UPGRADE_EXAMPLE)
   const target = await chooseEngine(to)
   if (target.engine !== from.engine)
     throw new UsageError(`--to must name another release of ${from.engine}.`, UPGRADE_EXAMPLE)

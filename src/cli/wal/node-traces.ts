@@ -1,3 +1,4 @@
+import {offers} from '../../base/contracts/capabilities.ts'
 import {ChronikError, EXIT, UsageError} from '../../base/errors.ts'
 import type {NodeId} from '../../base/ids.ts'
 import {nodeNames} from '../../base/node-names.ts'
@@ -14,7 +15,7 @@ export interface NodeTrace {
 
 /** Does the cluster record the file operations of its nodes? */
 export function isTraced(spec: ClusterSpec): boolean {
-  return spec.disk === 'lossy' && !contractOf(spec).bundled
+  return spec.disk === 'lossy' && !offers(contractOf(spec), 'simulated-disk')
 }
 
 /** The traces of the nodes that the arguments name, or of all nodes. The nodes need not be running. */
@@ -32,8 +33,8 @@ export function nodeTraces(
 }
 
 function notTraced(spec: ClusterSpec): ChronikError {
-  if (contractOf(spec).bundled) {
-    const message = 'chronik traces the file operations of external brokers only.'
+  if (offers(contractOf(spec), 'simulated-disk')) {
+    const message = `The engine ${spec.engine} simulates its disk, so its file operations are not traced.`
     return new ChronikError('CHRONIK_NOT_APPLICABLE', EXIT.labState, message, {next: 'chronik wal dump'})
   }
   const message = `${spec.name} has plain disks, so its file operations are not traced.`

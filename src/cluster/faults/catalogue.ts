@@ -92,11 +92,11 @@ export function whyUnsupported(name: FaultName, lacks: Lacks): string | undefine
 }
 
 /** The presets of every fault, each with all that it needs. Their actions select no node yet. */
-export function presetsFor(lacks: Lacks): Array<Preset<Action>> {
+export function presetsFor(lacks: Lacks, crashPoints: readonly string[] = []): Array<Preset<Action>> {
   const faults = ACTIONS.filter(definition => !definition.isRecovery).sort((a, b) => rank(a) - rank(b))
   return faults.flatMap(({name, needs = [], presets}) => {
     const bare = {do: name} as Action
-    const all: Array<Preset<object>> = presets?.(need => !unmetNeed(lacks, [need])) ?? [
+    const all: Array<Preset<object>> = presets?.({has: need => !unmetNeed(lacks, [need]), crashPoints}) ?? [
       {name: actionArguments(bare), action: bare},
     ]
     return all.map(preset => ({

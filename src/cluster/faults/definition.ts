@@ -37,7 +37,7 @@ export interface ActionDefinition<A extends AnyAction> {
   /** A phrase for schedules and bug reports, where `nodes` describes the target. Default: the command. */
   describe?(action: Untargeted<A>, nodes: string): string
   /** Its entries in the dashboard's fault menu. Default: the action without parameters, unless it is a recovery. */
-  presets?(has: (need: Need) => boolean): Array<Preset<Untargeted<A>>>
+  presets?(context: Pick<DrawContext, 'has' | 'crashPoints'>): Array<Preset<Untargeted<A>>>
   /** Commands to suggest afterwards. */
   next?(action: A, facts: readonly Fact[]): string[]
 }
@@ -78,9 +78,6 @@ export interface DurabilityTraits {
   fsyncsVotes: boolean
   isReplicated: boolean
 }
-
-/** The crash points that every replicated write passes. */
-export const COMMON_CRASH_POINTS = /^partition-wal\.(append|sync)|^peer\.(send|receive)|^client\.answer/
 
 export interface DrawContext {
   random: Random

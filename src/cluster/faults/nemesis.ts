@@ -4,7 +4,6 @@ import type {ActionResult, Selector} from '../../base/contracts/action.ts'
 import {type Lacks, unmetNeed} from '../../base/contracts/capabilities.ts'
 import {UsageError} from '../../base/errors.ts'
 import type {NodeId} from '../../base/ids.ts'
-import {CRASH_POINTS} from '../../base/io/crash-points.ts'
 import {oneOf, SeededRandom} from '../../base/random.ts'
 import {
   type Action,
@@ -17,7 +16,6 @@ import {
   parseFaults,
   whyUnsupported,
 } from './catalogue.ts'
-import {COMMON_CRASH_POINTS} from './definition.ts'
 import {type Driver, type FaultOutcome, inject, runSteps, sleepUntil} from './runner.ts'
 
 /** A random fault schedule. The same seed gives the same faults at the same times. */
@@ -88,12 +86,17 @@ export function nemesisFaults(list = 'default'): FaultName[] {
 }
 
 /** The whole schedule. The same arguments give the same faults at the same times. */
-export function drawNemesis(spec: NemesisSpec, seed: string, nodes: readonly NodeId[], lacks: Lacks): NemesisStep[] {
+export function drawNemesis(
+  spec: NemesisSpec,
+  seed: string,
+  nodes: readonly NodeId[],
+  lacks: Lacks,
+  crashPoints: readonly string[] = [],
+): NemesisStep[] {
   const supported = spec.faults.filter(fault => whyNotDrawn(fault, lacks) === undefined)
   // If none is supported, each is refused with its reason.
   const faults = supported.length > 0 ? supported : spec.faults
   const random = new SeededRandom(`${seed} nemesis`)
-  const crashPoints = CRASH_POINTS.map(point => point.name).filter(name => COMMON_CRASH_POINTS.test(name))
   // A node that is drawn now may have been removed by then.
   const namesNodes = !faults.includes('remove')
   const steps: NemesisStep[] = []
@@ -122,7 +125,12 @@ export function drawNemesis(spec: NemesisSpec, seed: string, nodes: readonly Nod
 /** Injects the faults that the seed draws. In the end, it heals all faults and starts all nodes. */
 export async function nemesis<Result extends ActionResult>(
   spec: NemesisSpec,
-  {seed, nodes, lacks}: {seed: string; nodes: readonly NodeId[]; lacks: Lacks},
+  {
+    seed,
+    nodes,
+    lacks,
+    crashPoints,
+  }: {seed: string; nodes: readonly NodeId[]; lacks: Lacks; crashPoints?: readonly string[]},
   driver: Driver<Result>,
   onFault?: (fault: InjectedFault, atMs: number) => void,
 ): Promise<{faults: InjectedFault[]; skipped: Record<string, string>; healed: Result}> {
@@ -133,7 +141,7 @@ export async function nemesis<Result extends ActionResult>(
     if (reason !== undefined) return {outcome: 'refused', lines: [`Not supported: ${reason}.`]}
     return inject(driver, action, Math.ceil(spec.everyMs * (1 - LASTS_MAX / 1_000)))
   }
-  for await (const {step, result} of runSteps(drawNemesis(spec, seed, nodes, lacks), driver, perform)) {
+  for await (const {step, result} of runSteps(drawNemesis(spec, seed, nodes, lacks, crashPoints), driver, perform)) {
     const {outcome, lines = []} = result
     const fault = {
       fault: step.fault,

@@ -1,4 +1,5 @@
-import {type ClusterSecurity, ownLogin, tlsOf} from '../../base/contracts/security.ts'
+import {offers} from '../../base/contracts/capabilities.ts'
+import {type ClusterSecurity, ownCredentials} from '../../base/contracts/security.ts'
 import type {ClusterSnapshot} from '../../base/contracts/supervisor-protocol.ts'
 import {ChronikError, EXIT} from '../../base/errors.ts'
 import type {Access} from '../../base/io/node/client-ports.ts'
@@ -13,13 +14,9 @@ type Secured = Pick<ClusterSnapshot, 'dir' | 'security'>
  */
 export function accessTo(snapshot: Secured & EngineRef, foreign: Access['foreign'] = {}): Access {
   if (snapshot.engine === ATTACHED) return {...readSpec(snapshot.dir)?.engineOptions?.attached?.credentials, foreign}
-  if (!contractOf(snapshot).bundled) return {foreign}
   const kept = keptSecurity(snapshot)
-  if (!kept) return {}
-  return {
-    ...(tlsOf(kept) ? {tls: {ca: kept.ca}} : {}),
-    ...(kept.users ? {login: {mechanism: 'PLAIN', ...ownLogin(kept.secret)}} : {}),
-  }
+  const negotiates = !offers(contractOf(snapshot), 'wal-format')
+  return {...(kept && ownCredentials(kept, kept.secret)), ...(negotiates && {foreign})}
 }
 
 /** The keys and initial users of a cluster. Undefined: it has no security. */

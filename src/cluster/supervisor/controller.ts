@@ -14,7 +14,13 @@ import {majorityOf} from '../../base/majority.ts'
 import {merged} from '../../base/merged.ts'
 import type {Random} from '../../base/random.ts'
 import {formatAge} from '../../base/units.ts'
-import type {AttachedEngine, Engine, EngineCluster, EngineMembership} from '../../engines/engine.ts'
+import type {
+  AttachedEngine,
+  Engine,
+  EngineCluster,
+  EngineMembership,
+  EngineReconfiguration,
+} from '../../engines/engine.ts'
 import {contractOf, lossyClusterCommand} from '../../engines/index.ts'
 import type {Action} from '../faults/catalogue.ts'
 import {actionArguments, definitionOf} from '../faults/catalogue.ts'
@@ -64,8 +70,7 @@ export class Controller implements Cluster {
   /** The faults that the engine cannot inject. */
   readonly #cannot: Lacks
   readonly membership: EngineMembership | undefined
-  /** The nodes know each other's directory ids, as the embedded broker's do. */
-  readonly #rejectsOtherDisks: boolean
+  readonly reconfiguration: EngineReconfiguration | undefined
   readonly #waits = new Waits()
   readonly metadataGroup: GroupName
   /** Why the cluster has no relays, if it has none. */
@@ -107,8 +112,9 @@ export class Controller implements Cluster {
     this.brokersStandAlone = contract.rules.brokersStandAlone ?? false
     this.#noLinks = `Not supported: ${cannot.links ?? 'its links are direct (--set links=direct)'}.`
     this.#cannot = withDisksOf({...spec, attached: spec.engineOptions?.attached}, cannot)
-    this.membership = 'launch' in engine.engine ? engine.engine.membership?.(engine.cluster) : undefined
-    this.#rejectsOtherDisks = cannot.members === undefined && !this.membership
+    const managed = 'launch' in engine.engine ? engine.engine : undefined
+    this.membership = managed?.membership?.(engine.cluster)
+    this.reconfiguration = managed?.reconfiguration?.(engine.cluster)
     this.#links = links
     this.faults = new FaultList(dir, journal, {expired: fault => this.#expired(fault), changed: () => this.#touch()})
     const processes = new ProcessList(dir)
@@ -233,7 +239,7 @@ export class Controller implements Cluster {
   async startAll(progress: (line: string) => void): Promise<void> {
     await Promise.all(
       this.nodes.map(async n => {
-        if (this.#rejectsOtherDisks) nameEmptyDisk(this, n)
+        if (this.reconfiguration) nameEmptyDisk(this, n)
         const line = await n.begin()
         if ('failed' in line) throw diedStarting(n, line.failed)
         progress(line.said)
@@ -404,7 +410,7 @@ export class Controller implements Cluster {
     const {node} = n.config
     if (this.isOver) throw new ChronikError('CHRONIK_NOT_UP', EXIT.labState, `${this.spec.name} is shutting down.`)
     if (n.running) throw new ChronikError('CHRONIK_RUNNING', EXIT.labState, `n${node} is now ${n.state}.`)
-    if (this.#rejectsOtherDisks) nameEmptyDisk(this, n)
+    if (this.reconfiguration) nameEmptyDisk(this, n)
     const line = await n.start(how).catch((error: unknown) => {
       // Connections do not wait for a node that has no process.
       if (!n.running) this.#links?.down(node)

@@ -10,9 +10,8 @@ type Watched = Pick<NodeHandle, 'config' | 'group' | 'loggedState'>
 type Before = Pick<GroupState, 'term' | 'vote' | 'commit'>
 
 /**
- * Detects state of the metadata group that nodes lose while they are down. The embedded broker refuses a damaged log by
- * itself. Other brokers continue with whatever they find, so their recovered state is compared with their last report
- * before the crash.
+ * Detects state of the metadata group that nodes lose while they are down. A broker may continue with whatever it
+ * finds, so its recovered state is compared with its last report before the crash.
  */
 export class Losses {
   readonly #group: GroupName

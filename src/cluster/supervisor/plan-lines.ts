@@ -5,7 +5,7 @@ import {DEFAULT_SETTINGS, type NodeSettings} from '../../base/contracts/node-con
 import {redacted} from '../../base/secrets.ts'
 import {derivedSettings} from '../../engines/defined/derived-settings.ts'
 import {nodeOf} from '../../engines/defined/node.ts'
-import {contractOf, engineOf} from '../../engines/index.ts'
+import {accepts, contractOf, engineOf} from '../../engines/index.ts'
 import {clientHostOf} from './files/client-host.ts'
 import {nodeConfigs} from './files/plan.ts'
 import type {ClusterSpec} from './files/spec.ts'
@@ -34,11 +34,12 @@ export async function planLines(plan: ClusterSpec, dir: string): Promise<string[
 
 /** What the engine gets, without each node's identity and addresses. */
 async function settingsOf(plan: ClusterSpec, dir: string): Promise<object> {
-  if (contractOf(plan).bundled) return plan.settings
   const {engineOptions: options = {}, settings} = plan
-  const {definition} = await engineOf(plan)
+  const engine = await engineOf(plan)
+  if (accepts(engine, 'settings')) return {...settings, ...options.properties}
+  const {definition} = engine
   const config = nodeConfigs(dir, plan, dir).find(({node}) => !plan.controllers?.includes(node))
-  if (!definition || !config) return options.properties ?? {}
+  if (!config) return options.properties ?? {}
   const node = nodeOf(definition, config, {dir, options})
   const only = (names: SettingName[]): object => Object.fromEntries(names.map(name => [name, settings[name]]))
   const changed = (Object.keys(settings) as SettingName[]).filter(name => settings[name] !== DEFAULT_SETTINGS[name])

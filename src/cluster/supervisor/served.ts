@@ -72,7 +72,7 @@ async function unservedByGroups(cluster: Waiting, withinMs: number): Promise<Gro
   while (!(await cluster.until(isOver, waitMs())) && timeoutClock.now() < untilMs) {
     if (!isOutdated()) continue
     reading = await leader()?.ask()
-    left = withoutDeleted(left, reading ? [reading] : [])
+    left = withoutDeleted(left, reading ? [reading] : [], cluster.metadataGroup)
   }
   return left.filter(group => !isServed(cluster, group))
 }

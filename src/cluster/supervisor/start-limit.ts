@@ -2,19 +2,15 @@ import type {Requester} from '../../base/contracts/action.ts'
 import {ChronikError, EXIT} from '../../base/errors.ts'
 import {timeoutClock} from '../../base/io/node/timeout-clock.ts'
 import {formatDuration} from '../../base/units.ts'
-import {contractOf, type EngineRef} from '../../engines/index.ts'
 import {lastHeard, startingNodes} from './last-heard.ts'
 import type {ClusterPlace} from './registry.ts'
 
-/** An external broker whose new three-node cluster is not up by then is stuck. */
+/** A broker whose new three-node cluster is not up by then is stuck. */
 export const FIRST_START_MS = 90_000
 
-/**
- * The time limit for the start of a suite's temporary cluster. Undefined: that of the whole run, as for the embedded
- * broker, or when the user has set a timeout.
- */
-export function startLimitMs(o: EngineRef & {nodes: number; typedMs?: number}): number | undefined {
-  if (contractOf(o).bundled || o.typedMs !== undefined) return undefined
+/** The time limit for the start of a suite's temporary cluster. Undefined: the user has set one for the whole run. */
+export function startLimitMs(o: {nodes: number; typedMs?: number}): number | undefined {
+  if (o.typedMs !== undefined) return undefined
   return FIRST_START_MS * Math.ceil(o.nodes / 3)
 }
 

@@ -1,5 +1,4 @@
 import {METADATA_GROUP} from '../../base/ids.ts'
-import {EMBEDDED_ONLY_FAULTS} from '../defined/contract.ts'
 import type {Definition} from '../defined/definition.ts'
 
 /** What chronik-server claims. The embedded broker has the same log messages, metadata group and record framing. */
@@ -12,7 +11,6 @@ export const contract: Pick<Definition, 'metadataGroup' | 'durability' | 'rules'
     lacks: {'partition-raft': 'partitions are not Raft groups', damage: 'no files to damage'},
     cannot: {
       'client-links': 'chronik-server 2.5.0 advertises its listening port, so clients bypass the proxy',
-      ...EMBEDDED_ONLY_FAULTS,
       members: 'chronik cannot change the members of a chronik-server cluster',
     },
   },

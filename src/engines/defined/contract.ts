@@ -1,5 +1,7 @@
+import {posix} from 'node:path'
 import {
   DEFAULT_METADATA_GROUP,
+  type DeclaredCapability,
   type DurabilityRules,
   type EngineContract,
   type EngineRules,
@@ -7,7 +9,7 @@ import {
 import {WORKLOAD_NAMES} from '../../base/contracts/workload-names.ts'
 import type {Durability} from '../api.ts'
 import {type Definition, hasOwnClient} from './definition.ts'
-import {DATA} from './node.ts'
+import {dataFolderOf} from './node.ts'
 
 /** A broker that chronik does not know gets no exception: acks=all means fsynced on a majority. */
 export const DEFAULT_RULES: EngineRules = {
@@ -17,20 +19,20 @@ export const DEFAULT_RULES: EngineRules = {
   leaderWithinMs: 30_000,
 }
 
-const INTERNAL = 'only the embedded broker has this fault'
-const NOT_TRACKED = 'the file operations of this broker are intercepted only with --disk lossy'
 const NO_MEMBERSHIP = 'chronik cannot change the nodes of this broker, because its engine has no `membership`'
-export const EMBEDDED_ONLY_FAULTS = {disk: NOT_TRACKED, clock: INTERNAL, 'crash-points': INTERNAL, plants: INTERNAL}
 
 /** Derives the contract from the fields that a definition has. */
 export function contractFor(definition: Definition): EngineContract {
-  const {durability, damage, maxNodes, quirks} = definition
+  const {durability, damage, maxNodes} = definition
+  const {hasWalFormat: _, cannot, ...quirks} = definition.quirks ?? {}
   return {
     metadataGroup: definition.metadataGroup ?? DEFAULT_METADATA_GROUP,
     acknowledged: describeDurability(durability),
-    cannot: {...EMBEDDED_ONLY_FAULTS, ...(!definition.membership && {members: NO_MEMBERSHIP})},
+    cannot: {...unsupportedFaults(definition), ...cannot},
+    offers: declaredBy(definition),
+    crashPoints: definition.crashPoints?.points,
     lacks: lackedBy(definition),
-    damage: damage?.map(pattern => `${DATA}/${pattern.replace(/^\.\//, '')}`),
+    damage: damage?.map(pattern => posix.join(dataFolderOf(definition), pattern)),
     maintenanceSettings: definition.maintenanceSettings,
     hasGeneratedCalls: definition.generatedCalls && true,
     maxNodes,
@@ -47,6 +49,25 @@ export function contractFor(definition: Definition): EngineContract {
       ...definition.rules,
     },
   }
+}
+
+function unsupportedFaults(definition: Definition): EngineContract['cannot'] {
+  const {crashPoints, membership, plants, reconfiguration, setClock, simulatedDisk} = definition
+  return {
+    ...(!simulatedDisk && {disk: 'the file operations of this broker are intercepted only with --disk lossy'}),
+    ...(!setClock && {clock: 'the engine has no `setClock`'}),
+    ...(!crashPoints && {'crash-points': 'the engine has no `crashPoints`'}),
+    ...(!plants && {plants: 'the engine has no `plants`'}),
+    ...(!membership && !reconfiguration && {members: NO_MEMBERSHIP}),
+  }
+}
+
+function declaredBy({quirks, reconfiguration, reports = [], simulatedDisk}: Definition): DeclaredCapability[] {
+  const declared: DeclaredCapability[] = [...reports]
+  if (simulatedDisk) declared.push('simulated-disk')
+  if (reconfiguration) declared.push('reconfiguration')
+  if (quirks?.hasWalFormat) declared.push('wal-format')
+  return declared
 }
 
 function durabilityRules(durability: Durability): DurabilityRules {
@@ -83,7 +104,6 @@ function lackedBy(definition: Definition): EngineContract['lacks'] {
     'raft-state': noState,
     // The traffic shows a leader only if there is one Raft group.
     leader: isLeader || (isOwn && !partitions) ? undefined : noState,
-    'partition-raft': noState ?? (partitions ? 'not every partition is a Raft group' : 'no Raft state of partitions'),
     'partition-leaders': isOwn && !partitions ? 'no partition leaders' : undefined,
     'recovered-state': noState,
     'disk-reader': noDisk,

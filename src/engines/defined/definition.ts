@@ -5,6 +5,10 @@ import type {EngineDefinition, EngineNode} from '../api.ts'
 /** An engine file, or a built-in engine. Only a built-in one can have these further fields. */
 export interface Definition<Port extends string = string> extends EngineDefinition<Port> {
   quirks?: Quirks
+  /** The folder of the broker's files within a node's directory, where stored clusters do not have them in `data`. */
+  dataFolder?: string
+  /** Why the source lines of its file operations cannot be found. */
+  whyNoSourceLines?: string
   /** How often `state` and `partitions` are polled while nothing asks for them. Default: 100. */
   pollMs?: number
   /** Neither the nodes nor this definition, apart from its clients, connect to an advertised client port. */
@@ -28,8 +32,8 @@ export interface Change {
 
 /** What one broker needs beyond the public fields. Each value replaces the one that chronik derives. */
 export type Quirks = Partial<
-  Pick<EngineContract, 'acknowledged' | 'cannot' | 'lacks' | 'damage' | 'maintenanceAddsFsyncs'>
->
+  Pick<EngineContract, 'acknowledged' | 'cannot' | 'lacks' | 'damage' | 'maintenanceAddsFsyncs' | 'isCpuBound'>
+> & {hasWalFormat?: boolean}
 
 /** False: its brokers speak Kafka's protocol. */
 export function hasOwnClient({client, workloads}: Definition): boolean {

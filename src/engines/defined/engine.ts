@@ -8,11 +8,12 @@ import type {EngineNode} from '../api.ts'
 import type {Engine, NodeLaunch} from '../engine.ts'
 import {contractFor} from './contract.ts'
 import type {Definition} from './definition.ts'
+import {injectionOf} from './injection.ts'
 import {withInterception} from './interception.ts'
 import {LeaderReports} from './leader-reports.ts'
-import {membershipOf} from './membership.ts'
+import {membershipOf, reconfigurationOf} from './membership.ts'
 import {MonitoredProcess} from './monitored-process.ts'
-import {nodeOf, portsFrom, portsOf, workingDirectoryOf} from './node.ts'
+import {dataFolderOf, nodeOf, portsFrom, portsOf, tracksOwnWrites, workingDirectoryOf} from './node.ts'
 
 /** `file`: the engine file that the definition comes from. */
 export function engineFrom<Port extends string>(name: string, typed: Definition<Port>, file?: string): Engine {
@@ -20,11 +21,12 @@ export function engineFrom<Port extends string>(name: string, typed: Definition<
   // Built-in engines give their nodes only advertised addresses, so they run without a tracer.
   const intercept = file === undefined ? undefined : (definition.intercept ?? true)
   const contract = contractFor(definition)
-  const {membership} = definition
+  const {membership, reconfiguration, simulatedDisk} = definition
   const monitoring = {definition, metadataGroup: contract.metadataGroup, leaders: new LeaderReports()}
   return {
     name,
     definition,
+    dataFolder: dataFolderOf(definition),
     contract,
     ports: portsOf(definition),
     portOffsets: portsFrom(definition, 0),
@@ -43,7 +45,8 @@ export function engineFrom<Port extends string>(name: string, typed: Definition<
       const node = nodeOf(definition, config, cluster)
       const files = writeConfiguration(definition, node)
       const launch = await launchOf(definition, node, file)
-      return withInterception({intercept, membership}, cluster, {config, node, launch, files})
+      const traced = tracksOwnWrites(definition, cluster) ? {...config, unsyncedDir: undefined} : config
+      return withInterception({intercept, membership}, cluster, {config: traced, node, launch, files})
     },
     async loneLaunch(node) {
       writeConfiguration(definition, node)
@@ -52,7 +55,12 @@ export function engineFrom<Port extends string>(name: string, typed: Definition<
     },
     monitor: (config, incarnation, cluster) =>
       new MonitoredProcess(monitoring, nodeOf(definition, config, cluster), config, incarnation),
+    inject: injectionOf(definition),
+    losePower:
+      simulatedDisk &&
+      ((config, options, cluster) => simulatedDisk.losePower(nodeOf(definition, config, cluster), options)),
     membership: membership && (cluster => membershipOf(definition, membership, cluster)),
+    reconfiguration: reconfiguration && (cluster => reconfigurationOf(definition, reconfiguration, cluster)),
   }
 }
 
@@ -98,14 +106,15 @@ async function launchOf(definition: Definition, node: EngineNode<string>, file?:
     throw new ChronikError('CHRONIK_ENGINE_MISSING', EXIT.environment, message, {next: install(definition, file)})
   }
   const env = Object.entries(definition.env?.(node) ?? {}).map(([name, value]) => [name, String(value)])
+  const guarded = !definition.exitsWithStdin
   // A user's command may be any wrapper, such as `go run`.
-  const launcher = file !== undefined || isScript(program)
+  const launcher = guarded && (file !== undefined || isScript(program))
   const cwd = workingDirectoryOf(definition, node, file)
   if (cwd !== undefined && !statSync(cwd, {throwIfNoEntry: false})?.isDirectory()) {
     const message = `Cannot start n${node.number}: cwd() returned ${cwd}, which is no directory. format() can create it.`
     throw new ChronikError('CHRONIK_ENGINE_MISSING', EXIT.environment, message)
   }
-  return {command, args, cwd, env: Object.fromEntries(env), guarded: true, launcher, shown}
+  return {command, args, cwd, env: Object.fromEntries(env), guarded, launcher, shown}
 }
 
 function isScript(program: string): boolean {

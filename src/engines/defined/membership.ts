@@ -1,39 +1,54 @@
-// Implements the supervisor's `EngineMembership` for the `membership` of a definition.
+// Implements the supervisor's interfaces for the `membership` and the `reconfiguration` of a definition.
 
 import type {NodeConfig} from '../../base/contracts/node-config.ts'
 import {type NodeId, splitGroupName} from '../../base/ids.ts'
-import {within} from '../../base/io/node/within.ts'
-import type {Member, Membership, MembershipCall} from '../api.ts'
-import type {EngineCluster, EngineMembership} from '../engine.ts'
+import type {Member, Membership, MembershipCall, Reconfiguration} from '../api.ts'
+import type {EngineCluster, EngineMembership, EngineReconfiguration} from '../engine.ts'
 import type {Definition} from './definition.ts'
 import {nodeOf, numberOf} from './node.ts'
+import {request} from './request.ts'
 
 const REQUEST_MS = 15_000
+
+type Caller = <T>(via: NodeConfig, send: (call: MembershipCall<string>) => T | Promise<T>) => Promise<T>
+
+function callerOf(definition: Definition, cluster: EngineCluster): Caller {
+  return (to, send) => request({definition, cluster, withinMs: REQUEST_MS}, to, (via, {signal}) => send({via, signal}))
+}
+
+function member({via}: MembershipCall<string>, node: NodeId): Member<string> {
+  return via.members.find(({number}) => number === node) as Member<string>
+}
 
 export function membershipOf(
   definition: Definition,
   {add, list, move, remove, staticQuorum = false}: Membership<string>,
   cluster: EngineCluster,
 ): EngineMembership {
-  async function request<T>(via: NodeConfig, send: (call: MembershipCall<string>) => T | Promise<T>): Promise<T> {
-    const abort = new AbortController()
-    const call = {via: nodeOf(definition, via, cluster), signal: abort.signal}
-    const sent = async (): Promise<{result: T}> => ({result: await send(call)})
-    const done = await within(sent(), REQUEST_MS)
-    if (done) return done.result
-    abort.abort()
-    throw new Error(`n${via.node} did not respond within ${REQUEST_MS / 1_000} s`)
-  }
-  const member = ({via}: MembershipCall<string>, node: NodeId): Member<string> =>
-    via.members.find(({number}) => number === node) as Member<string>
+  const send = callerOf(definition, cluster)
   return {
     staticQuorum,
-    list: async via => (await request(via, list)).flatMap(id => numberOf(definition, id) ?? []),
-    add: add && ((via, node) => request(via, call => add(member(call, node), call))),
-    remove: (via, node) => request(via, call => remove(member(call, node), call)),
+    list: async via => (await send(via, list)).flatMap(id => numberOf(definition, id) ?? []),
+    add: add && ((via, node) => send(via, call => add(member(call, node), call))),
+    remove: (via, node) => send(via, call => remove(member(call, node), call)),
     move:
       move &&
       ((via, {group, from, to}) =>
-        request(via, call => move({...splitGroupName(group), from: member(call, from), to: member(call, to)}, call))),
+        send(via, call => move({...splitGroupName(group), from: member(call, from), to: member(call, to)}, call))),
+  }
+}
+
+export function reconfigurationOf(
+  definition: Definition,
+  {admit, prepareRebuild, retire, transferLeadership, updatePeers}: Reconfiguration<string>,
+  cluster: EngineCluster,
+): EngineReconfiguration {
+  const send = callerOf(definition, cluster)
+  return {
+    updatePeers: node => send(node, ({via, signal}) => updatePeers(via, {signal})),
+    transferLeadership: node => send(node, ({via, signal}) => transferLeadership(via, {signal})),
+    admit: (via, node) => send(via, call => admit(member(call, node), call)),
+    retire: (via, node, {returns}) => send(via, call => retire(member(call, node), {...call, returns})),
+    prepareRebuild: (node, replicas) => prepareRebuild(nodeOf(definition, node, cluster), replicas),
   }
 }

@@ -1,13 +1,13 @@
 import type {NodeConfig, ReadyLine} from '../../base/contracts/node-config.ts'
 import type {LoggedState, NodeLive} from '../../base/contracts/node-state.ts'
+import {ownCredentials} from '../../base/contracts/security.ts'
 import {EXIT} from '../../base/errors.ts'
 import type {NodeId} from '../../base/ids.ts'
-import {nodeClock} from '../../base/io/node/clock.ts'
-import {nodeNetwork} from '../../base/io/node/network.ts'
+import {clientPorts} from '../../base/io/node/client-ports.ts'
 import {within} from '../../base/io/node/within.ts'
 import {KafkaCluster} from '../../protocol/client/metadata.ts'
-import type {EngineNode, NodeMonitor, NodeProcess} from '../api.ts'
-import type {Incarnation, IncarnationMonitor} from '../engine.ts'
+import type {EngineNode, NodeMonitor, NodeProcess, NodeStatus} from '../api.ts'
+import type {Incarnation, IncarnationMonitor, ProcessIncarnation} from '../engine.ts'
 import {IncarnationReporter} from '../incarnation-reporter.ts'
 import {LogTail} from '../log-tail.ts'
 import {type Monitoring, PollingMonitor, RESPONSE_MS} from './polling-monitor.ts'
@@ -27,24 +27,29 @@ export class MonitoredProcess implements IncarnationMonitor {
   #settleReady: (line: ReadyLine | undefined) => void = () => undefined
   #closed = false
 
-  constructor(engine: Monitoring, node: EngineNode<string>, config: NodeConfig, incarnation: Incarnation) {
+  constructor(engine: Monitoring, node: EngineNode<string>, config: NodeConfig, incarnation: ProcessIncarnation) {
     this.#incarnation = incarnation
     this.#reporter = new IncarnationReporter(config, incarnation)
     this.incarnation = this.#reporter.incarnation
-    this.#broker = new KafkaCluster({clock: nodeClock, network: nodeNetwork, foreign: {}}, [config.kafka], 'chronik')
+    const ports = clientPorts({...ownCredentials(config.security, config.secret), foreign: {}})
+    this.#broker = new KafkaCluster(ports, [config.kafka], 'chronik')
     this.#numbers = new Map(node.members.map(({id, number}) => [String(id), number]))
     this.ready = new Promise(resolve => {
       this.#settleReady = resolve
     })
     const process: NodeProcess = {
       output: {file: `nodes/n${node.number}.log`, from: incarnation.logFrom},
+      pipe: incarnation.pipe,
       ready: () => this.#settleReady(this.#reporter.readyLine),
-      failed: (message, {portInUse} = {}) => {
-        const code = portInUse ? 'CHRONIK_PORT_IN_USE' : 'CHRONIK_NODE_SILENT'
+      failed: (message, {portInUse, isDamaged} = {}) => {
+        const code = portInUse ? 'CHRONIK_PORT_IN_USE' : isDamaged ? 'CHRONIK_REFUSED' : 'CHRONIK_NODE_SILENT'
         this.#settleReady({failed: {code, message, exitCode: EXIT.environment}})
       },
       changed: (state, votes) => {
         if (!this.#closed) this.#reporter.changed(state, votes)
+      },
+      pushed: change => {
+        if (!this.#closed) this.#reporter.deliver(change)
       },
       publish: () => this.#publish(),
       metadata: () => this.#metadata(node),
@@ -68,8 +73,9 @@ export class MonitoredProcess implements IncarnationMonitor {
   async ask(withinMs: number): Promise<NodeLive | undefined> {
     if (this.#closed) return undefined
     this.#tail?.readNew()
+    if (this.#monitor.query) return this.#live(await this.#monitor.query(withinMs))
     if (this.#monitor.refresh) await within(this.#monitor.refresh(), withinMs)
-    return this.#live()
+    return this.#live(this.#monitor.status())
   }
 
   loggedState(): LoggedState | undefined {
@@ -86,13 +92,13 @@ export class MonitoredProcess implements IncarnationMonitor {
   }
 
   #publish(): void {
-    const live = this.#reporter.watched && !this.#closed && this.#live()
+    const live = this.#reporter.watched && !this.#closed && this.#live(this.#monitor.status())
     if (live) this.#incarnation.reportState(live)
   }
 
-  #live(): NodeLive | undefined {
-    const status = this.#monitor.status()
+  #live(status: NodeStatus | undefined): NodeLive | undefined {
     if (!status) return undefined
+    if (status.complete) return {...status.complete, incarnation: this.incarnation}
     const {brokers: brokersNamed, isLeader} = status
     const live = {...this.#reporter.live(status.group, status.topics), brokersNamed, isLeader}
     if (!status.replicas) return live

@@ -3,8 +3,8 @@
 import {inspect} from 'node:util'
 import * as z from 'zod/mini'
 import {KAFKA_FEATURES} from '../../base/contracts/capabilities.ts'
-import type {BrokerRules} from '../../base/contracts/engine.ts'
-import {ALL_VOTE_MAX} from '../../base/contracts/first-members.ts'
+import {type BrokerRules, REPORTS} from '../../base/contracts/engine.ts'
+import {ALL_VOTE_MAX, NODES_MAX} from '../../base/contracts/first-members.ts'
 import {WORKLOAD_NAMES} from '../../base/contracts/workload-names.ts'
 import {nearest} from '../../base/nearest.ts'
 import type {BrokerId, DiskList, DiskLog, DiskState, Durability, EngineDefinition} from '../api.ts'
@@ -16,7 +16,7 @@ import {numberOf, portsOf} from './node.ts'
 const text = z.string('a string')
 const flag = z.boolean('true or false')
 const count = z.custom<number>(value => Number.isSafeInteger(value) && Number(value) >= 0, 'a whole number')
-const size = count.check(z.refine(n => n >= 1 && n <= ALL_VOTE_MAX, `between 1 and ${ALL_VOTE_MAX}`))
+const size = (most: number): z.ZodMiniType => count.check(z.refine(n => n >= 1 && n <= most, `between 1 and ${most}`))
 const func = z.custom(value => typeof value === 'function', 'a function')
 const id = z.union([text, count], 'a string or a whole number')
 const word = z.union([text, z.number(), z.object({host: text, port: count})], 'a string, a number or an address')
@@ -74,16 +74,42 @@ const RULES = {
   winnerForgetsItsVote: flag,
 } satisfies Record<keyof BrokerRules, z.ZodMiniType>
 
+const CRASH_POINTS = list(
+  object(
+    {name: text.check(z.regex(/^\w[\w.-]*$/, 'a name of letters, digits, dots and hyphens')), means: text},
+    {isFrequent: flag},
+  ),
+).check(
+  z.minLength(1, 'at least one point'),
+  z.refine(
+    points => new Set(points.map(point => Object(point).name)).size === points.length,
+    'points with distinct names',
+  ),
+)
+
 const DEFINITION = object({command: func}, {
   durability: DURABILITY,
   rules: object({}, RULES),
   intercept: flag,
   lightweight: flag,
   metadataGroup: text.check(z.regex(/^[^/]+\/\d+$/, 'a name such as metadata/0')),
-  maxNodes: size,
-  minNodes: size,
+  maxNodes: size(NODES_MAX),
+  minNodes: size(ALL_VOTE_MAX),
   separateControllers: flag,
   membership: object({list: func, remove: func}, {staticQuorum: flag, add: func, move: func}),
+  reconfiguration: object({
+    updatePeers: func,
+    transferLeadership: func,
+    admit: func,
+    retire: func,
+    prepareRebuild: func,
+  }),
+  crashPoints: object({points: CRASH_POINTS, arm: func}),
+  simulatedDisk: object({setFaults: func, losePower: func}),
+  setClock: func,
+  plants: func,
+  exitsWithStdin: flag,
+  reports: list(oneOf(...REPORTS)),
   nodeId: func,
   ports: list(text.check(z.regex(/^(?!(client|peer)$)./, 'a name other than client and peer'))).check(
     z.maxLength(8, 'at most 8 names'),
@@ -105,7 +131,7 @@ const DEFINITION = object({command: func}, {
   unsupported: object({}, Object.fromEntries(KAFKA_FEATURES.map(feature => [feature, text]))),
   maintenanceSettings: z.record(text, text),
   generatedCalls: func,
-  accepts: list(oneOf('binary', 'kafkaHome', 'properties', 'release')),
+  accepts: list(oneOf('binary', 'kafkaHome', 'properties', 'release', 'security', 'settings')),
   latestRelease: text,
   release: func,
   configure: func,
@@ -114,7 +140,7 @@ const DEFINITION = object({command: func}, {
   install: func,
   portLayout: object(
     {first: count, step: count, listenOffset: count, offsets: z.catchall(z.object({peer: count}, 'an object'), count)},
-    {direct: list(text), peerProtocol: oneOf('kafka', 'http2')},
+    {direct: list(text), peerProtocol: oneOf('kafka', 'http2', 'chronik')},
   ),
   monitor: func,
 } satisfies Record<Exclude<keyof EngineDefinition, 'command'>, z.ZodMiniType>)
@@ -180,8 +206,29 @@ const RECOVERED_LOG = object(
     counters: z.record(text, count, 'an object'),
   },
 )
-const MEMBERSHIP_RESULTS = {list: list(id), add: z.unknown(), remove: z.unknown(), move: z.unknown()}
-const ALONE_RESULTS = {command: z.optional(COMMAND), read: list(RECOVERED_LOG)}
+const LOST = z.object(
+  {path: text, at: count, bytes: count, what: oneOf('bytes', 'truncation', 'name', 'removal', 'replacement')},
+  'an object',
+)
+const amount = z.number('a number')
+const ignored = z.unknown()
+/** What the methods of each member that is an object must return. */
+const METHOD_RESULTS = {
+  membership: {list: list(id), add: ignored, remove: ignored, move: ignored},
+  reconfiguration: {
+    updatePeers: ignored,
+    transferLeadership: ignored,
+    admit: ignored,
+    retire: ignored,
+    prepareRebuild: ignored,
+  },
+  alone: {command: z.optional(COMMAND), read: list(RECOVERED_LOG)},
+  crashPoints: {arm: ignored},
+  simulatedDisk: {
+    setFaults: z.object({freeBytes: amount, syncMs: z.optional(amount)}, 'an object'),
+    losePower: z.object({unsyncedBytes: count, unsyncedNames: count, lost: list(LOST)}, 'an object'),
+  },
+} satisfies Partial<Record<keyof EngineDefinition, Shape>>
 const ADDRESS = {topic: text, partition: count}
 const MAY_BE_ASYNC: ReadonlySet<string> = new Set([
   'command',
@@ -199,6 +246,14 @@ const MAY_BE_ASYNC: ReadonlySet<string> = new Set([
   'remove',
   'move',
   'read',
+  'updatePeers',
+  'transferLeadership',
+  'admit',
+  'retire',
+  'arm',
+  'setFaults',
+  'setClock',
+  'plants',
 ])
 
 function resultsOf(definition: Definition): Partial<Record<keyof Definition, z.ZodMiniType>> {
@@ -267,6 +322,10 @@ function resultsOf(definition: Definition): Partial<Record<keyof Definition, z.Z
     ),
     defaults: object({}, {release: text, binary: text, kafkaHome: text, jvmOptions: list(text), properties: reasons}),
     configure: object({properties: reasons}, {settings: reasons, notes: list(text)}),
+    setClock: z.object({wallMs: amount}, 'an object'),
+    plants: list(
+      object({name: text, change: text}, {id: text, caughtBy: text, harmless: flag, settings: z.record(text, id)}),
+    ),
     locate: text,
     release: text,
     install: z.object({home: text}, 'an object'),
@@ -306,14 +365,28 @@ export function validated(exported: unknown, file: string): Definition {
   }
   const {disk} = definition
   if (typeof disk === 'function') definition.disk = dir => withCheckedItems(disk(dir), file)
-  if (definition.membership) definition.membership = checkedMethods(definition.membership, MEMBERSHIP_RESULTS, file)
-  if (definition.alone) definition.alone = checkedMethods(definition.alone, ALONE_RESULTS, file)
-  if (definition.membership?.move && hasOwnClient(definition) && !definition.partitions)
-    throw mistakeIn(file, 'membership', 'membership.move needs partitions, to see where the replicas are.')
-  if (definition.partitions && (!hasOwnClient(definition) || definition.monitor))
-    throw mistakeIn(file, 'partitions', 'partitions needs client, and cannot be combined with monitor.')
+  for (const [part, results] of Object.entries(METHOD_RESULTS)) {
+    const owner: object | undefined = Reflect.get(definition, part)
+    if (owner) Reflect.set(definition, part, checkedMethods(owner, results, file))
+  }
+  checkCombinations(definition, file)
   checkPorts(definition, file)
   return definition
+}
+
+function checkCombinations(definition: Definition, file: string): void {
+  const {maxNodes = 1, membership, monitor, reconfiguration, reports = []} = definition
+  if (membership?.move && hasOwnClient(definition) && !definition.partitions)
+    throw mistakeIn(file, 'membership', 'membership.move needs partitions, to see where the replicas are.')
+  if (definition.partitions && (!hasOwnClient(definition) || monitor))
+    throw mistakeIn(file, 'partitions', 'partitions needs client, and cannot be combined with monitor.')
+  if (reports.length > 0 && !monitor) throw mistakeIn(file, 'reports', 'reports needs monitor.')
+  if (reconfiguration && membership)
+    throw mistakeIn(file, 'reconfiguration', 'use either membership or reconfiguration.')
+  if (reconfiguration && !(reports.includes('partition-raft') && reports.includes('raft-members')))
+    throw mistakeIn(file, 'reconfiguration', "reconfiguration needs reports: ['partition-raft', 'raft-members'].")
+  if (maxNodes > ALL_VOTE_MAX && !reconfiguration)
+    throw mistakeIn(file, 'maxNodes', `maxNodes must be between 1 and ${ALL_VOTE_MAX}; got ${maxNodes}.`)
 }
 
 type Part = (...args: unknown[]) => unknown

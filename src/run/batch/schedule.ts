@@ -22,7 +22,7 @@ const TYPICAL_MS = 7_000
 
 /** What one run needs. Suites are mostly CPU-bound, so more jobs than CPUs gain nothing. */
 const PER_JOB = {
-  bundled: {cpus: 1, bytes: 2 ** 30},
+  cpuBound: {cpus: 1, bytes: 2 ** 30},
   /** These runs mostly wait for the broker's timeouts. */
   lightweight: {cpus: 0.6, bytes: 2 ** 30},
   other: {cpus: 2, bytes: 2 * 2 ** 30},
@@ -38,11 +38,11 @@ export function defaultJobs(
 }
 
 /** How many times the usual number of runs may share the CPUs, if they leave them idle. */
-const OVERCOMMIT = {bundled: 3, lightweight: 6, other: 1}
+const OVERCOMMIT = {cpuBound: 3, lightweight: 6, other: 1}
 
 /** How many runs of an engine fit on the machine. `overcommitMin` lets more start while the CPUs are idle. */
-export function jobsOf({bundled, lightweight}: EngineContract, overcommitMin = 1): Jobs {
-  const kind = bundled ? 'bundled' : lightweight ? 'lightweight' : 'other'
+export function jobsOf({isCpuBound, lightweight}: EngineContract, overcommitMin = 1): Jobs {
+  const kind = isCpuBound ? 'cpuBound' : lightweight ? 'lightweight' : 'other'
   return {min: defaultJobs(kind), max: defaultJobs(kind, Math.max(overcommitMin, OVERCOMMIT[kind]) * cpusAllowed())}
 }
 

@@ -1,5 +1,7 @@
 // Starts a temporary cluster or connects to an existing one, and finds out its settings and capabilities.
+
 import {join} from 'node:path'
+import {offers} from '../../base/contracts/capabilities.ts'
 import type {EngineContract, EngineRules} from '../../base/contracts/engine.ts'
 import type {ClusterSnapshot} from '../../base/contracts/supervisor-protocol.ts'
 import {SeededRandom} from '../../base/random.ts'
@@ -72,7 +74,7 @@ export async function openCluster(
 
   const book = new EvidenceBook(now)
   const history = new HistoryFile(join(run.runDir, 'history.jsonl'), now)
-  const tracesKills = snapshot.disk === 'lossy' && !contract.bundled
+  const tracesKills = snapshot.disk === 'lossy' && !offers(contract, 'simulated-disk')
   const killTraces = tracesKills ? new KillTraces(node => unsyncedDirOf(snapshot.dir, node)) : undefined
   const cluster = new LabCluster({
     client,

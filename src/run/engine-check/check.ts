@@ -72,7 +72,7 @@ export async function checkEngine(
   const logDir = join(engineChecksRoot(), basename(request.engine ?? DEFAULT_ENGINE))
   rmSync(logDir, {recursive: true, force: true})
   const lacks = lacksOfEngine(contractOf(request))
-  const withinMs = startLimitMs({...request, nodes: request.nodes ?? 3})
+  const withinMs = startLimitMs({nodes: request.nodes ?? 3})
   begins('start')
   const {client, snapshot} = await scratch({...request, withinMs, logDir, disk: 'lossy'}, who).catch(
     (error: unknown) => {

@@ -1,11 +1,9 @@
 // An incident degrades some nodes, takes replicas out one after another, and brings them back in some order.
 
 import type {NodeSettings} from '../../base/contracts/node-config.ts'
-import {CRASH_POINTS} from '../../base/io/crash-points.ts'
 import {majorityOf} from '../../base/majority.ts'
 import {oneOf, type Random} from '../../base/random.ts'
 import {type FaultName, faultNamed, hasTarget} from '../../cluster/faults/catalogue.ts'
-import {COMMON_CRASH_POINTS} from '../../cluster/faults/definition.ts'
 import {type LoadSpec, OPERATION_TYPES} from '../../lab/api.ts'
 import type {Incident, Role, ScheduleStep, StepAction, StepOptions, Trigger} from '../../lab/schedule/model.ts'
 import type {SearchSpace} from './space.ts'
@@ -170,7 +168,7 @@ class IncidentBuilder {
   }
 
   get #hasFilePoints(): boolean {
-    return this.#swarm.faults.includes('crash-point') && !this.#swarm.space.has('crash-points')
+    return this.#swarm.faults.includes('crash-point') && !this.#swarm.space.has('simulated-disk')
   }
 
   /** Starts the nodes with a crash point at one of their first file operations. */
@@ -221,12 +219,14 @@ class IncidentBuilder {
 
   /** Those that this run's workload and settings reach within seconds. */
   #likelyCrashPoints(): string[] {
-    const {load, settings} = this.#swarm
-    const patterns = [COMMON_CRASH_POINTS]
+    const {load, settings, space} = this.#swarm
+    const patterns: RegExp[] = []
     if (settings['segment.bytes']) patterns.push(/^partition-wal\.create|^sidecar\.(?!remove)|^directory\.sync/)
     if (load.background) patterns.push(/^(metadata-wal|groups-log|topic-file)\.(append|sync)/)
     if (load.background && settings['snapshot.interval.entries']) patterns.push(/^snapshot\./)
-    return CRASH_POINTS.map(point => point.name).filter(name => patterns.some(pattern => pattern.test(name)))
+    return space.crashPoints
+      .filter(({name, isFrequent}) => isFrequent || patterns.some(pattern => pattern.test(name)))
+      .map(({name}) => name)
   }
 
   #add(action: StepAction, {name, ...timing}: StepOptions): void {

@@ -1,6 +1,7 @@
 import {type Lacks, lacksOfEngine, lacksOfSize, type Need, unmetNeed} from '../../base/contracts/capabilities.ts'
 import {hasShortTimeouts, RAPID_FAULTS_NEED} from '../../base/contracts/rapid-faults.ts'
 import {UsageError} from '../../base/errors.ts'
+import type {CrashPoint} from '../../base/io/crash-points.ts'
 import type {FaultName} from '../../cluster/faults/catalogue.ts'
 import {contractOf, maxNodesOf} from '../../engines/index.ts'
 import {lackedForSync} from '../promise.ts'
@@ -25,6 +26,7 @@ export interface SearchSpace {
   isSlow: boolean
   /** Its runs mostly wait for the broker's timeouts. */
   isLightweight: boolean
+  crashPoints: readonly CrashPoint[]
   has(need: Need): boolean
 }
 
@@ -63,6 +65,7 @@ export function searchSpace(subject: Subject, faults: string): SearchSpace {
     isSlow: !hasShortTimeouts(rules.leaderWithinMs),
     isLightweight: contract.lightweight === true,
     hasControllers: Boolean(subject.options.controllers),
+    crashPoints: contract.crashPoints ?? [],
     has: need => unmetNeed(lacks, [need]) === undefined,
   }
 }

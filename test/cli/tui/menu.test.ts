@@ -12,6 +12,8 @@ import {pressed} from '../../../src/cli/tui/keys.ts'
 import {commandOf, type MenuItem} from '../../../src/cli/tui/menu.ts'
 import type {Model} from '../../../src/cli/tui/model.ts'
 import {type Action, presetsFor} from '../../../src/cluster/faults/catalogue.ts'
+import {frequentCrashPoints} from '../../../src/cluster/faults/crash-point.ts'
+import {contractOf} from '../../../src/engines/index.ts'
 import {drawn, killedLeader, killedNode, snapshot, told, upNode} from './sample.ts'
 
 const manifest: Interfaces.Manifest = JSON.parse(readFileSync(`${packageRoot()}/oclif.manifest.json`, 'utf8'))
@@ -43,7 +45,7 @@ async function actionOf(item: MenuItem): Promise<Action> {
 
 describe('fault menu', () => {
   it.each([{}, KAFKA])('each command parses to its preset, with every offered target: %o', async cluster => {
-    const presets = presetsFor(lacksOfCluster(snapshot(cluster)))
+    const presets = presetsFor(lacksOfCluster(snapshot(cluster)), frequentCrashPoints(contractOf(snapshot(cluster))))
     for (const [i, item] of faults(cluster, 'load/1').entries()) {
       const {who: _, ...expected} = presets[i].action as {who?: unknown}
       const target = item.fields.find(field => field.name === 'target')

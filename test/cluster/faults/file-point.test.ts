@@ -53,7 +53,7 @@ it('explore draws file points and disk faults for an external broker, and has it
 })
 
 it('the nemesis only delays the disk of an external broker, which may exit on an error', () => {
-  const steps = drawNemesis({faults: ['disk'], everyMs: 1, forMs: 50}, '1', [1], {'crash-points': 'no'})
+  const steps = drawNemesis({faults: ['disk'], everyMs: 1, forMs: 50}, '1', [1], {'simulated-disk': 'no'})
   const drawn = steps.flatMap(({action}) => (action.do === 'disk' ? Object.keys(action.trouble) : []))
   expect(new Set(drawn)).toEqual(new Set(['syncDelayMs', 'writeDelayMs']))
 })

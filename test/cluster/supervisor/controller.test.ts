@@ -7,7 +7,7 @@ import type {ClusterSpec} from '../../../src/cluster/supervisor/files/spec.ts'
 import {Journal} from '../../../src/cluster/supervisor/journal.ts'
 import type {NodeHandle} from '../../../src/cluster/supervisor/processes/node-handle.ts'
 import {onEach} from '../../../src/cluster/supervisor/verbs/verb.ts'
-import {embedded} from '../../../src/engines/embedded.ts'
+import {embedded} from '../../../src/engines/built-in.ts'
 import {until} from '../../helpers/nodes.ts'
 import {tempDir} from '../../helpers/temp-dir.ts'
 

@@ -1,6 +1,5 @@
 import {chmodSync, copyFileSync, mkdirSync, readFileSync, writeFileSync} from 'node:fs'
 import {join} from 'node:path'
-import {Readable} from 'node:stream'
 import {afterEach, beforeEach, describe, expect, it, vi} from 'vitest'
 import {DEFAULT_SETTINGS, type NodeConfig} from '../../../src/base/contracts/node-config.ts'
 import {newSpec} from '../../../src/cluster/supervisor/files/plan.ts'
@@ -39,7 +38,6 @@ function config(kafka = 39_112): NodeConfig {
   return {
     formatVersion: 1,
     clusterId: '0'.repeat(32),
-    clusterName: 'c',
     node: 2,
     dataDir: join(dir, 'node2'),
     kafka: at(kafka),
@@ -235,7 +233,7 @@ it('a server that takes its time for an answer is ready all the same', async () 
       return {brokers: [{nodeId: 2, host, port}], topics: []}
     },
   })
-  const incarnation = {readyStream: Readable.from([]), pid: 0, logFile: join(dir, 'none.log'), logFrom: 0}
+  const incarnation = {pid: 0, logFile: join(dir, 'none.log'), logFrom: 0}
   const monitor = chronikServer.monitor(
     config(broker.at.port),
     {

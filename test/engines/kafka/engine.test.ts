@@ -1,6 +1,5 @@
 import {existsSync, mkdirSync, readFileSync, rmSync, writeFileSync} from 'node:fs'
 import {join} from 'node:path'
-import {Readable} from 'node:stream'
 import {beforeEach, describe, expect, it, vi} from 'vitest'
 import type {EngineOptions} from '../../../src/base/contracts/engine.ts'
 import {DEFAULT_SETTINGS, type NodeConfig} from '../../../src/base/contracts/node-config.ts'
@@ -38,7 +37,6 @@ function config(change: Partial<NodeConfig> = {}): NodeConfig {
   return {
     formatVersion: 1,
     clusterId: '00112233445566778899aabbccddeeff',
-    clusterName: 'k',
     node: 2,
     dataDir: join(dir, 'node2'),
     kafka: at(29_112),
@@ -97,7 +95,7 @@ describe('what a Kafka node says in its log', () => {
 
 it('a node that is gone before it is watched is not watched', async () => {
   const told: unknown[] = []
-  const incarnation = {readyStream: Readable.from([]), pid: 0, logFile: join(dir, 'none.log'), logFrom: 0}
+  const incarnation = {pid: 0, logFile: join(dir, 'none.log'), logFrom: 0}
   const tell = (it: unknown): number => told.push(it)
   const monitor = kafka.monitor(config(), {...incarnation, reportState: tell, changed: tell}, {dir, options: {}})
   monitor.close()

@@ -19,10 +19,10 @@ const runsOf = (...names: string[]) => names.map(name => ({lab: SUITES.find(suit
 
 describe('scheduling', () => {
   it('default jobs follow the CPUs, the memory and the engine', () => {
-    expect([0.25, 1, 2, 8].map(cpus => defaultJobs('bundled', cpus, 64 * GB))).toEqual([1, 1, 2, 8])
+    expect([0.25, 1, 2, 8].map(cpus => defaultJobs('cpuBound', cpus, 64 * GB))).toEqual([1, 1, 2, 8])
     expect([1, 2, 8].map(cpus => defaultJobs('other', cpus, 64 * GB))).toEqual([1, 1, 4])
     expect([1, 2].map(cpus => defaultJobs('lightweight', cpus, 64 * GB))).toEqual([1, 3])
-    expect(defaultJobs('bundled', 64, 2 * GB)).toBe(2)
+    expect(defaultJobs('cpuBound', 64, 2 * GB)).toBe(2)
   })
 
   it('every run is in one shard, and no shard is empty', () => {

@@ -1,5 +1,5 @@
 import {fromUtf8} from '../../../base/bytes.ts'
-import {REBUILD_FILE, type Rebuild} from '../../../base/contracts/rebuild.ts'
+import {REBUILD_FILE, type Rebuild, type RebuildFile} from '../../../base/contracts/rebuild.ts'
 import {ChronikError, EXIT} from '../../../base/errors.ts'
 import type {GroupName} from '../../../base/ids.ts'
 import type {Disk} from '../../../base/io/ports.ts'
@@ -29,9 +29,9 @@ export async function readRebuild(disk: Disk, {name, dir}: Where): Promise<Rebui
   return request as Rebuild
 }
 
-function parsed(text: string): Partial<Rebuild> | undefined {
+function parsed(text: string): Partial<RebuildFile> | undefined {
   try {
-    return JSON.parse(text) as Partial<Rebuild>
+    return JSON.parse(text) as Partial<RebuildFile>
   } catch {
     return undefined
   }

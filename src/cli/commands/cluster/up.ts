@@ -10,7 +10,7 @@ import {readCluster} from '../../../cluster/supervisor/registry.ts'
 import {FIRST_START_MS} from '../../../cluster/supervisor/start-limit.ts'
 import {takeDown} from '../../../cluster/supervisor/take-down.ts'
 import {dryRun, scratch, type UpRequest, type UpResult, up} from '../../../cluster/supervisor/up.ts'
-import {contractOf, engineWord} from '../../../engines/index.ts'
+import {accepts, engineOf, engineWord, notAccepted} from '../../../engines/index.ts'
 import {fileSummary} from '../../../engines/settings.ts'
 import {plantNamed} from '../../../run/plants.ts'
 import {BaseCommand, integer} from '../../base.ts'
@@ -78,13 +78,11 @@ export default class ClusterUp extends BaseCommand {
       isDryRun: flags['dry-run'],
     })
     this.inform(fileSummary({engineOptions}))
-    if (flags.security !== undefined && !contractOf({engine, engineOptions}).bundled)
-      throw new UsageError('--security is for --engine embedded')
+    if (flags.security !== undefined && !accepts(await engineOf({engine, engineOptions}), 'security'))
+      throw notAccepted('security')
     if (flags['no-tls'] && flags.security !== 'sasl' && flags.security !== 'acl')
       throw new UsageError('--no-tls is for --security sasl or --security acl')
-    const {plants: noPlants} = contractOf({engine, engineOptions}).cannot
-    if (flags.plant !== undefined && noPlants) throw new UsageError(`--plant: ${noPlants}.`)
-    const plant = flags.plant === undefined ? undefined : await plantNamed(flags.plant)
+    const plant = flags.plant === undefined ? undefined : await plantNamed(flags.plant, {engine, engineOptions})
     const abort = new AbortController()
     const progress = new StartProgress(this.screen, text => this.note(text))
     this.onInterrupt((_signal, times) => {
@@ -126,8 +124,8 @@ export default class ClusterUp extends BaseCommand {
       if (missing && !this.asJson) this.err(`${missing.message}${missing.next ? ' Try:' : ''}`, missing.next)
       return EXIT.ok
     }
-    // A stored cluster may have large logs to recover, so only a new external broker gets a default time limit.
-    const mayBeStuck = engineOptions !== undefined && (flags.scratch || !readCluster(request.place).spec)
+    // A stored cluster may have large logs to recover, so only a new one gets a default time limit.
+    const mayBeStuck = flags.scratch || !readCluster(request.place).spec
     const withinMs = this.typed.has('timeout') ? this.timeoutMs : mayBeStuck ? FIRST_START_MS : undefined
     if (flags.scratch) return this.#upTemporary({...request, withinMs}, progress)
     try {

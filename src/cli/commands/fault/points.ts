@@ -1,5 +1,5 @@
 import {EXIT, type ExitCode} from '../../../base/errors.ts'
-import {CRASH_POINTS} from '../../../base/io/crash-points.ts'
+import type {CrashPoint} from '../../../base/io/crash-points.ts'
 import {shellWord} from '../../../base/shell-word.ts'
 import {formatCount} from '../../../base/units.ts'
 import {pointAfter} from '../../../cluster/faults/file-point.ts'
@@ -19,13 +19,15 @@ export default class FaultPoints extends BaseCommand {
 
   protected async execute(): Promise<ExitCode> {
     const {dir, spec} = this.words.length > 0 ? this.existing() : readCluster(this.place())
-    const isExternal = spec !== undefined && !contractOf(spec).bundled
-    if (isExternal && (isTraced(spec) || this.words.length > 0))
-      return this.#printSites(nodeTraces({dir, spec}, this.words, 'fault points'))
-    if (this.asJson) for (const point of CRASH_POINTS) this.json(point)
-    else this.out(columns([['POINT', 'WHEN'], ...CRASH_POINTS.map(p => [p.name, p.means])]))
-    if (isExternal) this.note("These are the embedded broker's points. Other brokers have points with --disk lossy.")
-    return EXIT.ok
+    const {crashPoints = []} = contractOf(spec ?? {})
+    const showsOperations = spec !== undefined && (isTraced(spec) || crashPoints.length === 0)
+    if (crashPoints.length > 0) this.#printNamed(crashPoints)
+    return showsOperations ? this.#printSites(nodeTraces({dir, spec}, this.words, 'fault points')) : EXIT.ok
+  }
+
+  #printNamed(points: readonly CrashPoint[]): void {
+    if (this.asJson) for (const {name, means} of points) this.json({name, means})
+    else this.out(columns([['POINT', 'WHEN'], ...points.map(({name, means}) => [name, sanitise(means)])]))
   }
 
   #printSites(traces: readonly NodeTrace[]): ExitCode {

@@ -103,7 +103,7 @@ export default class ReportShrink extends BaseCommand {
       nodes: nodes - (controllers ?? 0),
       controllers,
       ...engineOptionsAsTyped(engine, flags),
-      plant: flags.plant && (await plantNamed(flags.plant)),
+      plant: flags.plant && (await plantNamed(flags.plant, engine)),
       promise: flags.promise,
       fileSystem: flags['file-system'],
       rate: report.load?.rate,

@@ -29,7 +29,7 @@ export default class VerifyLs extends BaseCommand {
         this.out(
           columns([
             ['ID', 'NAME', 'CAUGHT BY', 'WHAT IT CHANGES'],
-            ...plants.map(p => [p.id, p.name, p.caughtBy, p.change]),
+            ...plants.map(p => [p.id ?? '', p.name, p.caughtBy ?? '', p.change]),
           ]),
         )
       return EXIT.ok

@@ -43,17 +43,17 @@ export const disk: ActionDefinition<DiskAction> & FaultType<DiskAction, 'disk'> 
     const file = trouble.file && `--file ${shellWord(trouble.file)}`
     return [`disk ${verb}`, selectorFlags(who), ...flags, file, durationFlag('for', forMs)]
   },
-  presets: has => [
+  presets: ({has}) => [
     {name: 'disk full', action: {do: 'disk', trouble: {roomBytes: 0}}},
     {name: 'disk slow', action: {do: 'disk', trouble: {syncDelayMs: 200}}},
     {name: 'disk error', action: {do: 'disk', trouble: {eio: {on: 'sync', times: 1}}}},
-    // Only the intercepted calls of an external broker can be held.
-    ...(has('crash-points') ? [] : [{name: 'disk hold', action: {do: 'disk', trouble: {hold: 'sync'}}} as const]),
+    // Only intercepted calls can be held.
+    ...(has('simulated-disk') ? [] : [{name: 'disk hold', action: {do: 'disk', trouble: {hold: 'sync'}}} as const]),
   ],
   next: () => ['chronik fault ls', 'chronik heal'],
   draw: context => ({
     do: 'disk',
-    trouble: context.has('crash-points') ? drawTrouble(context) : drawExternalTrouble(context),
+    trouble: context.has('simulated-disk') ? drawTrouble(context) : drawExternalTrouble(context),
   }),
 }
 

@@ -77,13 +77,13 @@ export const kill: ActionDefinition<KillAction> & FaultType<KillAction, 'kill'> 
       return `cut the power of ${nodes}${at ? ` at ${at}` : ''}, losing ${losesAll ? 'all' : 'some'} unsynced data`
     return at ? `crash ${nodes} at ${at}` : `kill ${nodes} (${signal})`
   },
-  presets: has => [
+  presets: ({crashPoints}) => [
     {name: 'kill', action: {do: 'kill'}},
     {name: 'power loss', needs: powerLoss.needs, action: {do: 'kill', powerLoss: true}},
     {
       name: 'crash point',
       needs: crashPoint.needs,
-      action: {do: 'kill', at: has('crash-points') ? 'partition-wal.sync.before' : 'after:write'},
+      action: {do: 'kill', at: crashPoints.find(name => name.includes('sync')) ?? crashPoints.at(0) ?? 'after:write'},
     },
   ],
   next: ({repeat = 1}) => (repeat > 1 ? ['chronik status'] : ['chronik hardstate', 'chronik start']),
@@ -98,9 +98,9 @@ export const crashPoint: FaultType<KillAction, 'crash-point'> = {
   simulated: ['crash-at'],
   effect: 'exit',
   isPromised: () => true,
-  draw: ({crashPoints, has, random}) => ({
+  draw: ({crashPoints, random}) => ({
     do: 'kill',
-    at: has('crash-points') ? oneOf(random, crashPoints) : drawFilePoint(random),
+    at: crashPoints.length > 0 ? oneOf(random, crashPoints) : drawFilePoint(random),
   }),
 }
 

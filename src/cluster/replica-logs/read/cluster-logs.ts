@@ -1,4 +1,5 @@
 import {relative} from 'node:path'
+import {offers} from '../../../base/contracts/capabilities.ts'
 import type {ClusterSnapshot, NodeView} from '../../../base/contracts/supervisor-protocol.ts'
 import {messageOf} from '../../../base/errors.ts'
 import {type GroupName, type Index, splitGroupName} from '../../../base/ids.ts'
@@ -82,7 +83,8 @@ export class ClusterLogs {
     const isRunning = view.state === 'up' || view.pid !== undefined
     if (!index.update(source, {isRunning, untilMs})) return undefined
     const log = index.log()
-    if (isRunning && contractOf(snapshot).bundled) return {...log, synced: reportedSync(log, view, group)}
+    if (isRunning && offers(contractOf(snapshot), 'pushed-changes'))
+      return {...log, synced: reportedSync(log, view, group)}
     const lengths = snapshot.disk && syncedLengths(view.dataDir, unsyncedDirOf(snapshot.dir, view.id))
     return {...log, synced: lengths && index.syncedIndex(source, lengths)}
   }

@@ -37,7 +37,6 @@ export function attachedConfigs(dir: string, spec: ClusterSpec, {nodes}: Attache
   return members.map(({node, kafka, raft}) => ({
     formatVersion: 1,
     clusterId: spec.clusterId,
-    clusterName: spec.name,
     node,
     dataDir: dataDirOf(dir, spec, node),
     ...(spec.disk ? {unsyncedDir: unsyncedDirOf(dir, node)} : {}),

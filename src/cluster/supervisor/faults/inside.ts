@@ -20,8 +20,8 @@ const REFRESH_MS = 100
 type Evidence = {seen: string} | {missing: string}
 
 /**
- * Clock and disk faults of running nodes. They end with the node's process. The embedded broker applies and measures
- * them itself. In another broker, the file operations that a fault affects confirm it.
+ * Clock and disk faults of running nodes. They end with the node's process. A node applies and measures them
+ * itself, unless its file operations are traced. Those that a fault affects then confirm it.
  */
 export class InsideFaults {
   readonly #faults: FaultList
@@ -99,7 +99,7 @@ export class InsideFaults {
     return {missing}
   }
 
-  /** Updates how often the faults of external brokers have fired, and confirms each the first time. */
+  /** Updates how often the faults of traced nodes have fired, and confirms each the first time. */
   refresh(): void {
     for (const [fault, rules] of this.#armed) {
       const {fired, first} = rules.status()
@@ -183,7 +183,7 @@ function moved(byMs: number): string {
 function requireSupport(faults: DiskFaults, who: readonly NodeHandle[]): void {
   if (who.every(n => n.fileRules)) return void diskRules(faults)
   if ((faults.file ?? faults.hold ?? faults.writeDelayMs) === undefined) return
-  const message = 'Not supported: the embedded broker has no file patterns, held calls or delayed writes.'
+  const message = 'Not supported: a simulated disk has no file patterns, held calls or delayed writes.'
   throw new ChronikError('CHRONIK_NOT_APPLICABLE', EXIT.labState, message)
 }
 

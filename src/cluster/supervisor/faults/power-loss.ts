@@ -1,10 +1,10 @@
 import type {Requester} from '../../../base/contracts/action.ts'
+import {offers} from '../../../base/contracts/capabilities.ts'
 import {describeFact} from '../../../base/contracts/describe-facts.ts'
 import type {Fact} from '../../../base/contracts/fact.ts'
 import type {FileSystemModel} from '../../../base/contracts/power-loss.ts'
 import {ChronikError, EXIT} from '../../../base/errors.ts'
 import {SeededRandom} from '../../../base/random.ts'
-import {cutPower} from '../../../disk/power-loss/lossy/power-loss.ts'
 import {whyUntracked, writerHasEnded} from '../../../disk/power-loss/undo/completeness.ts'
 import {hasJournal} from '../../../disk/power-loss/undo/journal.ts'
 import {cutPowerOfProgram} from '../../../disk/power-loss/undo/undo.ts'
@@ -26,18 +26,18 @@ export function mustBeLossy(spec: ClusterSpec): void {
   )
 }
 
-/** The embedded broker tracks its own writes, and only by POSIX. */
+/** A simulated disk follows only POSIX. */
 export function requireModel(fileSystem: FileSystemModel | undefined, spec: ClusterSpec): void {
-  if (fileSystem === undefined || fileSystem === 'posix' || !contractOf(spec).bundled) return
-  const message = `A power loss of the embedded broker cannot be restricted to ${fileSystem}, so nothing was done.`
+  if (fileSystem === undefined || fileSystem === 'posix' || !offers(contractOf(spec), 'simulated-disk')) return
+  const message = `The power loss of a simulated disk cannot be restricted to ${fileSystem}, so nothing was done.`
   throw new ChronikError('CHRONIK_NOT_APPLICABLE', EXIT.labState, message)
 }
 
 /** Throws unless the unsynced writes of every node are known. Called before the kill. */
-export function requireWriteTracking(who: readonly NodeHandle[], spec: ClusterSpec): void {
-  for (const {running, config} of who) {
+export function requireWriteTracking(who: readonly NodeHandle[]): void {
+  for (const {running, config, losePower: isSimulated} of who) {
     const {node, dataDir, unsyncedDir} = config
-    if (unsyncedDir === undefined || contractOf(spec).bundled) continue
+    if (unsyncedDir === undefined || isSimulated) continue
     const why = hasJournal(unsyncedDir)
       ? whyUntracked(dataDir, unsyncedDir, {isAlive: running})
       : 'chronik has not started it yet, so its writes are not tracked'
@@ -74,10 +74,11 @@ export function losePower(
   return who.flatMap(n => {
     const {node, dataDir, unsyncedDir} = n.config
     if (n.running || unsyncedDir === undefined) return []
-    const random = new SeededRandom(`${seed}/${node}`)
-    const loss = hasJournal(unsyncedDir)
-      ? cutPowerOfProgram(dataDir, unsyncedDir, random, {all, fileSystem: model, nowMs: diedWallMs})
-      : cutPower(dataDir, unsyncedDir, random, {all})
+    const ofNode = `${seed}/${node}`
+    const loss =
+      n.losePower && !n.isTraced
+        ? n.losePower({seed: ofNode, all})
+        : cutPowerOfProgram(dataDir, unsyncedDir, new SeededRandom(ofNode), {all, fileSystem: model, nowMs: diedWallMs})
     const fact: PowerLostFact = {fact: 'power lost', node, drawnBy: all ? 'all' : {seed}, ...loss}
     const text = describeFact(fact).map(line => line.trim())
     journal.add('fault', `${text.join('; ')}; by ${by.name} (pid ${by.pid})`, {

@@ -1,18 +1,8 @@
 import {randomBytes} from 'node:crypto'
-import {
-  closeSync,
-  existsSync,
-  fsyncSync,
-  lstatSync,
-  mkdirSync,
-  openSync,
-  readdirSync,
-  renameSync,
-  writeFileSync,
-} from 'node:fs'
-import {dirname, join} from 'node:path'
-import {REBUILD_FILE, type Rebuild} from '../../../base/contracts/rebuild.ts'
-import {METADATA_GROUP, type NodeId, splitGroupName} from '../../../base/ids.ts'
+import {existsSync, lstatSync, mkdirSync, readdirSync, renameSync} from 'node:fs'
+import {join} from 'node:path'
+import type {NodeId} from '../../../base/ids.ts'
+import {syncPath} from '../../../base/io/node/sync-path.ts'
 import {ASIDE} from '../faults/damage-file.ts'
 import type {Journal} from '../journal.ts'
 import {createNodeFolder} from './plan.ts'
@@ -49,40 +39,9 @@ function isEmpty(dataDir: string): boolean {
   return names.length === 0 || (names.length === 1 && names[0] === 'node.json' && clusterOf(dataDir) === undefined)
 }
 
-/**
- * A new data directory for an existing node: its identity, and a rebuild file for each log that it had. Durable on
- * return.
- */
-export function newDisk(
-  dir: string,
-  clusterId: string,
-  node: Pick<SpecNode, 'id' | 'directoryId'>,
-  rebuilds: readonly Rebuild[],
-): void {
+/** A new data directory for an existing node, with its identity. Durable on return. */
+export function newDisk(dir: string, clusterId: string, node: Pick<SpecNode, 'id' | 'directoryId'>): void {
   createNodeFolder(dir, clusterId, node)
-  const dataDir = join(dir, `node${node.id}`)
-  for (const rebuild of rebuilds) {
-    const {topic, partition} = splitGroupName(rebuild.group)
-    const folder = join(dataDir, 'wal', rebuild.group === METADATA_GROUP ? '__meta' : '', topic, String(partition))
-    writeRebuild(dataDir, folder, rebuild)
-  }
-  sync(dataDir)
-  sync(dir)
-}
-
-/** Writes the rebuild file of the log in `folder`, below `dataDir`. Durable on return. */
-export function writeRebuild(dataDir: string, folder: string, rebuild: Rebuild): void {
-  mkdirSync(folder, {recursive: true, mode: 0o700})
-  const file = join(folder, REBUILD_FILE)
-  writeFileSync(file, `${JSON.stringify(rebuild)}\n`, {mode: 0o600})
-  for (let path = file; path.length >= dataDir.length; path = dirname(path)) sync(path)
-}
-
-export function sync(path: string): void {
-  const fd = openSync(path, 'r')
-  try {
-    fsyncSync(fd)
-  } finally {
-    closeSync(fd)
-  }
+  syncPath(join(dir, `node${node.id}`))
+  syncPath(dir)
 }

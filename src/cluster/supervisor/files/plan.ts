@@ -189,7 +189,6 @@ export function nodeConfigs(dir: string, spec: ClusterSpec, socketDir: string): 
   return spec.nodes.map(({id, directoryId, isAdded, kafkaPort, raftPort}) => ({
     formatVersion: 1,
     clusterId: spec.clusterId,
-    clusterName: spec.name,
     node: id,
     dataDir: join(dir, `node${id}`),
     directoryId,

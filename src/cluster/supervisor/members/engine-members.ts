@@ -117,7 +117,7 @@ export class EngineMembers extends MembershipChange<EngineMembersContext> {
     }
     this.putAside(node.id, {replaced: true})
     Object.assign(node, {directoryId: randomBytes(16).toString('hex'), isAdded: true})
-    newDisk(dir, spec.clusterId, node, [])
+    newDisk(dir, spec.clusterId, node)
     this.context.losses.replaced(this.node(node.id))
   }
 

@@ -1,17 +1,16 @@
-import type {InsideRequest, InsideResponses} from '../../../base/contracts/inside.ts'
+import type {InsideRequest} from '../../../base/contracts/inside.ts'
 import type {NodeConfig, ReadyLine} from '../../../base/contracts/node-config.ts'
-import type {MembersRequest} from '../../../base/contracts/node-control.ts'
 import type {GroupChange, GroupState, NodeLive} from '../../../base/contracts/node-state.ts'
 import type {NodeFailure, NodeReading, NodeStateWord} from '../../../base/contracts/supervisor-protocol.ts'
 import {ChronikError, EXIT} from '../../../base/errors.ts'
 import {sameJson} from '../../../base/same-json.ts'
-import type {IncarnationMonitor, Interception, StateError} from '../../../engines/engine.ts'
+import type {PowerLoss} from '../../../engines/api.ts'
+import type {IncarnationMonitor, Interception, Measured, StateError} from '../../../engines/engine.ts'
 import type {Action} from '../../faults/catalogue.ts'
 import type {FileRules} from '../faults/file-rules.ts'
 import type {ProcessId} from './process-id.ts'
 
 const ASK_MS = 2_000
-const MEMBERS_MS = 12_000
 /**
  * Groups are often created in bulk, and the size of a state response grows with their number. So the request is
  * deferred while `stillMany` more appear in every `waitMs`, plus a millisecond for each new group.
@@ -67,7 +66,7 @@ export abstract class NodeHandle {
   /** How long the previous incarnation ran. */
   endedAfterMs = 0
   paused = false
-  /** The command of its last process, where that comes from an engine definition. */
+  /** The command of its last process, if chronik has started that. */
   command: string | undefined
   interception: Interception | undefined
   /** Set if its last process crashed or did not start. */
@@ -75,8 +74,10 @@ export abstract class NodeHandle {
   stateError: StateError | undefined
   /** The file operation at which its last process was killed, such as `before fsync 1.log`. */
   diedAt: string | undefined
-  /** Set for an external broker whose writes are tracked. */
+  /** Set if chronik traces its file operations. */
   fileRules: FileRules | undefined
+  /** Set if its engine simulates the power loss. */
+  losePower: ((options: {seed: string; all: boolean}) => PowerLoss) | undefined
   protected monitor: IncarnationMonitor | undefined
   /** Groups that have reported a change, but were in no complete state response yet. */
   readonly #newGroups = new Set<string>()
@@ -126,7 +127,7 @@ export abstract class NodeHandle {
   abstract armPoint(point: string, by: string): Promise<void>
   abstract disarmPoint(): Promise<void>
   /** Injects a fault inside the node; returns the node's measurement of it. */
-  abstract inject<O extends InsideRequest>(request: O): Promise<InsideResponses[O['call']]>
+  abstract inject<O extends InsideRequest>(request: O): Promise<Measured[O['call']]>
   /** `confirmPaused` shows whether it took effect. False: it had already exited. */
   abstract pause(): Promise<boolean>
   /** The evidence that it is paused; undefined if there was none in time. */
@@ -158,14 +159,6 @@ export abstract class NodeHandle {
     const {directoryId: reported} = this.live ?? {}
     const {directoryId: known} = this.config
     return Boolean(reported && known) && reported !== known
-  }
-
-  /** Sends a membership request to the node. */
-  async members(request: MembersRequest): Promise<void> {
-    const {monitor} = this
-    if (!this.running || this.paused || !monitor?.members)
-      throw new ChronikError('CHRONIK_NOT_RUNNING', EXIT.labState, `n${this.config.node} is ${this.state}.`)
-    await monitor.members(request, MEMBERS_MS)
   }
 
   group(name: string): GroupState | undefined {

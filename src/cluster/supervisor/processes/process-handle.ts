@@ -2,7 +2,7 @@ import {closeSync} from 'node:fs'
 import {join} from 'node:path'
 import type {Duplex} from 'node:stream'
 import {execa} from 'execa'
-import type {InsideRequest, InsideResponses} from '../../../base/contracts/inside.ts'
+import type {InsideRequest} from '../../../base/contracts/inside.ts'
 import type {NodeConfig, ReadyLine} from '../../../base/contracts/node-config.ts'
 import type {NodeLive} from '../../../base/contracts/node-state.ts'
 import {
@@ -18,8 +18,8 @@ import {newMark} from '../../../base/io/node/process-mark.ts'
 import {timeoutClock} from '../../../base/io/node/timeout-clock.ts'
 import {within} from '../../../base/io/node/within.ts'
 import {describeOperation} from '../../../disk/tracer/sites.ts'
-import type {Engine, EngineCluster} from '../../../engines/engine.ts'
-import {parseFilePoint} from '../../faults/file-point.ts'
+import type {Engine, EngineCluster, Measured} from '../../../engines/engine.ts'
+import {isFilePoint, parseFilePoint} from '../../faults/file-point.ts'
 import {OutputCapture} from '../../output/capture.ts'
 import {keptLog} from '../../output/kept-logs.ts'
 import {type ArmedRules, FileRules} from '../faults/file-rules.ts'
@@ -36,7 +36,6 @@ const LOG_BYTES_MAX = 256 * 1024 * 1024
 /** The time limit for SIGSTOP to take effect. */
 const STOPPED_MS = 1_000
 const DYING_MS = 1_000
-const INJECT_MS = 2_000
 /** The recovery of large logs may take minutes. There is still a limit, because other actions wait for a start. */
 const READY_MS = 600_000
 /** Between SIGTERM and SIGKILL. */
@@ -87,7 +86,7 @@ export class ProcessHandle extends NodeHandle {
   /** It was sent a signal such as SIGSEGV on request. */
   #isCrashRequested = false
   #guarded = false
-  /** Undefined for the embedded broker, which is one process. */
+  /** Undefined for a program that is known to be one process. */
   #tree: NodeProcesses | undefined
   readonly #sharedMemory = new SharedMemory()
   #isInGracePeriod = false
@@ -97,7 +96,7 @@ export class ProcessHandle extends NodeHandle {
   #portTaken = false
   /** Why chronik is killing the process during its start. */
   #notStarted: string | undefined
-  /** The armed crash point of an external broker. */
+  /** The armed crash point, if that is a file operation. */
   #filePoint: {rules: ArmedRules; when: string; by: string} | undefined
 
   constructor(
@@ -117,7 +116,9 @@ export class ProcessHandle extends NodeHandle {
     this.#engine = engine
     this.#created = cluster
     this.isTraced = cluster.temporary?.traced === true
-    if (config.unsyncedDir && !engine.contract.bundled) this.fileRules = new FileRules(config.unsyncedDir)
+    const {losePower} = engine
+    if (losePower) this.losePower = options => losePower(config, options, cluster)
+    else if (config.unsyncedDir) this.fileRules = new FileRules(config.unsyncedDir)
   }
 
   get running(): boolean {
@@ -150,11 +151,11 @@ export class ProcessHandle extends NodeHandle {
   async start(o?: {dieAt: string; by: string}): Promise<ReadyLine> {
     await this.events.starting()
     await this.#engine.prepare(this.config, this.#cluster)
-    const named = this.fileRules ? undefined : o
+    const named = o && !isFilePoint(o.dieAt) ? o : undefined
     const launch = await this.#engine.launch(named ? {...this.config, dieAt: named.dieAt} : this.config, this.#cluster)
     this.fileRules?.reset()
     this.#filePoint = undefined
-    if (o && this.fileRules) this.#armFilePoint(this.fileRules, o.dieAt, o.by)
+    if (o && !named && this.fileRules) this.#armFilePoint(this.fileRules, o.dieAt, o.by)
     this.command = launch.shown
     this.interception = launch.interception
     this.#guarded = launch.guarded
@@ -206,7 +207,7 @@ export class ProcessHandle extends NodeHandle {
     const monitor = this.#engine.monitor(
       this.config,
       {
-        readyStream: child.stdio[3],
+        pipe: launch.guarded ? undefined : child.stdio[3],
         pid: child.pid ?? 0,
         logFile: this.logFile,
         logFrom: this.logFrom,
@@ -377,10 +378,12 @@ export class ProcessHandle extends NodeHandle {
   }
 
   async armPoint(point: string, by: string): Promise<void> {
-    if (this.fileRules) return this.#armFilePoint(this.fileRules, point, by)
+    if (this.fileRules && isFilePoint(point)) return this.#armFilePoint(this.fileRules, point, by)
     // Set first, because the node may crash before it responds.
     this.expectKilled(by)
-    await this.inject({call: 'point', name: point}).catch((error: unknown) => {
+    await this.inject({call: 'point', name: point}).catch(async (error: unknown) => {
+      await within(this.#exited, DYING_MS)
+      if (!this.running) return
       this.expectKilled(undefined)
       throw error
     })
@@ -394,12 +397,12 @@ export class ProcessHandle extends NodeHandle {
   }
 
   async disarmPoint(): Promise<void> {
-    if (!this.fileRules) {
+    if (!this.#filePoint) {
       this.expectKilled(undefined)
       return void (await this.inject({call: 'point'}).catch(() => undefined))
     }
-    this.#filePoint?.rules.disarm()
-    if (!this.#filePoint?.rules.status().fired) this.#filePoint = undefined
+    this.#filePoint.rules.disarm()
+    if (!this.#filePoint.rules.status().fired) this.#filePoint = undefined
     // The operation has begun, so the kill can no longer be cancelled.
     else {
       this.#kill()
@@ -407,16 +410,9 @@ export class ProcessHandle extends NodeHandle {
     }
   }
 
-  async inject<O extends InsideRequest>(request: O): Promise<InsideResponses[O['call']]> {
-    const monitor = this.monitor
-    if (!this.running || this.paused || !monitor) throw notRunning(this)
-    if (!monitor.inject)
-      throw new ChronikError(
-        'CHRONIK_NOT_APPLICABLE',
-        EXIT.labState,
-        `Not supported: chronik cannot inject faults inside ${this.#engine.name}.`,
-      )
-    return monitor.inject(request, INJECT_MS + (request.call === 'disk' ? (request.trouble.syncDelayMs ?? 0) : 0))
+  async inject<O extends InsideRequest>(request: O): Promise<Measured[O['call']]> {
+    if (!this.running || this.paused || !this.monitor) throw notRunning(this)
+    return this.#engine.inject(this.config, request, this.#cluster)
   }
 
   async pause(): Promise<boolean> {

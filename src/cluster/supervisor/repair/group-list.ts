@@ -6,11 +6,11 @@ import type {NodeReading} from '../../../base/contracts/supervisor-protocol.ts'
 import {ChronikError, EXIT} from '../../../base/errors.ts'
 import {type GroupName, METADATA_GROUP, type NodeId} from '../../../base/ids.ts'
 import {nodeFiles} from '../../../base/io/node/read-only-files.ts'
+import {syncPath} from '../../../base/io/node/sync-path.ts'
 import {timeoutClock} from '../../../base/io/node/timeout-clock.ts'
 import {encodeGroupsLine, readGroupsLog} from '../../../engines/wal/groups-log.ts'
 import {logsOnDisk} from '../../../engines/wal/node.ts'
 import {ASIDE} from '../faults/damage-file.ts'
-import {sync} from '../files/node-folder.ts'
 import type {Journal} from '../journal.ts'
 import type {NodeHandle} from '../processes/node-handle.ts'
 
@@ -69,10 +69,10 @@ export async function repairListing(n: NodeHandle, w: ListingContext): Promise<F
   writeFileSync(fresh, Buffer.concat([...repaired].map(([group, logId]) => encodeGroupsLine('+', logId, group))), {
     mode: 0o600,
   })
-  sync(fresh)
+  syncPath(fresh)
   // An atomic rename: without this file, a node would consider itself new, and vote again.
   renameSync(fresh, path)
-  sync(dataDir)
+  syncPath(dataDir)
   const why = damage ? `was damaged at byte ${damage.at}` : `listed ${deleted.length} groups of deleted topics`
   const what = `${repaired.size} groups, ${lost.length} of them lost`
   w.journal.add('healed', `n${node} groups.log ${why} and was rewritten: ${what}`, {node, data: {...damage, aside}})
@@ -125,7 +125,7 @@ function keep({dir, journal}: ListingContext, n: NodeHandle, path: string, at: n
   mkdirSync(folder, {recursive: true, mode: 0o700})
   const aside = join(folder, `n${n.config.node}-${journal.number + 1}-${FILE}@${at}`)
   copyFileSync(path, aside)
-  sync(aside)
-  sync(folder)
+  syncPath(aside)
+  syncPath(folder)
   return aside
 }

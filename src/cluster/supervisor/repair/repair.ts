@@ -9,13 +9,14 @@ import {ChronikError, EXIT} from '../../../base/errors.ts'
 import {type GroupName, METADATA_GROUP, type NodeId, splitGroupName} from '../../../base/ids.ts'
 import {unusedPath} from '../../../base/io/node/make-folder.ts'
 import {nodeFiles} from '../../../base/io/node/read-only-files.ts'
+import {syncPath} from '../../../base/io/node/sync-path.ts'
 import {timeoutClock} from '../../../base/io/node/timeout-clock.ts'
 import {oneLine} from '../../../base/one-line.ts'
+import {writeRebuild} from '../../../engines/embedded/rebuild.ts'
 import {readNode} from '../../../engines/node-logs.ts'
 import {groupPlaces} from '../../../engines/wal/node.ts'
 import {withoutDeleted} from '../deleted-topics.ts'
 import {ASIDE} from '../faults/damage-file.ts'
-import {sync, writeRebuild} from '../files/node-folder.ts'
 import type {NodeHandle} from '../processes/node-handle.ts'
 import {knownBy, type ListingContext, repairListing} from './group-list.ts'
 import {requireRoom, requireUnused} from './preconditions.ts'
@@ -178,7 +179,7 @@ async function others(
   const term = Math.max(...[...states.values()].map(s => s.term))
   const leader = [...states].find(([, s]) => s.role === 'leader' && s.term === term && s.serving)
   if (!leader) return {why: `there is no leader at term ${term}`}
-  return {order: {formatVersion: 1, group, term, vote: leader[0], until: leader[1].lastIndex}}
+  return {order: {group, term, vote: leader[0], until: leader[1].lastIndex}}
 }
 
 /** Its path in the data directory. */
@@ -191,7 +192,7 @@ function topicFileOf(dataDir: string, group: GroupName): string {
 function putTopicFileAside(path: string, aside: string): void {
   if (!existsSync(path)) return
   renameSync(path, join(aside, TOPIC_FILE))
-  sync(dirname(path))
+  syncPath(dirname(path))
 }
 
 /** Moves the whole directory to `aside`, and creates a new one with only the rebuild file. Durable on return. */
@@ -216,7 +217,7 @@ async function caughtUp(
       const asked = w.nodes.filter(other => other === n || other.group(METADATA_GROUP)?.serving)
       const readings = await Promise.all(asked.map(other => other.ask()))
       const live = readings.find(r => r.node === n.config.node)?.live
-      rebuilt = withoutDeleted(rebuilt, readings)
+      rebuilt = withoutDeleted(rebuilt, readings, METADATA_GROUP)
       left = rebuilt.filter(name => {
         const state = live?.groups.find(g => g.group === name)
         return !state || (state.rebuilding && !state.former)

@@ -10,7 +10,8 @@ import {majorityOf} from '../../../base/majority.ts'
 import {formatDuration} from '../../../base/units.ts'
 import {contractOf} from '../../../engines/index.ts'
 import type {Action} from '../../faults/catalogue.ts'
-import {isFilePoint, parseFilePoint} from '../../faults/file-point.ts'
+import {requireCrashPoint} from '../../faults/crash-point.ts'
+import {isFilePoint} from '../../faults/file-point.ts'
 import {losePower, mustBeLossy, requireModel, requireWriteTracking, writersMustEnd} from '../faults/power-loss.ts'
 import type {NodeHandle} from '../processes/node-handle.ts'
 import {killAt, waitWhen} from './kill-at.ts'
@@ -79,7 +80,7 @@ async function victims(action: Kill, cluster: Cluster, {areKilledAtOnce = false}
   // This check blocks the proxies. A running node could start an election meanwhile, and fsync its log with its vote.
   const resumes = areKilledAtOnce ? who.flatMap(n => n.stopForKill() ?? []) : []
   try {
-    requireWriteTracking(who, cluster.spec)
+    requireWriteTracking(who)
   } catch (error) {
     for (const resume of resumes) resume()
     throw error
@@ -214,7 +215,8 @@ async function killAtPoint(
   cluster: Cluster,
   context: ActionContext,
 ): Promise<ActionOutcome> {
-  requirePoint(point, cluster)
+  requireCrashPoint(point, contractOf(cluster.spec))
+  if (isFilePoint(point)) cluster.require(['disk'])
   const who = await victims(action, cluster)
   const facts: Fact[] = []
   const report = (fact: Fact): void => {
@@ -232,7 +234,7 @@ async function killAtPoint(
       if (!action.powerLoss) return
       const how = {...action, seed, diedWallMs: Date.now()}
       // Again, because the journal may have become incomplete during the wait.
-      requireWriteTracking([n], cluster.spec)
+      requireWriteTracking([n])
       await cluster.inTurn(() => cutPower([n], [effect], how, cluster, {...context, report}))
     },
   })
@@ -256,20 +258,6 @@ function startTogether(
     })
   })
   return nodes.map(async (_, i) => (await booting)[i])
-}
-
-/** The embedded broker has named points, and other brokers have file operations. */
-function requirePoint(point: string, cluster: Cluster): void {
-  const hasNamedPoints = contractOf(cluster.spec).cannot['crash-points'] === undefined
-  if (isFilePoint(point)) parseFilePoint(point)
-  if (isFilePoint(point) !== hasNamedPoints) {
-    cluster.require(['disk'])
-    return
-  }
-  const message = hasNamedPoints
-    ? 'Not supported: the embedded broker has named crash points instead of file operations.'
-    : 'Not supported: only the embedded broker has named crash points. Use a file operation, such as after:write.'
-  throw new ChronikError('CHRONIK_NOT_APPLICABLE', EXIT.labState, message, {next: 'chronik fault points'})
 }
 
 /** Kills the nodes on which the condition first holds. The role `leader` is resolved at that moment. */

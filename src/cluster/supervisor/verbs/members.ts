@@ -1,24 +1,26 @@
 import type {ActionOutcome} from '../../../base/contracts/fact.ts'
 import {ChronikError, EXIT, UsageError} from '../../../base/errors.ts'
 import type {NodeId} from '../../../base/ids.ts'
+import {invariant} from '../../../base/invariant.ts'
 import {contractOf} from '../../../engines/index.ts'
 import type {RemoveAction, ReplaceAction} from '../../faults/kinds/members.ts'
 import type {MembersContext, MembershipChange} from '../members/change.ts'
-import {EmbeddedMembers} from '../members/embedded-members.ts'
 import {EngineMembers} from '../members/engine-members.ts'
+import {AutomaticReconfiguration} from '../members/reconfiguration.ts'
 import {startOne} from './start.ts'
 import {stopOne} from './stop.ts'
 import type {ActionContext, Cluster, Verb} from './verb.ts'
 
-const EMBEDDED_MS = 30_000
-/** The time limit for each phase of a change on an external broker, in failover timeouts. */
+/** The time limit for each phase of a change with `reconfiguration`. */
+const RECONFIGURATION_MS = 30_000
+/** The same with `membership`, in failover timeouts. */
 const FAILOVERS = 4
 const POLL_MS = 200
 
 /** The clusters with a change in progress. */
 const changing = new WeakSet<Cluster>()
 
-/** An external broker copies replicas for long, and other faults may be injected meanwhile. */
+/** With `membership`, replicas are copied for long, and other faults may be injected meanwhile. */
 const waits = (_action: unknown, cluster: Cluster): boolean => cluster.membership !== undefined
 
 export const add: Verb<'add'> = {
@@ -61,13 +63,13 @@ async function exclusively(
 }
 
 function changeOf(cluster: Cluster, {by, report, signal}: ActionContext): MembershipChange {
-  const {spec, dir, journal, membership, nodes} = cluster
+  const {spec, dir, journal, membership, nodes, reconfiguration} = cluster
   const context: MembersContext = {
     spec,
     dir,
     journal,
     nodes,
-    withinMs: EMBEDDED_MS,
+    withinMs: RECONFIGURATION_MS,
     changed: () => cluster.membersChanged(),
     start: n => startOne(n, cluster, by, 0),
     stop: n => stopOne(n, cluster, by),
@@ -75,7 +77,8 @@ function changeOf(cluster: Cluster, {by, report, signal}: ActionContext): Member
     leaderless: () => cluster.leaderless(),
     report,
   }
-  if (!membership) return new EmbeddedMembers(context, by)
+  if (reconfiguration) return new AutomaticReconfiguration({...context, reconfiguration}, by)
+  invariant(membership !== undefined, 'an engine that can change its nodes has a membership', {engine: spec.engine})
   return new EngineMembers(
     {
       ...context,

@@ -5,7 +5,7 @@ import type {ReadyLine} from '../../../base/contracts/node-config.ts'
 import type {ClusterSnapshot} from '../../../base/contracts/supervisor-protocol.ts'
 import type {GroupName, NodeId} from '../../../base/ids.ts'
 import type {Random} from '../../../base/random.ts'
-import type {EngineMembership} from '../../../engines/engine.ts'
+import type {EngineMembership, EngineReconfiguration} from '../../../engines/engine.ts'
 import type {Action} from '../../faults/catalogue.ts'
 import type {InsideFaults} from '../faults/inside.ts'
 import type {FaultList} from '../faults/list.ts'
@@ -49,8 +49,9 @@ export interface Cluster {
   readonly faults: FaultList
   readonly network: NetworkFaults
   readonly inside: InsideFaults
-  /** Absent for the embedded broker, and for engines that cannot change their nodes. */
+  /** An engine that can change its nodes has one of these two. */
   readonly membership: EngineMembership | undefined
+  readonly reconfiguration: EngineReconfiguration | undefined
   /** The group that holds topics and brokers: its leader is the cluster's. */
   readonly metadataGroup: GroupName
   /** The voters of the metadata group, and the size of their quorum. */

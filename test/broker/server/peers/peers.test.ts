@@ -16,7 +16,6 @@ function configOf(node: number, over: Partial<NodeConfig> = {}): NodeConfig {
   return {
     formatVersion: 1,
     clusterId: 'a'.repeat(32),
-    clusterName: 'test',
     node,
     dataDir: '/none',
     kafka: {host, port: 9_092},

@@ -9,6 +9,8 @@ import {losePower, mustBeLossy, requireModel} from '../../../../src/cluster/supe
 import type {ClusterSpec} from '../../../../src/cluster/supervisor/files/spec.ts'
 import {Journal} from '../../../../src/cluster/supervisor/journal.ts'
 import type {NodeHandle} from '../../../../src/cluster/supervisor/processes/node-handle.ts'
+import {embedded} from '../../../../src/engines/built-in.ts'
+import {scriptedConfig} from '../../../helpers/scripted-node.ts'
 import {tempDir} from '../../../helpers/temp-dir.ts'
 
 const BY = {name: 'chronik kill', pid: 7}
@@ -20,7 +22,9 @@ beforeEach(() => {
 function handle(node: number, running = false): NodeHandle {
   const dataDir = join(dir, `node${node}`)
   mkdirSync(dataDir)
-  return {config: {node, dataDir, unsyncedDir: `${dataDir}.unsynced`}, running, incarnation: 'a1'} as NodeHandle
+  const config = {...scriptedConfig(dir), node, dataDir, unsyncedDir: `${dataDir}.unsynced`}
+  const losePower: NodeHandle['losePower'] = options => embedded.losePower!(config, options, {dir, options: {}})
+  return {config, running, incarnation: 'a1', losePower} as NodeHandle
 }
 
 async function written(n: NodeHandle, sync: boolean): Promise<void> {

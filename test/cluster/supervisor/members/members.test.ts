@@ -6,9 +6,20 @@ import type {NodeReading} from '../../../../src/base/contracts/supervisor-protoc
 import {METADATA_GROUP} from '../../../../src/base/ids.ts'
 import type {ClusterSpec} from '../../../../src/cluster/supervisor/files/spec.ts'
 import {Journal} from '../../../../src/cluster/supervisor/journal.ts'
-import {EmbeddedMembers, stillIn} from '../../../../src/cluster/supervisor/members/embedded-members.ts'
+import {
+  AutomaticReconfiguration,
+  stillIn as stillInGroups,
+} from '../../../../src/cluster/supervisor/members/reconfiguration.ts'
 import type {NodeHandle} from '../../../../src/cluster/supervisor/processes/node-handle.ts'
 import {tempDir} from '../../../helpers/temp-dir.ts'
+
+const stillIn = (id: number, readings: NodeReading[]) => stillInGroups(id, readings, {group: METADATA_GROUP})
+
+const doesNothing = {
+  updatePeers: async () => undefined,
+  transferLeadership: async () => undefined,
+  prepareRebuild: () => undefined,
+}
 
 /** What a node answers that knows the topic `t` of one partition and has these groups open. */
 function reading(node: number, groups: Array<Partial<GroupState>>): NodeReading {
@@ -53,10 +64,6 @@ describe('a disk without room for the specification', () => {
         running: true,
         group: () => group,
         ask: async () => ({node, live: {groups: [group], topics: [], partitions: []}}),
-        members: async ({call, node: who}: {call: string; node: number}) => {
-          if (call === 'admit') group.voters = [1, who]
-          if (call === 'retire') group.voters = [1]
-        },
       }) as unknown as NodeHandle
     const nodes = [handle(1)]
     const spec = {
@@ -64,13 +71,18 @@ describe('a disk without room for the specification', () => {
       nodes: [{id: 1, directoryId: 'a', kafkaPort: 23_001, raftPort: 23_101}],
     } as unknown as ClusterSpec
     const order = () =>
-      new EmbeddedMembers(
+      new AutomaticReconfiguration(
         {
           spec,
           dir,
           journal: new Journal(dir),
           nodes,
           withinMs: 5_000,
+          reconfiguration: {
+            ...doesNothing,
+            admit: async (_via, who) => Object.assign(group, {voters: [1, who]}),
+            retire: async () => Object.assign(group, {voters: [1]}),
+          },
           changed: async () => {
             nodes.splice(0, nodes.length, ...spec.nodes.map(n => handle(n.id)))
           },
@@ -104,20 +116,23 @@ it('a membership change ends as soon as the quorum is lost', async () => {
     running: true,
     group: () => group,
     ask: async () => ({node, live: {groups: [group], topics: [], partitions: []}}),
-    members: async ({call}: {call: string}) => {
-      hasLostQuorum = call === 'retire'
-    },
   }))
   const context = {
     spec: {nodes: [1, 2, 3].map(id => ({id}))},
     journal: new Journal(dir),
     nodes,
     withinMs: 600_000,
+    reconfiguration: {
+      ...doesNothing,
+      retire: async () => {
+        hasLostQuorum = true
+      },
+    },
     hasLostQuorum: () => hasLostQuorum,
     leaderless: () => '',
     report: () => undefined,
   }
-  const members = new EmbeddedMembers(context as never, {name: 'the test', pid: 7})
+  const members = new AutomaticReconfiguration(context as never, {name: 'the test', pid: 7})
   await expect(members.remove(3)).rejects.toMatchObject({
     code: 'CHRONIK_NO_LEADER',
   })

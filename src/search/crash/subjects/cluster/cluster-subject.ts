@@ -135,7 +135,8 @@ export class ClusterSubject implements Subject {
 
   async repeatWithHooks(original: ClusterTimeline, limits: HookedRunLimits): Promise<HookedRun> {
     const {script, origin, injected} = original
-    if (contractOf(this.#cluster.lab.snapshot()).bundled) throw new Untraceable('the code of this broker is minified')
+    const {whyNoSourceLines} = (await engineOf(this.#cluster.lab.snapshot())).definition
+    if (whyNoSourceLines !== undefined) throw new Untraceable(whyNoSourceLines)
     const session = this.#session(script, origin as ClusterState | undefined, false)
     const stages = (injected?.source ?? original).origin
       ? [recoveryScript, finishBackgroundWork]

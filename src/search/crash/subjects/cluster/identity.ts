@@ -2,11 +2,11 @@
 import {basename, dirname, join} from 'node:path'
 import type {ClusterSnapshot} from '../../../../base/contracts/supervisor-protocol.ts'
 import {invariant} from '../../../../base/invariant.ts'
-import {packageVersion} from '../../../../base/package-root.ts'
+import {packageRoot, packageVersion} from '../../../../base/package-root.ts'
 import {redactArguments, redacted} from '../../../../base/secrets.ts'
 import {nodeConfigs} from '../../../../cluster/supervisor/files/plan.ts'
 import {readSpec} from '../../../../cluster/supervisor/files/spec.ts'
-import {contractOf, engineOf, releaseOf} from '../../../../engines/index.ts'
+import {engineOf, releaseOf} from '../../../../engines/index.ts'
 import type {Identity} from '../../continuation/progress-file.ts'
 import {digestsOf, filesOfCommand, withDependencies} from '../program-files.ts'
 
@@ -30,7 +30,7 @@ export async function identityOf(
   const named = filesOfCommand(command, [...args, options.binary ?? '', options.file?.path ?? '']).filter(
     path => !path.startsWith(`${dir}/`),
   )
-  const ofProgram = contractOf(snapshot).bundled ? named.flatMap(withBundle) : withDependencies(named)
+  const ofProgram = named.some(isBuiltProgram) ? named.flatMap(withBundle) : withDependencies(named)
   const files = [...new Set([...ofProgram, ...withDependencies(workloadFiles)])]
   const variables = Object.entries(env).map(([name, value]) => `${name}=${value}`)
   const settings = Object.entries({...snapshot.settings, ...options.properties})
@@ -50,7 +50,11 @@ export async function identityOf(
   return Object.fromEntries(Object.entries(parts).filter((part): part is [string, string] => part[1] !== undefined))
 }
 
-/** The embedded broker is started by a loader, beside which its bundle lies. */
+function isBuiltProgram(path: string): boolean {
+  return dirname(path) === join(packageRoot(), 'dist')
+}
+
+/** A program of chronik's own build is started by a loader, beside which its bundle lies. */
 function withBundle(path: string): string[] {
   const stem = join(dirname(path), basename(path).replace(/\.[cm]?js$/, ''))
   return filesOfCommand(path, [`${stem}.js`, `${stem}.cjs`])

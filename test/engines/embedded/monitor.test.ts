@@ -1,10 +1,9 @@
 import net from 'node:net'
-import {Readable} from 'node:stream'
 import {beforeEach, expect, it} from 'vitest'
-import type {NodeLive} from '../../src/base/contracts/node-state.ts'
-import {embedded} from '../../src/engines/embedded.ts'
-import {scriptedConfig} from '../helpers/scripted-node.ts'
-import {tempDir} from '../helpers/temp-dir.ts'
+import type {NodeLive} from '../../../src/base/contracts/node-state.ts'
+import {embedded} from '../../../src/engines/built-in.ts'
+import {scriptedConfig} from '../../helpers/scripted-node.ts'
+import {tempDir} from '../../helpers/temp-dir.ts'
 
 let dir: string
 beforeEach(() => {
@@ -29,7 +28,6 @@ it('a watcher whose connection ends while the node lives watches again, and lear
   const node = embedded.monitor(
     config,
     {
-      readyStream: Readable.from([]),
       pid: 0,
       logFile: '',
       logFrom: 0,

@@ -2,28 +2,37 @@ import {randomBytes} from 'node:crypto'
 import {someOf} from '../../../base/contracts/describe-facts.ts'
 import type {ActionOutcome} from '../../../base/contracts/fact.ts'
 import {type FirstMembers, isObserver} from '../../../base/contracts/first-members.ts'
-import type {MembersRequest} from '../../../base/contracts/node-control.ts'
+import type {NodeConfig} from '../../../base/contracts/node-config.ts'
 import type {GroupState} from '../../../base/contracts/node-state.ts'
 import type {Rebuild} from '../../../base/contracts/rebuild.ts'
 import type {NodeReading} from '../../../base/contracts/supervisor-protocol.ts'
 import {ChronikError, EXIT, messageOf} from '../../../base/errors.ts'
-import {type GroupName, groupName, METADATA_GROUP, type NodeId} from '../../../base/ids.ts'
+import {type GroupName, groupName, type NodeId} from '../../../base/ids.ts'
 import {timeoutClock} from '../../../base/io/node/timeout-clock.ts'
 import {majorityOf} from '../../../base/majority.ts'
+import type {EngineReconfiguration} from '../../../engines/engine.ts'
+import {contractOf} from '../../../engines/index.ts'
 import {findLeader} from '../../faults/leader.ts'
 import {withoutDeleted} from '../deleted-topics.ts'
 import {newDisk} from '../files/node-folder.ts'
 import {type SpecNode, writeSpec} from '../files/spec.ts'
 import type {NodeHandle} from '../processes/node-handle.ts'
-import {MembershipChange} from './change.ts'
+import {type MembersContext, MembershipChange} from './change.ts'
 
 const POLL_MS = 40
 
-/** For the embedded broker, which moves replicas and changes its Raft configurations by itself. */
-export class EmbeddedMembers extends MembershipChange {
+/** The group of the cluster's metadata, and its first members. */
+type Metadata = Partial<FirstMembers> & {group: GroupName}
+
+/** For an engine with `reconfiguration`, whose broker moves replicas and changes its Raft configurations by itself. */
+export class AutomaticReconfiguration extends MembershipChange<
+  MembersContext & {reconfiguration: EngineReconfiguration}
+> {
+  readonly #group = contractOf(this.context.spec).metadataGroup
+
   async add(rebalance = false): Promise<ActionOutcome> {
     if (rebalance) {
-      const message = 'Not supported: --rebalance needs an external broker.'
+      const message = 'Not supported: this broker places the replicas by itself, so it takes no --rebalance.'
       throw new ChronikError('CHRONIK_NOT_APPLICABLE', EXIT.labState, message, {next: 'chronik cluster add'})
     }
     await this.#leader()
@@ -31,15 +40,14 @@ export class EmbeddedMembers extends MembershipChange {
     const {id} = node
     await this.#sendPeers()
     await this.startJoining(id)
-    await this.#submit({call: 'admit', node: id, directoryId: node.directoryId})
-    await this.#voterOf(id, [METADATA_GROUP])
+    await this.context.reconfiguration.admit(this.#via(id), id)
+    await this.#voterOf(id, [this.#group])
     return this.joined(node)
   }
 
   async remove(id: NodeId): Promise<ActionOutcome> {
-    const {spec, journal} = this.context
+    const {journal, reconfiguration} = this.context
     const handle = this.node(id)
-    const {directoryId} = spec.nodes.find(n => n.id === id) as SpecNode
     await this.#leader()
     this.requireNoPendingAdd(id)
     this.requireQuorumWithout(id, handle.state === 'up')
@@ -49,7 +57,7 @@ export class EmbeddedMembers extends MembershipChange {
     if (handle.state !== 'up') this.#requireGroupQuorumsWithout(id, readings)
     journal.add('cluster', `n${id} is removed ${this.by}`, {node: id, data: {groups: had}})
     await this.#handOver(handle)
-    await this.#submit({call: 'retire', node: id, returns: false, directoryId})
+    await reconfiguration.retire(this.#via(id), id, {returns: false})
     await this.#without(id)
     if (had.length > 0) this.report({fact: 'replicas moved', node: id, groups: had})
     if (handle.running) await this.context.stop(handle)
@@ -60,7 +68,7 @@ export class EmbeddedMembers extends MembershipChange {
   }
 
   async replace(id: NodeId): Promise<ActionOutcome> {
-    const {spec, dir, journal} = this.context
+    const {spec, dir, journal, reconfiguration} = this.context
     const handle = this.node(id)
     const node = spec.nodes.find(n => n.id === id) as SpecNode
     await this.#leader(id)
@@ -72,24 +80,25 @@ export class EmbeddedMembers extends MembershipChange {
     if (!helps) this.#requireGroupQuorumsWithout(id, readings)
     // A partition that only this node has moves to another one, and stays there.
     const shared = replicasOf(id, readings).filter(group => readings.some(r => replicasIn(r, group).length > 1))
-    const had = new Set([METADATA_GROUP, ...shared, ...(node.replacing ?? [])])
+    const had = new Set([this.#group, ...shared, ...(node.replacing ?? [])])
     node.replacing = [...had]
     writeSpec(dir, spec)
     journal.add('cluster', `n${id} is replaced ${this.by}`, {node: id, data: {groups: node.replacing}})
     if (handle.running && !helps) await this.context.stop(handle)
     await this.#handOver(handle)
-    await this.#submit({call: 'retire', node: id, returns: true, directoryId: node.directoryId})
+    await reconfiguration.retire(this.#via(id), id, {returns: true})
     const without = await this.#without(id)
     if (handle.running) await this.context.stop(handle)
     this.report({fact: 'in no group', node: id, groups: node.replacing})
     const rebuilds = node.replacing.flatMap(group => rebuildOf(group, without.get(group)))
     this.putAside(id, {replaced: true})
     node.directoryId = randomBytes(16).toString('hex')
-    newDisk(dir, spec.clusterId, node, rebuilds)
+    newDisk(dir, spec.clusterId, node)
+    reconfiguration.prepareRebuild(handle.config, rebuilds)
     writeSpec(dir, spec)
     await this.context.changed()
     await this.#sendPeers()
-    await this.#submit({call: 'admit', node: id, directoryId: node.directoryId})
+    await reconfiguration.admit(this.#via(id), id)
     await this.context.start(handle)
     this.report({fact: 'empty disk', node: id, directoryId: node.directoryId})
     await this.#voterOf(
@@ -108,10 +117,10 @@ export class EmbeddedMembers extends MembershipChange {
   /** Waits for a leader of the metadata group, and reports if it is the node `than`, which is about to leave. */
   async #leader(than: NodeId = 0): Promise<void> {
     const led = await this.#until(async () =>
-      this.context.hasLostQuorum() ? undefined : findLeader(await this.#readings(), METADATA_GROUP, 'serving'),
+      this.context.hasLostQuorum() ? undefined : findLeader(await this.#readings(), this.#group, 'serving'),
     )
     if (!led) throw this.noLeader()
-    if (led === than) this.report({fact: 'leader leaves', node: than, group: METADATA_GROUP})
+    if (led === than) this.report({fact: 'leader leaves', node: than, group: this.#group})
   }
 
   /** Throws unless every group can commit the removal without this node, which is down. */
@@ -161,24 +170,29 @@ export class EmbeddedMembers extends MembershipChange {
     if (led.length === 0) return
     this.report({fact: 'hands over', node, groups: led})
     // The removal works without the transfer.
-    await handle
-      .members({call: 'hand-over'})
+    await this.context.reconfiguration
+      .transferLeadership(handle.config)
       .catch(error => this.report({fact: 'not handed over', node, why: messageOf(error)}))
   }
 
   /** Sends the peer addresses to every running node. */
   async #sendPeers(): Promise<void> {
     for (const n of this.context.nodes)
-      if (n.running && !n.paused) await n.members({call: 'peers', peers: n.config.peers})
+      if (n.running && !n.paused) await this.context.reconfiguration.updatePeers(n.config)
   }
 
-  /** Any node will do: it forwards the command to the leader. */
-  async #submit(request: MembersRequest & {node: NodeId}): Promise<void> {
-    const able = this.context.nodes.filter(n => n.state === 'up' && n.config.node !== request.node)
-    const leads = (n: NodeHandle): number => Number(n.group(METADATA_GROUP)?.role === 'leader')
+  /** The node that gets a request about this one: the leader, or else a node that forwards it. */
+  #via(id: NodeId): NodeConfig {
+    const able = this.context.nodes.filter(n => n.state === 'up' && n.config.node !== id)
+    const leads = (n: NodeHandle): number => Number(n.group(this.#group)?.role === 'leader')
     const [first] = able.sort((a, b) => leads(b) - leads(a))
     if (!first) throw new ChronikError('CHRONIK_NO_LEADER', EXIT.labState, `${this.context.leaderless()}.`)
-    await first.members(request)
+    return first.config
+  }
+
+  get #metadata(): Metadata {
+    const {voters, observers} = this.context.spec
+    return {group: this.#group, voters, observers}
   }
 
   /** Waits until no group has this node in its configuration. Returns each group's state on its leader. */
@@ -186,7 +200,7 @@ export class EmbeddedMembers extends MembershipChange {
     let left: string[] = []
     const found = await this.#until(async () => {
       const readings = await this.#readings()
-      left = stillIn(id, readings, this.context.spec)
+      left = stillIn(id, readings, this.#metadata)
       return left.length > 0 ? undefined : leadersIn(readings)
     })
     if (found) return found
@@ -200,17 +214,17 @@ export class EmbeddedMembers extends MembershipChange {
       const readings = await this.#readings()
       const leaders = leadersIn(readings)
       const own = readings.find(r => r.node === id)?.live?.groups ?? []
-      left = withoutDeleted(groups, readings).filter(group => {
+      left = withoutDeleted(groups, readings, this.#group).filter(group => {
         const state = leaders.get(group)
         const here = own.find(g => g.group === group)
-        return !state || changing(state, spec) || !isMember(state, id) || !here || here.rebuilding === true
+        return !state || changing(state, this.#metadata) || !isMember(state, id) || !here || here.rebuilding === true
       })
       return left.length === 0 ? true : undefined
     })
     if (!done) throw this.#late(`n${id} is not yet a voter of ${someOf(left)}`)
     const observes = isObserver(spec, id)
-    const voting = groups.filter(group => !observes || group !== METADATA_GROUP)
-    if (observes) this.report({fact: 'observer of', node: id, group: METADATA_GROUP})
+    const voting = groups.filter(group => !observes || group !== this.#group)
+    if (observes) this.report({fact: 'observer of', node: id, group: this.#group})
     if (voting.length > 0) this.report({fact: 'voter of', node: id, groups: voting})
   }
 
@@ -234,7 +248,7 @@ export class EmbeddedMembers extends MembershipChange {
  * The groups that are not known to have removed this node. A group may be open on no node, because its replicas are
  * starting; only the metadata then shows that it exists.
  */
-export function stillIn(id: NodeId, readings: readonly NodeReading[], first: Partial<FirstMembers> = {}): GroupName[] {
+export function stillIn(id: NodeId, readings: readonly NodeReading[], metadata: Metadata): GroupName[] {
   const leaders = leadersIn(readings)
   const groups = new Set(
     readings.flatMap(({live}) => [
@@ -242,15 +256,15 @@ export function stillIn(id: NodeId, readings: readonly NodeReading[], first: Par
       ...(live?.topics.flatMap(t => Array.from({length: t.partitions}, (_, p) => groupName(t.name, p))) ?? []),
     ]),
   )
-  return withoutDeleted([...groups], readings).filter(group => {
+  return withoutDeleted([...groups], readings, metadata.group).filter(group => {
     const state = leaders.get(group)
-    return !state || changing(state, first) || isMember(state, id)
+    return !state || changing(state, metadata) || isMember(state, id)
   })
 }
 
 /** A learner is about to become a voter, unless it is an observer of the metadata. */
-function changing({group, votersOutgoing = [], learners = []}: GroupState, first: Partial<FirstMembers>): boolean {
-  return votersOutgoing.length > 0 || learners.some(node => group !== METADATA_GROUP || !isObserver(first, node))
+function changing({group, votersOutgoing = [], learners = []}: GroupState, metadata: Metadata): boolean {
+  return votersOutgoing.length > 0 || learners.some(node => group !== metadata.group || !isObserver(metadata, node))
 }
 
 function isMember({voters, learners = []}: GroupState, node: NodeId): boolean {
@@ -282,5 +296,5 @@ function replicasOf(id: NodeId, readings: readonly NodeReading[]): GroupName[] {
 
 /** What a rebuilt replica needs before it may vote: everything that was committed when its removal took effect. */
 function rebuildOf(group: GroupName, state: GroupState | undefined): Rebuild[] {
-  return state ? [{formatVersion: 1, group, term: state.term, vote: state.leader, until: state.commit}] : []
+  return state ? [{group, term: state.term, vote: state.leader, until: state.commit}] : []
 }
