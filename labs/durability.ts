@@ -40,7 +40,7 @@ const PLANS: Record<IncidentName, Plan> = {
   coordinator: {harm: 'disk', needs: ['groups', 'peers'], run: it => it.coordinatorOutage()},
   snapshot: {
     harm: 'power',
-    needs: ['kafka-protocol', 'raft-state', 'disk-entries', 'delete-topics'],
+    needs: ['kafka-protocol', 'raft-state', 'disk-details', 'delete-topics'],
     run: it => it.afterSnapshot(),
   },
   'all-power': {harm: 'power', run: it => it.killAll()},

@@ -361,7 +361,7 @@ export default lab(
 
     await workloadStep('metadata snapshots, then all nodes killed', 'administration', async () => {
       // Other brokers take a snapshot when a node stops, starts or becomes the leader. The second builds on the first.
-      const isForced = cluster.has('kafka-protocol') && cluster.has('disk-entries')
+      const isForced = cluster.has('kafka-protocol') && cluster.has('disk-details')
       if (!isForced) await cluster.restart({role: 'all'})
       await changes('configure', 'putConsumer')
       const leader = await cluster.leader()

@@ -13,7 +13,7 @@ const TRUNCATION_TIMEOUTS = 7
 /** So many purges precede a clean restart. */
 const PURGES = 3
 /** With these, the lab fills the metadata log, and sees it truncated. */
-const TRUNCATION_NEEDS: readonly Need[] = ['disk-entries', 'delete-topics']
+const TRUNCATION_NEEDS: readonly Need[] = ['disk-details', 'delete-topics']
 
 export default lab(
   {

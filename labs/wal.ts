@@ -74,11 +74,11 @@ export default lab(
 
     await step({id: 'kill-all', title: 'segments roll, then all killed'}, async () => {
       await load.acknowledged(400, {withinMs: 3 * cluster.failoverTimeoutMs, what: 'before any fault'})
-      if (cluster.has('disk-records')) await cluster.seen(() => segmentCount() > SEGMENTS, within)
+      if (cluster.has('disk-details')) await cluster.seen(() => segmentCount() > SEGMENTS, within)
       await cluster.kill({role: 'all'})
       await cluster.disks()
       await check('fault-happened', ...DISK_CHECKS)
-      if (cluster.has('disk-records')) {
+      if (cluster.has('disk-details')) {
         const segments = segmentCount()
         check.that('logs have more than ten segments', segments > SEGMENTS || undefined, {
           expected: `a log with more than ${SEGMENTS} segments on every replica`,

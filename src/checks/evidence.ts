@@ -388,6 +388,11 @@ export function hasOpaqueTopics(about: About): boolean {
   return about.engine !== undefined
 }
 
+/** Are the disks read only through the items of a `disk` function, which say nothing about batches and fsyncs? */
+export function readsItemsOnly({lacks}: About): boolean {
+  return (lacks?.['disk-details'] ?? lacks?.['disk-entries']) !== undefined
+}
+
 export function metadataGroupOf(about: About): GroupName {
   return about.engine?.metadataGroup ?? METADATA_GROUP
 }

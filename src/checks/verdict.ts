@@ -118,19 +118,22 @@ export const STALLED = 'the cluster stalled after an earlier failure, and was no
 export const INTERRUPTED = 'the run was interrupted before this was decided'
 
 /** A result as it is displayed. */
-export type Outcome = Result | 'lost' | 'warning' | 'accepted' | 'partial'
+export type Outcome = Result | 'lost' | 'warning' | 'accepted' | 'partial' | 'missed'
 
 /** A verdict, a step or a run. */
 export type WithResult = Pick<Verdict, 'result' | 'loss' | 'warning' | 'accepted' | 'partial'> & {
   checks?: readonly WithResult[]
+  /** Of a step: its fault came at another moment than it intended. */
+  missed?: string
 }
 
 /** A permitted loss is shown as LOST, never as PASS. A step that has nothing but warnings is shown as WARN. */
-export function outcomeOf({result, loss, warning, accepted, partial, checks}: WithResult): Outcome {
+export function outcomeOf({result, loss, warning, accepted, partial, checks, missed}: WithResult): Outcome {
   if (result === 'not applicable' && accepted) return 'accepted'
   const unknowns = checks?.filter(c => c.result === 'unknown') ?? []
   if (result === 'unknown' && (partial || (unknowns.length > 0 && unknowns.every(c => c.partial)))) return 'partial'
   if (result === 'not applicable' && (warning || (!loss && checks?.some(c => c.warning)))) return 'warning'
+  if (result === 'pass' && !loss && missed !== undefined) return 'missed'
   return loss && (result === 'pass' || result === 'not applicable') ? 'lost' : result
 }
 

@@ -5,8 +5,13 @@ import type {PushedChange} from './evidence.ts'
 import type {Cite} from './verdict.ts'
 
 /** `term 3 vote 1 commit 31`, without what is not known. */
-export function hardStateWords(h: {term: Term; vote?: NodeId | string; commit?: Index}): string {
-  const vote = h.vote === undefined ? '' : ` vote ${h.vote}`
+export function hardStateWords(h: {
+  term: Term
+  vote?: NodeId | string
+  voteId?: string | number
+  commit?: Index
+}): string {
+  const vote = h.vote === undefined ? '' : ` vote ${h.voteId ?? h.vote}`
   return `term ${h.term}${vote}${h.commit === undefined ? '' : ` commit ${h.commit}`}`
 }
 

@@ -151,6 +151,9 @@ export interface RaftState {
   leader?: BrokerId | null
 }
 
+/** What a line of a node's output says that it has recovered. */
+export type RecoveredValues = Pick<RaftState, 'term' | 'vote' | 'commit' | 'lastIndex'>
+
 /** A partition that a node holds, as that node sees it. */
 export interface PartitionReplica extends LogAddress {
   leader: BrokerId | null
@@ -355,6 +358,11 @@ export interface EngineDefinition<Port extends string = never> {
    * response, and does not delay the start. Adds the checks of elections and terms.
    */
   state?(node: EngineNode<Port>, options: {signal: AbortSignal}): Awaitable<RaftState>
+  /**
+   * For a program whose `state` needs a quorum, and which prints what it has recovered. It gets each line of the
+   * output. A process's first result counts as its recovered state; a later one of the same term can add the vote.
+   */
+  recovered?(line: string): RecoveredValues | undefined
   /**
    * Polled in place of `state`, for a program that shows no term: whether the node considers itself the leader.
    * Default: the leader is inferred from the traffic between the nodes.

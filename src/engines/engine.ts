@@ -142,6 +142,8 @@ export interface Incarnation {
   logFrom: number
   /** A node that is known to be paused does not count as down when it stops responding. */
   isPaused?(): boolean
+  /** True while no message of a peer can have reached the process. */
+  hasHeardNoPeer?(): boolean
   /** Reports the node's state. */
   reportState(live: NodeLive): void
   /** Reports a change of one group. */

@@ -173,6 +173,7 @@ export class LabCluster implements Cluster {
     const onlyUnknownFiles = this.nodeDisks.hasUnknownFiles && this.#book.evidence.disks.length === 0
     return {
       ...this.#brokerLacks,
+      ...this.nodeDisks.lacks,
       ...(this.#observer.showsCommitIndex === false && this.#lacksWithoutCommitIndex),
       ...lacksOfAttached(attached, onlyUnknownFiles),
       ...lacksOfSize(this.brokers.length, controllers?.length),

@@ -13,7 +13,7 @@ export interface LogExtent {
 export interface Logs {
   /**
    * Reads the extent of a log from a node's data directory. The node may be running, and the result may be 250 ms old,
-   * so this is cheap enough for `cluster.seen`. Undefined if there is no such log. Needs `disk-entries`.
+   * so this is cheap enough for `cluster.seen`. Undefined if there is no such log. Needs `disk-details`.
    */
   extent(node: NodeId, group: GroupName): LogExtent | undefined
   /**
@@ -28,7 +28,7 @@ export interface Logs {
   transferLeadership(group: GroupName, node: NodeId, o: {withinMs: number}): Promise<boolean>
   /**
    * Appends to the metadata log, by changing the settings of a temporary topic, until this node has a new snapshot.
-   * False after the timeout. Needs `kafka-protocol` and `disk-entries`.
+   * False after the timeout. Needs `kafka-protocol` and `disk-details`.
    */
   forceSnapshot(node: NodeId, o: {withinMs: number}): Promise<boolean>
   /**

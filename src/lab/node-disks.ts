@@ -1,8 +1,8 @@
 import {join} from 'node:path'
-import type {Need} from '../base/contracts/capabilities.ts'
+import type {Lacks, Need} from '../base/contracts/capabilities.ts'
 import {isDown, type NodeView} from '../base/contracts/supervisor-protocol.ts'
 import {ChronikError, EXIT, messageOf} from '../base/errors.ts'
-import type {NodeId} from '../base/ids.ts'
+import {groupName, type NodeId} from '../base/ids.ts'
 import {nodeFiles} from '../base/io/node/read-only-files.ts'
 import {changesFiles} from '../checks/damage.ts'
 import type {DiskReading} from '../checks/evidence.ts'
@@ -12,9 +12,9 @@ import {ownDiskReader} from '../engines/find-reader.ts'
 import {readNode, recordsByLog} from '../engines/node-logs.ts'
 import type {Codecs} from '../protocol/kafka/codecs.ts'
 import type {ClusterObserver} from './cluster-observer.ts'
-import {collectDisk} from './evidence/collect.ts'
+import {collectDisk, keepNew} from './evidence/collect.ts'
 import {Copies} from './evidence/copies.ts'
-import {ownReadings} from './evidence/engine-disk.ts'
+import {type DiskContents, diskContentsOf} from './evidence/engine-disk.ts'
 import type {EvidenceBook} from './evidence/evidence-book.ts'
 import {lacks, whyUnreadable} from './evidence/lacking.ts'
 import {LogsBefore} from './evidence/logs-before.ts'
@@ -28,6 +28,8 @@ export class NodeDisks {
   /** The first error of the engine's own reader on a disk that no step has damaged. */
   readerError: string | undefined
   #ownReader: DiskReader | undefined
+  /** What the engine's own reader has returned for any disk; undefined before the first. */
+  #hasGiven: {entries: boolean; values: boolean} | undefined
   readonly #observer: ClusterObserver
   readonly #book: EvidenceBook
   readonly #runDir: string
@@ -63,6 +65,20 @@ export class NodeDisks {
     this.#ownReader = await ownDiskReader(this.#observer.snapshot)
     const readings = await this.#observer.ask(this.#observer.snapshot.nodes.map(n => n.id))
     this.#before = new LogsBefore(readings, this.#opaqueTopics)
+  }
+
+  /** What the engine's own reader has turned out not to give. */
+  get lacks(): Lacks {
+    const {entries = true, values = true} = this.#hasGiven ?? {}
+    return {
+      ...(!entries && {'disk-entries': "the engine's `disk` function returns no `entries`"}),
+      ...(!values && {'disk-records': "the engine's `disk` function returns no `records` with a `value`"}),
+    }
+  }
+
+  #noteContents({groups, records}: DiskContents): void {
+    const {entries = false, values = false} = this.#hasGiven ?? {}
+    this.#hasGiven = {entries: entries || groups.some(log => log.lastIndex > 0), values: values || records.length > 0}
   }
 
   /** Undefined if the records of clients cannot be read from these disks. */
@@ -105,18 +121,19 @@ export class NodeDisks {
 
   #copyWith(read: DiskReader, {id: node, dataDir}: NodeView, after: string): DiskReading {
     const dir = this.#copies.take(node, dataDir)
-    const undecoded = [{why: "the engine's disk reader does not decode records"}]
-    const reading: DiskReading = {node, dir, after, copiedAtMs: this.#book.now(), groups: [], records: [], undecoded}
-    const {disks, faults} = this.#book.evidence
+    const reading: DiskReading = {node, dir, after, copiedAtMs: this.#book.now(), groups: [], records: []}
+    const {disks, faults, history} = this.#book.evidence
     const wasDamaged = faults.some(f => changesFiles(f) && f.nodes.includes(node))
-    const earlier = wasDamaged
-      ? []
-      : logsKeptSince(
-          disks.findLast(d => d.node === node),
-          this.#book.evidence,
-        )
+    const before = disks.findLast(d => d.node === node)
+    const written = new Set(history.map(o => groupName(o.topic, o.partition)))
     try {
-      reading.groups = ownReadings(read.logsOfNode(join(this.#runDir, dir)), earlier)
+      const contents = diskContentsOf(read.logsOfNode(join(this.#runDir, dir)), {
+        earlier: wasDamaged ? [] : logsKeptSince(before, this.#book.evidence),
+        above: group => this.#before.lastOf(group),
+        keepsRecords: group => written.has(group),
+      })
+      keepNew(Object.assign(reading, contents), before)
+      this.#noteContents(contents)
       this.#book.disk(reading)
     } catch (error) {
       if (!wasDamaged) this.readerError ??= `n${node}: ${messageOf(error)}`
@@ -177,7 +194,7 @@ export class NodeDisks {
 
   #logsOf(id: NodeId): DiskLogs {
     const view = this.#observer.view(id)
-    const why = this.#whyNot('disk-entries') ?? this.#whyUnreadable(view)
+    const why = this.#whyNot('disk-details') ?? this.#whyUnreadable(view)
     if (why !== undefined) throw lacks(why)
     const {dataDir} = view
     return {groups: readNode(nodeFiles, dataDir), eachRecord: recordsByLog(nodeFiles, dataDir, this.#codecs)}

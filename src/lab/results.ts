@@ -1,4 +1,5 @@
 import type {CrashCommand} from '../base/contracts/crash-search.ts'
+import type {RecoveryMatch} from '../base/contracts/fact.ts'
 import type {Removed} from '../base/contracts/power-loss.ts'
 import type {HardStateFound} from '../checks/evidence.ts'
 import type {DataLoss, Result, Verdict} from '../checks/verdict.ts'
@@ -31,11 +32,15 @@ export interface StepReport {
   advice?: Advice
 }
 
-/** Before (disk) and after (node) of one node's HardState in the metadata group. */
+/** Before (disk) and after (node) of one node's HardState. */
 export interface BeforeAfter {
   node: number
-  before?: Pick<HardStateFound, 'term' | 'vote' | 'commit' | 'file' | 'at' | 'bytes'>
+  /** The metadata group, unless the recovery of another log has failed. Older reports do not name it. */
+  group?: string
+  before?: Pick<HardStateFound, 'term' | 'vote' | 'voteId' | 'commit' | 'file' | 'at' | 'bytes'>
   after?: {term: number; vote?: number; commit?: number}
+  /** Absent: there was nothing to compare. */
+  match?: RecoveryMatch
 }
 
 export interface LoadReport {

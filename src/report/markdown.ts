@@ -16,8 +16,10 @@ import {subjectOf} from './service-name.ts'
 import {
   atRun,
   clusterWords,
+  groupOfRow,
   isCutShort,
   machineWords,
+  matchWords,
   notPassed,
   openWorkList,
   resultLine,
@@ -80,12 +82,14 @@ export function markdownReport(report: Report): string {
   out.push('')
 
   if (report.table.length > 0) {
-    out.push('The HardState of the metadata log:', '')
-    out.push('| node | before (disk) | where | after (node) |', '|---|---|---|---|')
-    for (const {node, before, after} of report.table) {
+    out.push('The HardState before and after a restart:', '')
+    out.push('| node | group | before (disk) | where | after (node) | result |', '|---|---|---|---|---|---|')
+    for (const row of report.table) {
+      const {node, before, after} = row
+      const {word, why} = matchWords(row)
       const where = before ? codeCell(`${before.file}@${before.at}`) : ''
       out.push(
-        `| n${node} | ${before ? hardStateWords(before) : 'none'} | ${where} | ${after ? hardStateWords(after) : 'not queried'} |`,
+        `| n${node} | ${codeCell(groupOfRow(row))} | ${before ? text(hardStateWords(before)) : 'none'} | ${where} | ${after ? hardStateWords(after) : 'not queried'} | ${text(word + why)} |`,
       )
     }
     out.push('')

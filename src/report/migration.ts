@@ -8,7 +8,7 @@ import type {WorkItem} from '../base/contracts/work.ts'
 import {nameOfStoredCheck} from '../checks/short-ids.ts'
 import {siteName} from '../disk/tracer/sites.ts'
 import {type RunRequest, rerunCommand} from '../lab/request.ts'
-import type {NumberedVerdict} from '../lab/results.ts'
+import type {BeforeAfter, NumberedVerdict} from '../lab/results.ts'
 import {isCovered} from '../search/crash/check/coverage.ts'
 import {type Report, verdictsOf} from './report.ts'
 import {concludeRun} from './run-work.ts'
@@ -22,6 +22,7 @@ export function migrateReport(stored: Report): Report {
     again,
     request,
     steps: stored.steps.map(step => ({...step, checks: step.checks.map(migrateVerdict)})),
+    table: stored.table.map(migrateRow),
     coverage: stored.coverage && migrateCoverage(stored.coverage, request),
   })
 }
@@ -89,6 +90,18 @@ function requestOf(command: string): RunRequest | undefined {
 function withoutImpliedStrict(request: RunRequest, command: string): RunRequest {
   const {strict, ...typed} = request
   return strict && command === rerunCommand(typed) ? typed : request
+}
+
+/** Up to 0.6.0, a row has neither its group nor its result. A later term without a commit index was a polled one. */
+function migrateRow(row: BeforeAfter): BeforeAfter {
+  const {group, before, after} = row
+  if (group !== undefined || row.match || !before || !after) return row
+  if (after.commit === undefined && after.term > before.term)
+    return {...row, match: {result: 'not exact', why: 'a later term had begun'}}
+  const isSame = (['term', 'vote', 'commit'] as const).every(
+    field => before[field] === undefined || after[field] === undefined || before[field] === after[field],
+  )
+  return {...row, match: {result: isSame ? 'same' : 'differs'}}
 }
 
 function migrateVerdict(stored: NumberedVerdict): NumberedVerdict {

@@ -4,7 +4,7 @@ import {oneLine} from '../base/one-line.ts'
 import {count} from '../base/plural.ts'
 import {openLines, openWords} from '../checks/open-work.ts'
 import {type Outcome, outcomeOf} from '../checks/verdict.ts'
-import type {ClusterReport, NumberedVerdict, StepReport} from '../lab/results.ts'
+import type {BeforeAfter, ClusterReport, NumberedVerdict, StepReport} from '../lab/results.ts'
 import {briefCoverage} from '../search/crash/summary/coverage-words.ts'
 import {limitWords, settingWarningWords} from './limit-words.ts'
 import type {Report} from './report.ts'
@@ -17,6 +17,7 @@ export const WORD = {
   warning: 'WARN',
   accepted: 'ACCEPTED',
   partial: 'PARTIAL',
+  missed: 'MISS',
   unknown: '????',
   'not applicable': 'n/a',
 } as const
@@ -180,23 +181,23 @@ export function settingsNotes({notes = [], searchOnly = []}: ClusterReport): str
     : notes
 }
 
-interface ReportedState {
-  term: number
-  vote?: number
-  commit?: number
+const MATCH_WORDS = {same: 'same', 'not exact': 'not exact', differs: 'DIFFERS'} as const
+
+/** The result of a row of the BEFORE/AFTER table, and the text that follows it. */
+export function matchWords({match}: BeforeAfter): {word: string; why: string} {
+  if (!match) return {word: 'not seen', why: ''}
+  const why = match.why === undefined ? '' : `${match.result === 'same' ? ',' : ':'} ${oneLine(match.why)}`
+  return {word: MATCH_WORDS[match.result], why}
 }
 
-/** Compares the fields that both have. `later`: the node was polled, and an election had begun by then. */
-export function compareStates(
-  before?: ReportedState,
-  after?: ReportedState,
-): 'same' | 'later' | 'DIFFERS' | 'not seen' {
-  if (!before || !after) return 'not seen'
-  if (after.commit === undefined && after.term > before.term) return 'later'
-  const isSame = (['term', 'vote', 'commit'] as const).every(
-    field => before[field] === undefined || after[field] === undefined || before[field] === after[field],
-  )
-  return isSame ? 'same' : 'DIFFERS'
+/** The group of all rows of that table; undefined if they have different ones. */
+export function groupOfTable(table: readonly BeforeAfter[]): string | undefined {
+  const [group, ...others] = new Set(table.map(groupOfRow))
+  return others.length === 0 ? group : undefined
+}
+
+export function groupOfRow({group = 'metadata log'}: BeforeAfter): string {
+  return oneLine(group)
 }
 
 /** `kafka 4.3.1` */

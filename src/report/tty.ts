@@ -22,7 +22,9 @@ import {
   atRun,
   beforeCoverage,
   clusterWords,
-  compareStates,
+  groupOfRow,
+  groupOfTable,
+  matchWords,
   openWorkList,
   resultLine,
   seconds,
@@ -60,6 +62,7 @@ const WORD: Record<Outcome, [string, Tone]> = {
   warning: ['WARN', 'warn'],
   accepted: ['ACCEPTED', 'warn'],
   partial: ['PARTIAL', 'warn'],
+  missed: ['MISS', 'warn'],
   unknown: ['????', 'warn'],
   'not applicable': ['n/a ', 'dim'],
 }
@@ -311,18 +314,29 @@ export function detailLines({label, text}: NumberedVerdict['lines'][number], loo
   return label === 'see' ? [`${head}${spelled(shown, look)}`] : hanging(head, shown, look.columns)
 }
 
-/** Before (disk) and after (node): every node's HardState of the metadata group. */
+/** In a file or a pipe, too, the reason of a row goes below it if it does not fit into this width. */
+const TABLE_COLUMNS = 80
+
+/** Before (disk) and after (node): a HardState of every node. */
 function tableLines(table: readonly BeforeAfter[], look: Look): string[] {
   if (table.length === 0) return []
-  const cell = (h: {term: number; vote?: number; commit?: number} | undefined, none: string): string =>
-    `${h ? hardStateWords(h) : none} `.padEnd(26)
+  const group = groupOfTable(table)
+  const cells = table.map(({before, after}) => [
+    before ? oneLine(hardStateWords(before)) : 'none',
+    after ? hardStateWords(after) : 'not queried',
+  ])
+  const width = Math.max(26, ...cells.flat().map(cell => cell.length + 2))
   return [
-    `      ${'BEFORE (disk)'.padEnd(26)}AFTER (node), metadata log`,
-    ...table.map(({node, before, after}) => {
-      const result = compareStates(before, after)
-      const word =
-        result === 'same' || result === 'later' ? result : look.paint(result, result === 'DIFFERS' ? 'bad' : 'warn')
-      return `${`n${node}`.padEnd(6)}${cell(before, 'none')}${cell(after, 'not queried')}${word}`
+    ...hanging(`      ${'BEFORE (disk)'.padEnd(width)}`, `AFTER (node)${group ? `, ${group}` : ''}`, look.columns),
+    ...table.flatMap((row, at) => {
+      const {word, why} = matchWords(row)
+      const painted = word === 'same' ? word : look.paint(word, word === 'DIFFERS' ? 'bad' : 'warn')
+      const line = `${`n${row.node}`.padEnd(6)}${cells[at].map(cell => cell.padEnd(width)).join('')}${painted}`
+      const rest = `${group ? '' : ` in ${groupOfRow(row)}`}${why}`
+      const columns = look.columns ?? TABLE_COLUMNS
+      return fits(line + rest, {...look, columns})
+        ? line + rest
+        : [line, ...hanging('      ', rest.replace(/^[,:]? /, ''), columns)]
     }),
   ]
 }

@@ -14,6 +14,7 @@ import {worstOfStep} from '../checks/verdict.ts'
 import {isKafkaNode} from '../engines/kafka/disk/node.ts'
 import {containersIn} from '../engines/log-lines.ts'
 import {engineOfFiles, type RecordedEngine} from '../engines/recorded.ts'
+import {beforeAndAfter} from '../lab/before-after.ts'
 import {collectDisk} from '../lab/evidence/collect.ts'
 import {Copies} from '../lab/evidence/copies.ts'
 import {EvidenceBook} from '../lab/evidence/evidence-book.ts'
@@ -165,7 +166,7 @@ class DirectoryRun {
     const replicas = comparable.length > 1 ? ['logs-match'] : []
     step('the disks after it', {disks: first}, [...CHECKS_OF_EACH_DISK, ...replicas], '')
     step('before and after', {}, ['persisted-state-kept', 'leader-in-logs'], '')
-    const report = this.#report(dir, cluster, {nodes, metadata, again})
+    const report = this.#report(dir, cluster, {about, again})
     const failure = verdictsOf(report).find(({result}) => result === 'fail')
     captureCopies(dir, evidence, {metadata, failure})
     new EvidenceWriter(dir, {evidence, judged: this.#judged, clock: [[0, performance.timeOrigin]]}).add()
@@ -242,11 +243,7 @@ class DirectoryRun {
     report({say: 'stepDone', step})
   }
 
-  #report(
-    dir: string,
-    cluster: ClusterReport,
-    {nodes, metadata, again}: {nodes: NodeId[]; metadata: GroupName; again: string},
-  ): Report {
+  #report(dir: string, cluster: ClusterReport, {about, again}: {about: About; again: string}): Report {
     const verdicts = this.#steps.flatMap(s => s.checks)
     const tookMs = Math.round(performance.now() - this.#beganMs)
     const suite = SUITES.find(s => s.name === 'recovery')
@@ -265,7 +262,7 @@ class DirectoryRun {
       cluster,
       seed: '0',
       steps: this.#steps,
-      table: this.#book.beforeAfter(nodes, metadata),
+      table: beforeAndAfter(this.#book.evidence, about, verdicts),
       times: {totalMs: tookMs},
       again,
     }

@@ -72,6 +72,17 @@ it.each([
     expect(migrateReport({...old, request}).request).toMatchObject({suite: now, seed: '1'})
 })
 
+it.each([
+  [{term: 3, vote: 1, commit: 31}, 'same'],
+  [{term: 4, vote: 2}, 'not exact'],
+  [{term: 3, vote: 0}, 'differs'],
+  [undefined, undefined],
+])('an old row of the BEFORE/AFTER table that ends in %j gets the result %s', (after, result) => {
+  const old = sample('pass')
+  const table = [{node: 1, before: old.table[0].before, after}]
+  expect(migrateReport({...old, table}).table[0].match?.result).toBe(result)
+})
+
 it("today's reports do not change", () => {
   const coverage: CrashCoverage = {...coverageOf(1, 2), fileSystems: ['ext4', 'xfs']}
   const today = [

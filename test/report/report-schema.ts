@@ -379,8 +379,12 @@ export const reportSchema = z.strictObject({
   table: z.array(
     z.strictObject({
       node: count,
-      before: z.strictObject({...hardState, ...place}).optional(),
+      group: z.string().optional(),
+      before: z
+        .strictObject({...hardState, ...place, vote: z.int().min(-1).optional(), voteId: z.string().optional()})
+        .optional(),
       after: z.strictObject(hardState).optional(),
+      match: z.strictObject({result: z.enum(['same', 'not exact', 'differs']), why: z.string().optional()}).optional(),
     }),
   ),
   times: z.record(z.string(), ms),

@@ -10,7 +10,7 @@ import {tempDir} from '../helpers/temp-dir.ts'
 import {sample} from './sample-report.ts'
 
 const look: Look = {paint: text => text, runPath: '~/.local/state/chronik/runs/latest'}
-const BEFORE_AFTER = '      BEFORE (disk)             AFTER (node), metadata log'
+const BEFORE_AFTER = '      BEFORE (disk)             AFTER (node), __raft_metadata/0'
 const NASTY = '<img src=x onerror=alert(1)>\u001b]8;;evil\u0007 `|&"\' \u202e rtl \u0000 ]]> \ud800'
 
 /** A report whose every text came from somebody who means harm. */
@@ -40,7 +40,7 @@ describe('terminal', () => {
       'recovery on a temporary cluster: 3 nodes, embedded, seed 7f3a91 (default is not touched)',
       'PASS  1  follower killed, rejoins      1 check     0.7 s   rejoin 0.3 s',
       'PASS  2  all killed, all restarted     1 check     1.4 s   leader after 0.6 s',
-      '      BEFORE (disk)             AFTER (node), metadata log',
+      '      BEFORE (disk)             AFTER (node), __raft_metadata/0',
       'n1    term 3 vote 1 commit 31   term 3 vote 1 commit 31   same',
       'n2    term 3 vote 1 commit 31   term 3 vote 1 commit 31   same',
       'report ~/.local/state/chronik/runs/latest/report.html (chronik report open)',

@@ -104,6 +104,8 @@ export function sample(kind: 'pass' | 'fail'): Report {
     steps,
     table: [1, 2].map(node => ({
       node,
+      group: '__raft_metadata/0',
+      match: {result: failed && node === 2 ? 'differs' : 'same'},
       before: {term: 3, vote: 1, commit: 31, file: `nodes/n${node}/wal/wal_0_0.log`, at: 3_496, bytes: 63},
       after: failed && node === 2 ? {term: 1, vote: 1, commit: 0} : {term: 3, vote: 1, commit: 31},
     })),

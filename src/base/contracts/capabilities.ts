@@ -5,7 +5,7 @@ import type {WorkloadName} from './workload-names.ts'
 export type {Capability}
 
 /** What a suite, step or check may need: a capability, a fault that can be injected, or a workload. */
-export type Need = Capability | EngineFault | WorkloadName | 'topic-deletion' | 'record-removal'
+export type Need = Capability | EngineFault | WorkloadName | 'topic-deletion' | 'record-removal' | 'disk-contents'
 
 /** The needs that are not met, each with the reason. Query it with `unmetNeed`, which follows prerequisites. */
 export type Lacks = Partial<Record<Need, string>>
@@ -28,6 +28,8 @@ export const NEEDS: Readonly<Record<Need, {absent: string; requires?: readonly N
   'disk-reader': {absent: 'no disk reader'},
   'disk-entries': {absent: 'no reader for Raft entries', requires: ['disk-reader']},
   'disk-records': {absent: 'no reader for records', requires: ['disk-reader']},
+  'disk-contents': {absent: 'no reader for Raft entries', anyOf: ['disk-entries', 'disk-records']},
+  'disk-details': {absent: 'no details of log files', requires: ['disk-entries']},
   damage: {absent: 'no file damage'},
   offsets: {absent: 'no offsets'},
   'repeatable-reads': {absent: 'reads consume'},

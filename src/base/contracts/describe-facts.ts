@@ -195,20 +195,10 @@ export function describeLoss(loss: Loss): string {
     : `LOST: the ${entries} are missing because n${loss.node} was elected without them`
 }
 
-function started(node: NodeId, {upMs, is, recovered, onDisk}: Started): string[] {
+function started(node: NodeId, fact: Started): string[] {
+  const {upMs, is, recovered} = fact
   const up = `n${node} up after ${upMs} ms`
-  const lines = [describeProgress()]
-  if (!recovered) return lines
-  const same = (['term', 'vote', 'commit'] as const).every(
-    field => recovered[field] === undefined || onDisk?.[field] === undefined || recovered[field] === onDisk[field],
-  )
-  const place = onDisk && `${basename(onDisk.file)}@${onDisk.at}`
-  const disk = !onDisk
-    ? ''
-    : same
-      ? `, matches its disk (${place})`
-      : ` DIFFERS from its disk: ${hardState(onDisk)} (${place})`
-  return [...lines, `  recovered ${hardState(recovered)}${disk}`]
+  return recovered ? [describeProgress(), `  ${describeRecovery(fact)}`] : [describeProgress()]
 
   function describeProgress(): string {
     if (is.now === 'gone') return `${up}, then ${is.state} (${is.why ?? ''})`
@@ -222,9 +212,23 @@ function started(node: NodeId, {upMs, is, recovered, onDisk}: Started): string[]
   }
 }
 
+/** `recovered term 3 vote 1 commit 31, matches its disk (wal_0_0.log@3496)` */
+export function describeRecovery({recovered = {}, onDisk, match, diskError}: Started): string {
+  const state = `recovered ${hardState(recovered)}`
+  if (!onDisk || !match) return diskError ? `${state}; its disk could not be read: ${oneLine(diskError)}` : state
+  const place = `${oneLine(basename(onDisk.file))}@${onDisk.at}`
+  if (match.result === 'same') return `${state}, matches its disk (${[place, match.why].filter(Boolean).join('; ')})`
+  const stored = `${hardState(onDisk)} (${place})`
+  if (match.result === 'differs') return `${state} DIFFERS from its disk: ${stored}; ${match.why}`
+  return `first seen at ${hardState(recovered)}; its disk had ${stored}; not exact: ${match.why}`
+}
+
 /** `term 3 vote 1 commit 31`, without unknown fields. */
 function hardState(s: HardStateSeen): string {
-  return (['term', 'vote', 'commit'] as const).flatMap(f => (s[f] === undefined ? [] : [`${f} ${s[f]}`])).join(' ')
+  const shown = {term: s.term, vote: s.voteId === undefined ? s.vote : oneLine(s.voteId), commit: s.commit}
+  return Object.entries(shown)
+    .flatMap(([name, value]) => (value === undefined ? [] : `${name} ${value}`))
+    .join(' ')
 }
 
 /**

@@ -7,10 +7,28 @@ export interface Place {
   bytes: number
 }
 
+/** In place of a node number: a vote for an id that chronik cannot map to a node. */
+export const UNNAMED_VOTE: NodeId = -1
+
+interface Vote {
+  vote?: NodeId
+  voteId?: string
+}
+
+/** Are these known to be different votes? An id that is not mapped may be that of any node. */
+export function votesDiffer(a: Vote, b: Vote): boolean {
+  if (a.vote === undefined || b.vote === undefined) return false
+  if (a.vote === 0 || b.vote === 0) return a.vote !== b.vote
+  if (a.voteId !== undefined && b.voteId !== undefined) return a.voteId !== b.voteId
+  return a.vote !== b.vote && a.vote !== UNNAMED_VOTE && b.vote !== UNNAMED_VOTE
+}
+
 /** A HardState record, and where it is. */
 export interface HardStateFound extends Place {
   term: Term
   vote: NodeId
+  /** With `UNNAMED_VOTE`: the id on the disk. */
+  voteId?: string
   /** Absent when the disk does not have it (Kafka's `quorum-state`). */
   commit?: Index
 }
@@ -22,6 +40,14 @@ export interface GroupReading {
   group: GroupName
   /** For partitions: the topic's id, 32 hex digits, if there is a valid `topic.json`. */
   topicId?: string
+  /** See `DiskLog.id`. */
+  logId?: string
+  /** The reader gives no `entries` of this log, so it is not known to be empty. */
+  hasNoEntryList?: true
+  /** The highest commit index that its entries state. */
+  committed?: Index
+  /** If records are stored apart from the entries: the offset after the last one. */
+  recordsEnd?: Offset
   /** The replica is being rebuilt from the others, so a start empties it if it is damaged. */
   rebuilding?: true
   /** The group's folder, relative to the copy. */
@@ -47,10 +73,10 @@ export interface GroupReading {
   torn: Array<Place & {why: string}>
   /**
    * Damage that recovery must not truncate. `chain`: a segment is missing, or the head or seal between two. `fold`:
-   * every record is valid, but they contradict each other. `unflushed`: above the recovery point of a Kafka log, where
-   * a power loss may remove any page.
+   * every record is valid, but they contradict each other. `unflushed`: where a power loss may leave it, which is above
+   * the recovery point of a Kafka log, or after a log's last valid item. `undecided`: the reader cannot tell.
    */
-  damage: Array<Place & {why: string; chain?: true; fold?: true; unflushed?: true}>
+  damage: Array<Place & {why: string; chain?: true; fold?: true; unflushed?: true; undecided?: true}>
   /**
    * Records whose payload cannot be decoded as their kind, or would be encoded differently. `unsupported`: chronik does
    * not know their kind or version, so they may be valid.
@@ -95,6 +121,8 @@ export interface LogSums {
    * null: entries of that block are missing.
    */
   blocks?: {from: Index; crc32: Array<number | null>}
+  /** The reader gives no `content` for some entries, so equal checksums do not show that they are equal. */
+  lacksContent?: true
 }
 
 /** The records of a `GroupReading` when each is read as an Entry wherever its payload allows that. */

@@ -44,6 +44,8 @@ export type Capability =
   | 'disk-entries'
   /** The records of clients, read from a data directory. */
   | 'disk-records'
+  /** The segments and payloads of the logs, in a format that chronik can also encode. */
+  | 'disk-details'
   /** A list of the files that may be damaged. */
   | 'damage'
   /** The broker keeps records in order, at offsets. A queue or a key-value store does not. */

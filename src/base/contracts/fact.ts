@@ -14,7 +14,16 @@ interface Quorum {
 export interface HardStateSeen {
   term?: Term
   vote?: NodeId
+  /** For a vote that chronik cannot map to a node. */
+  voteId?: string
   commit?: Index
+}
+
+/** How the state of a restarted node compares with its disk. `not exact`: it may have changed since the recovery. */
+export interface RecoveryMatch {
+  result: 'same' | 'not exact' | 'differs'
+  /** The difference, or what was not compared. */
+  why?: string
 }
 
 /**
@@ -113,6 +122,10 @@ export interface Started {
     | {now: 'another disk'}
   recovered?: HardStateSeen
   onDisk?: HardStateSeen & {file: string; at: number}
+  /** Present with `recovered` and `onDisk`. */
+  match?: RecoveryMatch
+  /** The error of the engine's disk reader. */
+  diskError?: string
 }
 
 /** State of the metadata group that a node had when it died, and did not recover. */

@@ -20,6 +20,7 @@ export type LimitId =
   | 'memory-disk'
   | 'votes'
   | 'last-index'
+  | 'entry-contents'
   | 'missed-moment'
   | 'stale-reads'
   | 'late-requests'

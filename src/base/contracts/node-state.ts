@@ -46,7 +46,8 @@ export interface LoggedState {
   /** The last line with a time. */
   ended?: LogLine
   group: GroupName
-  hardState?: LogLine & {term: Term; vote?: NodeId; commit?: Index}
+  /** `isVoteLater`: the vote was reported later in the same term, so the node may have cast it since. */
+  hardState?: LogLine & {term: Term; vote?: NodeId; commit?: Index; isVoteLater?: true}
   entries?: LogLine & {entries?: number; firstIndex?: Index; lastIndex: Index}
   /** Damage that the node found and truncated: FILE@BYTE. */
   cuts?: Array<LogLine & {place: string}>
@@ -137,10 +138,14 @@ export interface AppliedState {
   stateHash: string
 }
 
-/** Term and vote in the first response of a process. Since its recovery it may have voted, or learned a higher term. */
+/** The first response of a process. Since its recovery it may have voted, or learned a higher term. */
 export interface FirstObserved {
   term: Term
   vote?: NodeId
+  commit?: Index
+  lastIndex?: Index
+  /** No message of a peer had reached the process yet. */
+  isBeforePeers?: true
 }
 
 /** A topic partition as one node sees it. */

@@ -1,3 +1,4 @@
+import {unmetNeed} from '../../base/contracts/capabilities.ts'
 import {brokersOf} from '../../base/contracts/layout.ts'
 import type {MembersInForce} from '../../base/contracts/node-state.ts'
 import {formatMembers} from '../../base/format-members.ts'
@@ -9,35 +10,50 @@ import {formatCount} from '../../base/units.ts'
 import {defineCheck} from '../check.ts'
 import {wasDamaged} from '../damage.ts'
 import type {About, DiskReading, Evidence, EvidenceSet, GroupReading, Operation, PushedChange} from '../evidence.ts'
-import {hasOpaqueTopics} from '../evidence.ts'
+import {hasOpaqueTopics, readsItemsOnly} from '../evidence.ts'
+import {mayHaveMoved} from '../node-changes.ts'
 import {permittedLoss} from '../promise/assess.ts'
 import {Permissions} from '../promise/permissions.ts'
 import {replicasOf} from '../replicas.ts'
 import {wasDeleted} from '../topic-orders.ts'
 import {wasSeenDeleted} from '../topics-gone.ts'
-import {fail, type Judgement, notApplicable, pass, unknown} from '../verdict.ts'
+import {fail, type Judgement, notApplicable, notOffered, pass, unknown} from '../verdict.ts'
 import {changeCite, nodeWords} from '../words.ts'
-import {newestCopies, termAt} from './disk.ts'
+import {lastingRaftLogs, newestCopies, termAt, withEntries} from './disk.ts'
 
 export const acknowledgedOnQuorum = defineCheck({
   name: 'acknowledged-on-quorum',
   failureMeans: 'data loss',
   title: 'acknowledged records and committed entries are on a quorum of disks',
   description:
-    'Every acknowledged record, and every entry reported as committed, is in the files of a quorum. Only a power loss tests whether it was fsynced.',
+    'Every acknowledged record, and every entry reported as committed, is in the files of a quorum. Only a power loss tests whether it was fsynced. If the reader gives no records, only the entries are checked.',
   source: 'disk contents',
-  needs: ['disk-reader', 'disk-records'],
+  needs: ['disk-reader', 'disk-contents'],
   evidence: ['disks', 'history'],
-  judge: (e, about) => committedShort(e, about) ?? onDisks(e, about, -1),
+  judge: (e, about) => {
+    const ofEntries = committedOnQuorum(e, about)
+    if (ofEntries?.result === 'fail') return ofEntries
+    const noRecords = unmetNeed(about.lacks, ['disk-records'])
+    if (!noRecords) return onDisks(e, about, -1)
+    return ofEntries ?? notOffered(unmetNeed(about.lacks, ['commit-index']) ?? noRecords)
+  },
 })
 
 /**
- * Finds an entry that a node reported as committed before the disks were copied, but that no quorum of voters holds.
+ * Looks for an entry that a node reported as committed before the disks were copied, but that no quorum of voters
+ * holds. Undefined: no such report can be checked.
  */
-function committedShort(evidence: Evidence, about: About): Judgement | undefined {
-  const {changes, disks, readings, topicOrders} = evidence
-  if (hasOpaqueTopics(about)) return undefined
-  const copies = newestCopies(disks)
+function committedOnQuorum(evidence: Evidence, about: About): Judgement | undefined {
+  const {disks, readings, topicOrders} = evidence
+  const isPolled = readsItemsOnly(about)
+  if (hasOpaqueTopics(about) && (!isPolled || about.lacks?.['disk-entries'])) return undefined
+  const permissions = new Permissions(evidence, about)
+  // A leader may count its own copy while it is still writing that, as etcd 3.5 does. It applies the entry afterwards.
+  const changes = isPolled
+    ? evidence.changes.map(c => ({...c, commit: Math.min(c.commit, c.applied)}))
+    : evidence.changes
+  const copies = newestCopies(isPolled ? withEntries(lastingRaftLogs(evidence, about)) : disks)
+  const checked: string[] = []
   const cutMs = Math.min(...copies.map(c => c.copiedAtMs))
   const reported = new Map<GroupName, PushedChange>()
   for (const c of changes)
@@ -52,22 +68,30 @@ function committedShort(evidence: Evidence, about: About): Judgement | undefined
     const logs = copies.map(c => ({node: c.node, log: c.groups.find(g => g.group === group)}))
     const there = logs.find(l => l.log !== undefined)?.log
     if (!there) continue
-    const term = termOfCommitted(change, changes)
+    // A polled state does not show whether its leader has committed an entry of its own term.
+    const term = isPolled ? undefined : termOfCommitted(change, changes)
     const has = ({log}: (typeof logs)[number]): boolean => log !== undefined && holds(log, change.commit, term)
     const on = logs.filter(l => voters.includes(l.node) && has(l)).map(l => l.node)
     // Entries may have been lost in damaged bytes, or be on a disk that was not copied.
     const isBroken = ({log, node}: (typeof logs)[number]): boolean =>
-      (log?.damage.length ?? 0) > 0 || log?.rebuilding === true || wasDamaged(evidence, node, {fromMs: change.atMs})
+      (log?.damage.length ?? 0) > 0 ||
+      log?.rebuilding === true ||
+      wasDamaged(evidence, node, {fromMs: change.atMs}) ||
+      permissions.mayLackPages(node, group, Infinity) ||
+      (isPolled && mayHaveMoved(evidence, {fromMs: change.atMs, toMs: Infinity}))
     const lacking = logs.filter(l => voters.includes(l.node) && !has(l) && !isBroken(l))
     // If a user deleted the topic, a node that was down at the time still has its log.
     if (voters.length - lacking.length < majorityOf(voters.length) && !wasSeenDeleted(there, readings))
       short.push({change, term, on, voters})
+    else if (on.length >= majorityOf(voters.length)) checked.push(`${group} up to entry ${change.commit}`)
   }
-  if (short.length === 0) return undefined
+  const expected = 'every entry reported as committed before the disks were copied is stored on a quorum of voters'
+  if (short.length === 0)
+    return checked.length === 0 ? undefined : pass({expected, seen: `${some(checked)}; records are not decoded`})
   const words = ({change, term, on, voters}: (typeof short)[number]): string =>
     `${change.group}: n${change.node} reported commit ${change.commit} at term ${change.term}; of ${nodeWords(voters)} ${on.length === 0 ? 'none has' : `only ${nodeWords(on)} ${on.length === 1 ? 'has' : 'have'}`} entry ${change.commit}${term === undefined ? '' : ` of term ${term}`}`
   return fail({
-    expected: 'every entry reported as committed before the disks were copied is stored on a quorum of voters',
+    expected,
     seen: some(short.map(words)),
     because: 'committed entries can be lost',
     nodes: distinct(short.map(s => s.change.node)),
@@ -157,6 +181,17 @@ function entriesWith(copies: readonly DiskReading[]): Map<string, Map<string, Se
   return found
 }
 
+/**
+ * The replicas that store records apart from their Raft log, and have not applied the log as far as this one. Whether
+ * they hold its entry is part of the check of committed entries.
+ */
+function stillToApply(copies: readonly DiskReading[], {topic, partition, offset = 0}: Operation): NodeId[] {
+  const group = `${topic}/${partition}`
+  const isBehind = (log: GroupReading): boolean =>
+    log.group === group && log.lastIndex > 0 && log.recordsEnd !== undefined && log.recordsEnd <= offset
+  return copies.flatMap(({node, groups}) => (groups.some(isBehind) ? node : []))
+}
+
 /** Why this copy cannot show whether its node has the record; undefined: it can. */
 function whyNoProof(copy: DiskReading | undefined, o: Operation, about: About): string | undefined {
   const group = `${o.topic}/${o.partition}`
@@ -164,6 +199,10 @@ function whyNoProof(copy: DiskReading | undefined, o: Operation, about: About): 
   if (!copy || log?.rebuilding) return 'too few disks were copied or contain a complete log'
   // A broker that the lab did not start may have more than one log directory.
   if (!log && about.lacking) return `the directory of n${copy.node} has no log of ${group}`
+  if (log && readsItemsOnly(about) && log.recordsEnd === undefined)
+    return `the disk reader gives no \`records\` of ${group}`
+  const undecided = log?.damage.find(d => d.undecided)
+  if (undecided) return `files of n${copy.node} could not be decoded: ${undecided.why}`
   const offset = o.offset ?? 0
   const undecoded = copy.undecoded?.find(
     ({batch}) => !batch || (batch.group === group && batch.from <= offset && offset <= batch.to),
@@ -207,11 +246,13 @@ function onDisks(evidence: Evidence, about: About, acks: -1 | 1): Judgement {
       because: 'no workload had run yet',
     })
   const found = entriesWith(copies)
-  const holdersOf = (o: Operation): ReadonlySet<NodeId> =>
-    [...(found.get(`${o.topic}/${o.partition} ${o.offset} ${o.value}`)?.values() ?? [])].reduce(
+  const holdersOf = (o: Operation): ReadonlySet<NodeId> => {
+    const stored = [...(found.get(`${o.topic}/${o.partition} ${o.offset} ${o.value}`)?.values() ?? [])].reduce(
       (a, b) => (b.size > a.size ? b : a),
       new Set<NodeId>(),
     )
+    return readsItemsOnly(about) ? new Set([...stored, ...stillToApply(copies, o)]) : stored
+  }
   const partitions = new Map<GroupName, Holders>()
   const partitionOf = ({topic, partition}: Operation): Holders => {
     const group = `${topic}/${partition}`
@@ -254,8 +295,10 @@ function onDisks(evidence: Evidence, about: About, acks: -1 | 1): Judgement {
     }
   }
   const limit = about.losesUnsynced ? '' : ' (the page cache survives a kill, so this does not test fsync)'
+  const unapplied = readsItemsOnly(about) ? sends.filter(o => stillToApply(copies, o).length > 0).length : 0
+  const inLogs = unapplied > 0 ? `; for the newest ${unapplied}, a replica's committed Raft entries count instead` : ''
   if (short.length === 0)
-    return pass({expected, seen: `all ${sends.length} on ${usual} or more of ${copies.length} disks${limit}`})
+    return pass({expected, seen: `all ${sends.length} on ${usual} or more of ${copies.length} disks${inLogs}${limit}`})
   const seen = (few: readonly Operation[]): string =>
     `${count(few.length, 'acknowledged record')} of ${sends.length.toLocaleString('en')} on fewer disks`
   if (lacking.length === 0 && unproven !== undefined)

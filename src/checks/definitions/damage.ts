@@ -21,7 +21,7 @@ export const damageRefused = defineCheck({
   title: 'a corrupt log is rejected, not silently truncated',
   description: 'A restarted node refuses a corrupt log, and reports the same file and byte as the inspector.',
   source: 'disk contents',
-  needs: ['disk-reader', 'disk-entries', 'recovered-state'],
+  needs: ['disk-reader', 'disk-details', 'recovered-state'],
   evidence: ['disks', 'starts', 'readings'],
   judge: ({disks, starts, readings}, about) => {
     const expected =

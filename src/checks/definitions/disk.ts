@@ -1,4 +1,4 @@
-import type {Place} from '../../base/contracts/disk-reading.ts'
+import {type HardStateFound, type Place, votesDiffer} from '../../base/contracts/disk-reading.ts'
 import type {GroupName, Index, NodeId, Term} from '../../base/ids.ts'
 import {distinct, some} from '../../base/lists.ts'
 import {count} from '../../base/plural.ts'
@@ -11,6 +11,7 @@ import {
   type GroupReading,
   hasOpaqueTopics,
   metadataGroupOf,
+  readsItemsOnly,
 } from '../evidence.ts'
 import {wasReplaced} from '../node-changes.ts'
 import {Permissions} from '../promise/permissions.ts'
@@ -36,7 +37,7 @@ function judgeGroups(
   disks: readonly DiskReading[],
   expected: string,
   sound: (groups: GroupReading[]) => string,
-  look: (disk: DiskReading, group: GroupReading) => Found[],
+  look: Look,
 ): Judgement {
   const groups = disks.flatMap(d => d.groups)
   if (groups.length === 0)
@@ -45,7 +46,7 @@ function judgeGroups(
   const found = all.filter(f => !f.unsupported)
   if (found.length === 0 && all.length > 0) {
     const seen = some(all.map(f => `n${f.node} ${f.group}: ${f.words}`))
-    return unknown({expected, seen, because: 'chronik cannot decode these records'})
+    return unknown({expected, seen, because: 'the disk reader cannot decode these files'})
   }
   const without = distinct(disks.flatMap(d => (d.groups.length === 0 ? [d.node] : [])))
   if (found.length === 0 && without.length > 0)
@@ -77,16 +78,36 @@ function judgeGroups(
 
 /** The logs that Raft writes. Of other logs, only the frames are known. */
 export function raftLogs(disks: readonly DiskReading[], about: About): DiskReading[] {
-  // An engine's own reader, which gives no entries, lists Raft groups only.
-  if (!hasOpaqueTopics(about) || about.lacks?.['disk-entries']) return [...disks]
+  if (!hasOpaqueTopics(about)) return [...disks]
   const metadata = metadataGroupOf(about)
-  return disks.map(d => ({...d, groups: d.groups.filter(g => g.group === metadata)}))
+  return withLogs(disks, g => g.group === metadata || (readsItemsOnly(about) && g.hardState !== undefined))
+}
+
+function withLogs(disks: readonly DiskReading[], isKept: (log: GroupReading) => boolean): DiskReading[] {
+  return disks.map(disk => ({...disk, groups: disk.groups.filter(isKept)}))
+}
+
+/** Without the logs of which the reader gives no entries. */
+export function withEntries(disks: readonly DiskReading[]): DiskReading[] {
+  return withLogs(disks, log => !log.hasNoEntryList)
+}
+
+type Look = (disk: DiskReading, group: GroupReading) => Found[]
+
+/** Leaves out what a power loss may do to a log without fsync. What undecoded bytes may explain is undecided. */
+function unlessExplained(evidence: Evidence, about: About, look: Look): Look {
+  const permissions = new Permissions(evidence, about)
+  return (disk, group) => {
+    if (permissions.mayLackPages(disk.node, group.group, disk.copiedAtMs)) return []
+    const isUndecided = group.damage.length > 0 && group.damage.every(d => d.undecided)
+    return look(disk, group).map(found => (isUndecided ? {...found, unsupported: true} : found))
+  }
 }
 
 /** Without the logs that a workload recreates: two copies of one name may belong to different Raft groups. */
 export function lastingRaftLogs({disks, topicOrders}: Evidence, about: About): DiskReading[] {
   const isLasting = ({group}: GroupReading): boolean => !isChangedByWorkload(group, topicOrders)
-  return raftLogs(disks, about).map(disk => ({...disk, groups: disk.groups.filter(isLasting)}))
+  return withLogs(raftLogs(disks, about), isLasting)
 }
 
 /** The newest copy of each node. */
@@ -109,11 +130,11 @@ export const recordsValid = defineCheck({
   description:
     "Every record has a valid frame and checksum. Torn data appears only where a crash can leave it; after a power loss on Kafka, that is anywhere past a partition's recovery point.",
   source: 'disk contents',
-  needs: ['disk-reader', 'disk-entries'],
+  needs: ['disk-reader', 'disk-contents'],
   evidence: ['disks'],
-  judge: ({disks}, {losesUnsynced}) =>
+  judge: (e, about) =>
     judgeGroups(
-      disks,
+      e.disks,
       'no corruption; torn writes only where a crash can leave them',
       groups => {
         const torn = groups.flatMap(g => [...g.torn, ...g.damage.filter(d => d.unflushed)])
@@ -124,10 +145,18 @@ export const recordsValid = defineCheck({
           'record',
         )} in ${count(groups.length, 'log')}, ${tail}`
       },
-      (disk, group) =>
+      unlessExplained(e, about, (disk, group) =>
         group.damage
-          .filter(d => !(losesUnsynced && d.unflushed))
-          .map(d => ({node: disk.node, group: group.group, dir: disk.dir, place: d, words: d.why})),
+          .filter(d => !(about.losesUnsynced && d.unflushed))
+          .map(d => ({
+            node: disk.node,
+            group: group.group,
+            dir: disk.dir,
+            place: d,
+            words: d.why,
+            unsupported: d.undecided,
+          })),
+      ),
     ),
 })
 
@@ -137,7 +166,7 @@ export const payloadsDecode = defineCheck({
   title: 'every payload matches its record type',
   description: 'Every payload decodes as its declared kind and encodes to the same bytes.',
   source: 'disk contents',
-  needs: ['disk-reader', 'disk-entries'],
+  needs: ['disk-reader', 'disk-details'],
   evidence: ['disks'],
   judge: ({disks}, about) =>
     judgeGroups(
@@ -172,9 +201,9 @@ export const logWithoutHoles = defineCheck({
   source: 'disk contents',
   needs: ['disk-reader', 'disk-entries'],
   evidence: ['disks'],
-  judge: ({disks}, about) =>
+  judge: (e, about) =>
     judgeGroups(
-      raftLogs(disks, about),
+      withEntries(raftLogs(e.disks, about)),
       'contiguous indexes, non-decreasing terms, and all earlier segments present and sealed',
       groups =>
         `${count(
@@ -182,7 +211,7 @@ export const logWithoutHoles = defineCheck({
           'entry',
           'entries',
         )} in ${count(groups.length, 'log')}`,
-      (disk, group) => {
+      unlessExplained(e, about, (disk, group) => {
         const found: Found[] = group.holes.map(h => ({
           node: disk.node,
           group: group.group,
@@ -216,7 +245,7 @@ export const logWithoutHoles = defineCheck({
             words: `${group.entries} entries in ${group.firstIndex} to ${group.lastIndex}`,
           })
         return found
-      },
+      }),
     ),
 })
 
@@ -224,31 +253,45 @@ export const hardStateFitsLog = defineCheck({
   name: 'hard-state-fits-log',
   failureMeans: 'broken invariant',
   title: 'the last HardState is consistent with the log',
-  description: "The last HardState's term and commit index are consistent with the log and snapshot.",
+  description:
+    "The last HardState's term and commit index are consistent with the log and snapshot. With an engine's `disk` function, the commit index may lag behind the snapshot, and so may a term on which the node has not acted.",
   source: 'disk contents',
   needs: ['disk-reader', 'disk-entries'],
   evidence: ['disks'],
-  judge: ({disks}, about) =>
+  judge: (e, about) =>
     judgeGroups(
-      raftLogs(disks, about),
+      withEntries(raftLogs(e.disks, about)),
       'its term is at least that of every entry, and its commit index is between the snapshot index and the last index',
       groups => `${count(groups.length, 'HardState')} consistent`,
-      (disk, group) => {
+      unlessExplained(e, about, (disk, group) => {
         const {hardState} = group
+        // Raft does not say in which order a program writes these, or how soon it stores a commit index.
+        const isAnyOrder = readsItemsOnly(about)
         const at = {node: disk.node, group: group.group, dir: disk.dir}
-        if (!hardState) return group.entries > 0 ? [{...at, words: `${group.entries} entries and no HardState`}] : []
+        if (!hardState) {
+          const words = `${group.entries} entries and no HardState`
+          return group.entries > 0 ? [{...at, words, unsupported: isAnyOrder || undefined}] : []
+        }
         const newest = group.terms.reduce((most, t) => Math.max(most, t.term), group.snapshot.term)
         const why: string[] = []
-        if (hardState.term < newest) why.push(`entries of term ${newest}`)
+        const isTermDue = !isAnyOrder || mayHaveActedAfter(hardState.term, disk, group, e)
+        if (hardState.term < newest && isTermDue) why.push(`entries of term ${newest}`)
         const {commit} = hardState
         if (commit !== undefined && commit > group.lastIndex) why.push(`last index ${group.lastIndex}`)
-        if (commit !== undefined && commit < group.snapshot.index) why.push(`snapshot index ${group.snapshot.index}`)
+        if (commit !== undefined && commit < group.snapshot.index && !isAnyOrder)
+          why.push(`snapshot index ${group.snapshot.index}`)
         return why.length === 0
           ? []
           : [{...at, place: hardState, words: `${hardStateWords(hardState)} conflicts with ${why.join(', ')}`}]
-      },
+      }),
     ),
 })
+
+/** False if the node's reports show no action in a later term. A crash may then have come before that was stored. */
+function mayHaveActedAfter(term: Term, {node, copiedAtMs}: DiskReading, {group}: GroupReading, e: Evidence): boolean {
+  const reports = e.changes.filter(c => c.node === node && c.group === group && c.atMs <= copiedAtMs)
+  return reports.length === 0 || reports.some(c => (c.actedTerm ?? c.term) > term)
+}
 
 /** Compares the votes on disk with the voters that new leaders reported. */
 export const oneVotePerTerm = defineCheck({
@@ -294,17 +337,18 @@ function votesKept(
   isPreVote: (state: GroupReading['votes'][number]) => boolean,
 ): Found[] {
   const found: Found[] = []
-  const voted = new Map<Term, NodeId>()
+  const voted = new Map<Term, HardStateFound>()
+  const name = ({vote, voteId}: HardStateFound): string | NodeId => voteId ?? vote
   let term: Term = 0
   for (const v of group.votes) {
     const at = {node, group: group.group, dir, place: v as Place}
     const before = voted.get(v.term)
-    if (v.vote !== 0 && before !== undefined && before !== v.vote && !isPreVote(v))
-      found.push({...at, words: `voted for ${before} and for ${v.vote} in term ${v.term}`})
+    if (v.vote !== 0 && before !== undefined && votesDiffer(before, v) && !isPreVote(v))
+      found.push({...at, words: `voted for ${name(before)} and for ${name(v)} in term ${v.term}`})
     if (v.vote === 0 && before !== undefined && v.term === term)
-      found.push({...at, words: `lost its vote for ${before} in term ${v.term}`})
+      found.push({...at, words: `lost its vote for ${name(before)} in term ${v.term}`})
     if (v.term < term) found.push({...at, words: `the term decreased from ${term} to ${v.term}`})
-    if (v.vote !== 0 && before === undefined) voted.set(v.term, v.vote)
+    if (v.vote !== 0 && before === undefined) voted.set(v.term, v)
     term = Math.max(term, v.term)
   }
   return found
@@ -337,7 +381,7 @@ function votesGiven(
     )
     .map(leader => {
       const words = `voted for n${leader.node} in term ${leader.term} but did not persist the vote`
-      const kept = group.votes.some(v => v.term === leader.term && v.vote === leader.node)
+      const kept = group.votes.some(v => v.term === leader.term && !votesDiffer(v, {vote: leader.node}))
       return {kept, found: {node, group: group.group, dir, words, cite: changeCite(leader)}}
     })
 }

@@ -1,3 +1,4 @@
+import {votesDiffer} from '../../base/contracts/disk-reading.ts'
 import type {GroupName, Index, NodeId} from '../../base/ids.ts'
 import {distinct, some} from '../../base/lists.ts'
 import {count} from '../../base/plural.ts'
@@ -223,7 +224,7 @@ function hardStateWentBack(
 /** The later log may have been rewritten. Its votes alone then do not show a second vote in the same term. */
 function votesTwice(g: GroupReading, now: GroupReading, of: Say): Lost[] {
   return g.votes.flatMap(v => {
-    const other = now.votes.find(w => w.term === v.term && w.vote !== 0 && w.vote !== v.vote)
+    const other = now.votes.find(w => w.term === v.term && w.vote !== 0 && votesDiffer(w, v))
     return v.vote !== 0 && other ? [of(`voted for ${v.vote} and for ${other.vote} in term ${v.term}`, v, other)] : []
   })
 }
@@ -234,6 +235,7 @@ function votesTwice(g: GroupReading, now: GroupReading, of: Say): Lost[] {
  */
 function entriesGone(g: GroupReading, now: GroupReading, {index: until, because}: Kept, of: Say): Lost[] {
   const committed = Math.min(until, g.lastIndex)
+  if (g.hasNoEntryList) return []
   const says = g.hardState?.commit === undefined ? undefined : g.hardState
   const from = Math.max(g.firstIndex, now.snapshot.index + 1)
   if (committed < from) return []

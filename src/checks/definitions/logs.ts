@@ -7,12 +7,12 @@ import {distinct, some} from '../../base/lists.ts'
 import {majorityOf} from '../../base/majority.ts'
 import {count} from '../../base/plural.ts'
 import {defineCheck} from '../check.ts'
-import type {DiskReading, GroupReading, Operation, PushedChange} from '../evidence.ts'
+import {type DiskReading, type GroupReading, type Operation, type PushedChange, readsItemsOnly} from '../evidence.ts'
 import {Permissions} from '../promise/permissions.ts'
 import {replicasOf} from '../replicas.ts'
-import {type Cite, fail, pass, unknown} from '../verdict.ts'
+import {type Cite, fail, notApplicable, notTested, pass, unknown} from '../verdict.ts'
 import {nodeWords, placeCite} from '../words.ts'
-import {newestCopies, termAt} from './disk.ts'
+import {lastingRaftLogs, newestCopies, termAt} from './disk.ts'
 import {deathsOf, withoutQuorum} from './downtime.ts'
 import {noCommonIndex} from './no-common-index.ts'
 
@@ -93,6 +93,10 @@ function isWhole({damage, holes}: GroupReading): boolean {
   return damage.every(d => d.fold) && holes.length === 0
 }
 
+function isRecreated(a: GroupReading, b: GroupReading): boolean {
+  return a.logId !== undefined && b.logId !== undefined && a.logId !== b.logId
+}
+
 export const logsMatch = defineCheck({
   name: 'logs-match',
   failureMeans: 'broken invariant',
@@ -108,11 +112,12 @@ export const logsMatch = defineCheck({
     const expected =
       'if two nodes have an entry with the same index and term, or both have committed it, all earlier entries are byte-identical'
     const logs = new Map<GroupName, OneLog[]>()
-    for (const copy of newestCopies(disks)) {
+    for (const copy of newestCopies(readsItemsOnly(about) ? lastingRaftLogs(e, about) : disks)) {
       const {node, dir, groups} = copy
       const reported = reportedCommitted(changes, copy)
       for (const reading of groups) {
-        if (!reading.sums || !isWhole(reading)) continue
+        if (!reading.sums || !isWhole(reading) || permissions.mayLackPages(node, reading.group, copy.copiedAtMs))
+          continue
         // After a permitted loss, a replica that was down still has the old records below its high watermark.
         const {group, highWatermark = 0} = reading
         const isVoid =
@@ -121,6 +126,7 @@ export const logsMatch = defineCheck({
         const commit = Math.max(
           reading.hardState?.commit ?? (isVoid ? -1 : highWatermark - 1),
           reported.get(reading.group) ?? -1,
+          reading.committed ?? -1,
         )
         const log = {node, dir, reading, sums: {...reading.sums}, commit}
         logs.set(reading.group, [...(logs.get(reading.group) ?? []), log])
@@ -132,16 +138,26 @@ export const logsMatch = defineCheck({
     for (const replicas of logs.values())
       for (const [i, a] of replicas.entries())
         for (const b of replicas.slice(i + 1)) {
+          if (isRecreated(a.reading, b.reading)) continue
           const {to, at} = difference(a, b)
           pairs++
           entries += Math.max(0, to - firstInBoth(a, b) + 1)
           if (at !== undefined) wrong.push({a, b, at})
         }
+    const compared = [...logs.values()].flat()
+    if (pairs > 0 && entries === 0 && readsItemsOnly(about) && compared.some(log => log.reading.snapshot.index > 0))
+      return notApplicable('snapshots have replaced all entries that two logs had in common')
     if (pairs === 0 || entries === 0)
       return unknown({
         expected,
         seen: `${count(pairs, 'pair')} of logs without an entry in common`,
         because: 'there is nothing to compare',
+      })
+    if (wrong.length === 0 && compared.some(log => log.sums.lacksContent))
+      return notTested({
+        id: 'entry-contents',
+        what: 'contents of entries',
+        why: "The terms of the logs match, but the engine's `disk` function returns entries without `content`.",
       })
     if (wrong.length === 0)
       return pass({

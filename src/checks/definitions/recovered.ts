@@ -1,15 +1,34 @@
-import type {LoggedState, RecoveryReport, RefusedGroup} from '../../base/contracts/node-state.ts'
+import type {RecoveryMatch} from '../../base/contracts/fact.ts'
+import type {LoggedState, RefusedGroup} from '../../base/contracts/node-state.ts'
 import type {NodeReading} from '../../base/contracts/supervisor-protocol.ts'
-import type {GroupName, NodeId} from '../../base/ids.ts'
+import type {GroupName, Index, NodeId} from '../../base/ids.ts'
 import {distinct, some} from '../../base/lists.ts'
 import {count} from '../../base/plural.ts'
 import {defineCheck, withNeeds} from '../check.ts'
 import {wasDamaged} from '../damage.ts'
-import {type About, type DiskReading, type Evidence, type GroupReading, metadataGroupOf} from '../evidence.ts'
+import {
+  type About,
+  type DiskReading,
+  type Evidence,
+  type GroupReading,
+  metadataGroupOf,
+  readsItemsOnly,
+} from '../evidence.ts'
+import {Permissions} from '../promise/permissions.ts'
+import {matchWithDisk, type RecoveredState, recoveredStateOf} from '../recovered-state.ts'
 import {replicasOf} from '../replicas.ts'
 import {wasDeleted} from '../topic-orders.ts'
 import {lacksTopicOf, wasSeenDeleted} from '../topics-gone.ts'
-import {type Cite, type FaultyEntries, fail, type Judgement, pass, unknown, type VerdictLine} from '../verdict.ts'
+import {
+  type Cite,
+  type FaultyEntries,
+  fail,
+  type Judgement,
+  notApplicable,
+  pass,
+  unknown,
+  type VerdictLine,
+} from '../verdict.ts'
 import {hardStateWords, isMetadata, nodeWords, placeCite, placeWords, seeCommand} from '../words.ts'
 import {lastingRaftLogs} from './disk.ts'
 import {
@@ -26,14 +45,12 @@ import {
 /**
  * One group on one node: what was on its disk while it was dead, and what its next process reported of its recovery.
  */
-interface Pair {
+export interface Pair {
   disk: DiskReading
   onDisk: GroupReading
   reading: NodeReading
   /** Fields that were not reported are absent: a log file has fewer fields than a status response. */
-  report?: Partial<RecoveryReport>
-  /** The report is the node's first polled state, which may be ahead of what it recovered. */
-  isPolled: boolean
+  report?: RecoveredState
   log?: LoggedState
   refused?: RefusedGroup
   /** The next process was seen to run completely, so a group that it has not opened by then will not be opened. */
@@ -53,7 +70,7 @@ type Needed = Evidence & {about: About}
  * reports its recovery for as long as it runs, and opens topic groups some time after its first response, so any
  * response that has the group is used.
  */
-function pairCopies(evidence: Needed): {
+export function pairCopies(evidence: Needed): {
   pairs: Pair[]
   silent: Array<{node: NodeId; why: string}>
   /** How many logs are compared only in a later copy: the node was killed again before it had opened them. */
@@ -88,6 +105,7 @@ function pairCopies(evidence: Needed): {
     for (const onDisk of metadataFirst(disk.groups, about)) {
       const speaks =
         // A node that was queried during its start had not logged its recovery yet.
+        incarnation.find(r => r.told?.group === onDisk.group && r.told.hardState?.vote !== undefined) ??
         incarnation.find(r => r.told?.group === onDisk.group && r.told.hardState) ??
         incarnation.find(r => r.told?.group === onDisk.group) ??
         incarnation.find(
@@ -110,11 +128,11 @@ function pairCopies(evidence: Needed): {
         postponed++
         continue
       }
-      if (!speaks && !settled && onDisk.entries > 0)
+      if (!speaks && !settled && onDisk.entries > 0 && isReported(onDisk, about))
         silent.push({node: disk.node, why: `it did not report ${onDisk.group} after the restart`})
       const log = reading.told?.group === onDisk.group ? reading.told : undefined
       const group = reading.live?.groups.find(g => g.group === onDisk.group)
-      const report = log ? reportOf(log) : (group?.recovery ?? group?.firstObserved)
+      const report = recoveredStateOf(group, log)
       if (group?.firstObserved && !onDisk.hardState)
         silent.push({node: disk.node, why: "the engine's disk reader found no HardState"})
       if (group && !report)
@@ -125,13 +143,17 @@ function pairCopies(evidence: Needed): {
         reading,
         log,
         report,
-        isPolled: report !== undefined && report === group?.firstObserved,
         refused: reading.live?.refused.find(r => r.group === onDisk.group),
-        settled: settled && !group,
+        settled: settled && !group && !log && isReported(onDisk, about),
       })
     }
   }
   return {pairs: found, silent, postponed}
+}
+
+/** An engine's `partitions` need not report every Raft group on its disks, such as those of NATS's consumers. */
+function isReported({group}: GroupReading, about: About): boolean {
+  return !readsItemsOnly(about) || group === metadataGroupOf(about)
 }
 
 /** Does a later copy have this log, with at least as much committed? */
@@ -152,13 +174,6 @@ function isOnOtherNodes(readings: readonly NodeReading[], group: GroupName, node
 /** The id of the process that responded, or that wrote the log. */
 function incarnationOf(r: NodeReading): string | undefined {
   return r.live?.incarnation ?? (r.told && r.incarnation)
-}
-
-function reportOf({hardState, entries}: LoggedState): Partial<RecoveryReport> {
-  return {
-    ...(hardState ? {term: hardState.term, vote: hardState.vote, commit: hardState.commit} : {}),
-    ...(entries ? {entries: entries.entries, firstIndex: entries.firstIndex, lastIndex: entries.lastIndex} : {}),
-  }
 }
 
 interface Difference {
@@ -184,6 +199,7 @@ function verdict(
   differs: (p: Pair) => Difference | undefined,
   sound: (p: Pair[]) => string,
   ofLogs: OfLogs,
+  whyNotCompared: (all: Pair[]) => string | undefined = () => undefined,
 ): Judgement {
   const {pairs: all, silent, postponed} = pairCopies(e)
   for (const {disk, log} of all) {
@@ -230,6 +246,8 @@ function verdict(
     })
     return withNeeds(judgement, e.about, ['disks', 'told'])
   }
+  const notCompared = whyNotCompared(all)
+  if (notCompared !== undefined) return notApplicable(notCompared)
   return pass({
     expected,
     seen: postponed === 0 ? sound(all) : `${sound(all)}; ${count(postponed, 'log')} not opened before the next kill`,
@@ -245,7 +263,7 @@ function unrecovered({pair: {disk, onDisk, report}}: Difference): FaultyEntries 
 
 function linesOf(d: Difference, all: readonly Difference[]): VerdictLine[] {
   const {disk, onDisk} = d.pair
-  const checked = d.pair.isPolled ? '' : ` (${d.place?.bytes} bytes, crc ok)`
+  const checked = d.pair.report?.polled ? '' : ` (${d.place?.bytes} bytes, crc ok)`
   const where = d.place ? `   ${placeWords(d.place)}${checked}` : ''
   const node = distinct(all.map(other => other.pair.disk.node)).length > 1 ? `n${disk.node}  ` : ''
   const who = `${node}${isMetadata(onDisk.group) ? '' : `${onDisk.group}  `}`
@@ -254,7 +272,7 @@ function linesOf(d: Difference, all: readonly Difference[]): VerdictLine[] {
     {label: 'node', text: `${who}${d.node}   reported after the restart`},
   ]
   if (d.cause) lines.push({label: 'cause', text: d.cause})
-  if (d.place && !d.pair.isPolled) lines.push({label: 'see', text: seeCommand(disk.dir, d.place)})
+  if (d.place && !d.pair.report?.polled) lines.push({label: 'see', text: seeCommand(disk.dir, d.place)})
   return lines
 }
 
@@ -291,12 +309,27 @@ function inWords(g: GroupReading): string {
   return g.hardState ? hardStateWords(g.hardState) : 'no HardState'
 }
 
+function hardStateMatch({disk, onDisk, report}: Pair, {engine}: About): RecoveryMatch | undefined {
+  // A rebuilt replica starts in the term that its peers reported.
+  if (report?.term === undefined || (report.born && onDisk.rebuilding)) return undefined
+  const stored = onDisk.hardState ?? {term: 0, vote: 0, commit: 0}
+  return matchWithDisk(disk.node, stored, {...report, term: report.term}, Permissions.ofRules(engine))
+}
+
+function hardStateDifference(p: Pair, about: About): Difference | undefined {
+  const {report, onDisk} = p
+  const match = hardStateMatch(p, about)
+  if (report?.term === undefined || match?.result !== 'differs') return undefined
+  const node = hardStateWords({...report, term: report.term})
+  return {pair: p, disk: inWords(onDisk), node, cause: cause(p, report) ?? match.why, place: onDisk.hardState}
+}
+
 export const hardStateRecovered = defineCheck({
   name: 'hard-state-recovered',
   failureMeans: 'broken invariant',
   title: 'the recovered HardState matches the disk',
   description:
-    'The recovered term, vote and commit index match the disk copy. If the node was killed again before opening a log, the next copy is used.',
+    'The recovered term, vote and commit index match the disk copy. A polled state may have a later term, a first vote or another commit index. If the node was killed again before opening a log, the next copy is used.',
   source: 'disk contents',
   needs: ['disk-reader', 'recovered-state'],
   evidence: ['disks', 'readings', 'starts'],
@@ -304,29 +337,9 @@ export const hardStateRecovered = defineCheck({
     verdict(
       {...e, about},
       'the recovered term, vote and commit index match the disk copy taken while the node was down',
-      p => {
-        const {report, onDisk} = p
-        // A rebuilt replica starts in the term that its peers reported.
-        if (report?.term === undefined || (report.born && onDisk.rebuilding)) return undefined
-        const {term, vote, commit} = report
-        const disk: Partial<RecoveryReport> = onDisk.hardState ?? {term: 0, vote: 0, commit: 0}
-        // Only compares what the disk has and the node reports.
-        const reported: Partial<RecoveryReport> = {term, vote, commit}
-        const differs = (['term', 'vote', 'commit'] as const).some(
-          field => reported[field] !== undefined && disk[field] !== undefined && reported[field] !== disk[field],
-        )
-        if (!differs || (p.isPolled && (term > (disk.term ?? 0) || (term === disk.term && disk.vote === 0))))
-          return undefined
-        return {
-          pair: p,
-          disk: inWords(onDisk),
-          node: hardStateWords({term, vote, commit}),
-          cause: cause(p, report),
-          place: onDisk.hardState,
-        }
-      },
+      p => hardStateDifference(p, about),
       all =>
-        `${count(all.length, 'log')} of ${nodeWords(distinct(all.map(p => p.disk.node)))}: ${all.some(p => p.isPolled) ? 'the first polled state is not behind the disk' : 'disk and node agree'}`,
+        `${count(all.length, 'log')} of ${nodeWords(distinct(all.map(p => p.disk.node)))}: ${all.some(p => hardStateMatch(p, about)?.result === 'not exact') ? 'the first state that was seen is not behind the disk' : 'disk and node agree'}`,
       {
         missing: log => (log.hardState ? undefined : 'it did not log which HardState it recovered'),
         lines: hardStateLines,
@@ -340,7 +353,7 @@ export const hardStateRecovered = defineCheck({
 })
 
 /** Why the HardState may differ, as far as the disk and the response show it. */
-function cause({onDisk}: Pair, report: Partial<RecoveryReport>): string | undefined {
+function cause({onDisk}: Pair, report: RecoveredState): string | undefined {
   const disk = onDisk.hardState
   if (!disk) return 'the node reports a HardState that is not on its disk'
   if (report.term === 0 && report.vote === 0 && report.commit === 0 && report.lastIndex === onDisk.lastIndex)
@@ -357,11 +370,77 @@ function cause({onDisk}: Pair, report: Partial<RecoveryReport>): string | undefi
   return sameVote ? 'the commit index differs' : undefined
 }
 
+/** The last entry that a node must have in its first polled state. A leader may have replaced uncommitted ones. */
+function requiredIndex({onDisk, report}: Pair): Index {
+  if (report?.polled !== 'after peers') return onDisk.lastIndex
+  return Math.min(
+    onDisk.lastIndex,
+    Math.max(onDisk.hardState?.commit ?? 0, onDisk.committed ?? 0, onDisk.snapshot.index),
+  )
+}
+
+/** A polled node may have appended entries since its recovery. */
+function hasRequiredEntries(p: Pair): boolean {
+  return p.report?.polled !== undefined && (p.report.lastIndex ?? Infinity) >= requiredIndex(p)
+}
+
+function comparesEntries(p: Pair): boolean {
+  if (p.onDisk.hasNoEntryList) return false
+  const isPolled = p.report?.polled !== undefined
+  return p.refused !== undefined || (p.report?.lastIndex !== undefined && (!isPolled || requiredIndex(p) > 0))
+}
+
+function entriesDifference(p: Pair, e: Needed): Difference | undefined {
+  const {report, onDisk} = p
+  if (!report || report.born || onDisk.hasNoEntryList) return undefined
+  const {about} = e
+  // A node may refuse or truncate a damaged log, and a reader of items does not show where.
+  const mayBeDamaged =
+    onDisk.damage.length > 0 || new Permissions(e, about).mayLackPages(p.disk.node, onDisk.group, p.disk.copiedAtMs)
+  if (readsItemsOnly(about) && mayBeDamaged) return undefined
+  // For such an engine, `damage-refused` reports what it did about damage.
+  if (about.engine?.rules.cutsAndFetchesAgain && onDisk.damage.length > 0) return undefined
+  const cutBytes = report.cuts?.reduce((sum, c) => sum + c.bytes, 0)
+  const tornBytes = onDisk.torn.reduce((sum, t) => sum + t.bytes, 0)
+  const facts: Array<[string, number, number | undefined]> = [
+    ['snapshot', onDisk.snapshot.index, report.snapshotIndex],
+    ['snapshot term', onDisk.snapshot.term, report.snapshotTerm],
+    ['first', onDisk.firstIndex, report.firstIndex],
+    ['last', onDisk.lastIndex, hasRequiredEntries(p) ? undefined : report.lastIndex],
+    ['entries', onDisk.entries, report.entries],
+    ['records', onDisk.records, report.records],
+    ['torn bytes', tornBytes, cutBytes],
+  ]
+  const wrong = facts.filter(([, onDiskN, reported]) => reported !== undefined && onDiskN !== reported)
+  if (wrong.length === 0) return undefined
+  const {entries = onDisk.entries, lastIndex = onDisk.lastIndex} = report
+  const dropped = (entries < onDisk.entries || report.polled) && lastIndex < onDisk.lastIndex
+  return {
+    pair: p,
+    disk: wrong.map(([what, n]) => `${what} ${n}`).join(', '),
+    node: wrong.map(([what, , n]) => `${what} ${n}`).join(', '),
+    cause: dropped
+      ? `entries ${lastIndex + 1} to ${onDisk.lastIndex} are valid on disk but were not recovered`
+      : undefined,
+    place: entries === onDisk.entries && !report.polled ? onDisk.torn[0] : undefined,
+  }
+}
+
+/** The result of both checks for one log. Undefined if the disk or the node has no HardState. */
+export function recoveryMatch(p: Pair, e: Needed): RecoveryMatch | undefined {
+  const match = hardStateMatch(p, e.about)
+  if (match?.result === 'differs') return match
+  const other = notOpened(p) ?? (e.about.lacks?.['disk-entries'] ? undefined : entriesDifference(p, e))
+  if (other) return {result: 'differs', why: `disk ${other.disk}, node ${other.node}`}
+  return p.onDisk.hardState && match
+}
+
 export const entriesRecovered = defineCheck({
   name: 'entries-recovered',
   failureMeans: 'broken invariant',
   title: 'the recovered entries match the disk',
-  description: 'The recovered index range, entry and record counts, snapshot and truncated bytes match the disk copy.',
+  description:
+    'The recovered index range, entry and record counts, snapshot and truncated bytes match the disk copy, as far as the node reports them. A state that was polled before the node heard from a peer has every entry on the disk, and a later one every committed entry.',
   source: 'disk contents',
   needs: ['disk-reader', 'disk-entries', 'recovered-state'],
   evidence: ['disks', 'readings', 'starts'],
@@ -369,47 +448,25 @@ export const entriesRecovered = defineCheck({
     verdict(
       {...e, about},
       'the first and last index, entry and record counts, snapshot index and term, and truncated bytes match the disk copy',
-      p => {
-        const {report, onDisk} = p
-        if (!report || report.born) return undefined
-        // For such an engine, `damage-refused` reports what it did about damage.
-        if (about.engine?.rules.cutsAndFetchesAgain && onDisk.damage.length > 0) return undefined
-        const cutBytes = report.cuts?.reduce((sum, c) => sum + c.bytes, 0)
-        const tornBytes = onDisk.torn.reduce((sum, t) => sum + t.bytes, 0)
-        const facts: Array<[string, number, number | undefined]> = [
-          ['snapshot', onDisk.snapshot.index, report.snapshotIndex],
-          ['snapshot term', onDisk.snapshot.term, report.snapshotTerm],
-          ['first', onDisk.firstIndex, report.firstIndex],
-          ['last', onDisk.lastIndex, report.lastIndex],
-          ['entries', onDisk.entries, report.entries],
-          ['records', onDisk.records, report.records],
-          ['torn bytes', tornBytes, cutBytes],
-        ]
-        const wrong = facts.filter(([, onDiskN, reported]) => reported !== undefined && onDiskN !== reported)
-        if (wrong.length === 0) return undefined
-        const {entries = onDisk.entries, lastIndex = onDisk.lastIndex} = report
-        const dropped = entries < onDisk.entries && lastIndex < onDisk.lastIndex
-        return {
-          pair: p,
-          disk: wrong.map(([what, n]) => `${what} ${n}`).join(', '),
-          node: wrong.map(([what, , n]) => `${what} ${n}`).join(', '),
-          cause: dropped
-            ? `entries ${lastIndex + 1} to ${onDisk.lastIndex} are valid on disk but were not recovered`
-            : undefined,
-          place: entries === onDisk.entries ? onDisk.torn[0] : undefined,
-        }
-      },
+      p => entriesDifference(p, {...e, about}),
       all =>
         `${count(
-          all.reduce((n, p) => n + p.onDisk.entries, 0),
+          all.filter(comparesEntries).reduce((n, p) => n + p.onDisk.entries, 0),
           'entry',
           'entries',
-        )} in ${count(all.length, 'log')} of ${nodeWords(distinct(all.map(p => p.disk.node)))}`,
+        )} in ${count(all.filter(comparesEntries).length, 'log')} of ${nodeWords(distinct(all.map(p => p.disk.node)))}`,
       {
-        missing: log => (log.entries ? undefined : 'it did not log how many entries it recovered'),
+        missing: log =>
+          log.entries || readsItemsOnly(about) ? undefined : 'it did not log how many entries it recovered',
         lines: entriesLines,
         cause: all => all.map(entriesCause).find(cause => cause !== undefined),
         cites: ofOne => [...phantomCites(ofOne), ...logCites(ofOne)],
+      },
+      all => {
+        if (all.some(comparesEntries)) return undefined
+        return all.some(p => p.report?.lastIndex !== undefined)
+          ? 'no node reported its state before it had heard from a peer'
+          : "the engine's `state` returns no `lastIndex`"
       },
     ),
 })

@@ -9,10 +9,12 @@ import {
   type About,
   type DurabilityPromise,
   type Evidence,
+  emptyEvidence,
   type FaultRecord,
   metadataGroupOf,
   type Operation,
   type PushedChange,
+  readsItemsOnly,
 } from '../evidence.ts'
 import type {Anomaly, AnomalyKind} from '../history.ts'
 import {coordinatorPartition} from './coordinator-partition.ts'
@@ -92,6 +94,12 @@ export class Permissions {
     this.#promise = about.promise ?? {}
   }
 
+  /** For the decisions that depend on an engine's rules alone. */
+  static ofRules(engine: About['engine']): Pick<Permissions, 'mayRestartWithVote'> {
+    const about = {nodes: [], quorum: 0, replicas: 0, leaderWithinMs: 0, losesUnsynced: false, engine}
+    return new Permissions(emptyEvidence(), about)
+  }
+
   decide(anomaly: Anomaly): Decision {
     this.#byNumber ??= new Map(this.#evidence.history.map(o => [o.number, o]))
     const operations = anomaly.operations.flatMap(n => this.#byNumber?.get(n) ?? [])
@@ -166,6 +174,17 @@ export class Permissions {
         atMs <= forgottenByMs &&
         removed.some(r => r.node === node && removedAnything(r) && atMs - (r.ageMs ?? Infinity) <= actedAtMs),
     )
+  }
+
+  /**
+   * The engine does not fsync this log, and the node had lost power by this time. Any page or file may then be missing.
+   * Kafka's reader knows which bytes were fsynced, so it needs no such permission.
+   */
+  mayLackPages(node: NodeId, group: GroupName, atMs: number): boolean {
+    const isSynced = group === metadataGroupOf(this.#about) && !this.#about.engine?.rules.createsBeforeFsync
+    if (!this.#promise.unsynced || isSynced || !readsItemsOnly(this.#about)) return false
+    const {faults, runFaults = faults} = this.#evidence
+    return runFaults.some(f => f.atMs <= atMs && f.removed?.some(r => r.node === node && removedAnything(r)))
   }
 
   /** A node has reported a vote, and later in the same term another one, or none. */

@@ -65,7 +65,17 @@ function changed(view: VerifyView, number: number, change: (step: VerifyStep) =>
   return {...view, steps: view.steps.map(step => (step.number === number ? change(step) : step))}
 }
 
-const ORDER = {fail: 0, unknown: 1, partial: 1, warning: 2, accepted: 2, pass: 3, lost: 4, 'not applicable': 4} as const
+const ORDER = {
+  fail: 0,
+  unknown: 1,
+  partial: 1,
+  warning: 2,
+  accepted: 2,
+  missed: 2,
+  pass: 3,
+  lost: 4,
+  'not applicable': 4,
+} as const
 
 /** All checks so far: failed ones first, then unknown ones and warnings. */
 export function checksOf(view: VerifyView): NumberedVerdict[] {

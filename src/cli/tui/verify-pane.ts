@@ -14,6 +14,7 @@ const WORDS: Record<Outcome, [string, Tone | undefined]> = {
   warning: ['WARN', 'warn'],
   accepted: ['ACCEPTED', 'warn'],
   partial: ['PARTIAL', 'warn'],
+  missed: ['MISS', 'warn'],
   unknown: ['????', 'warn'],
   'not applicable': ['n/a', 'dim'],
 }

@@ -37,6 +37,7 @@ import {NetworkFaults} from './faults/network.ts'
 import {nameEmptyDisk} from './files/node-folder.ts'
 import {nodeConfigs} from './files/plan.ts'
 import type {ClusterSpec} from './files/spec.ts'
+import {FirstStates} from './first-state.ts'
 import type {Journal} from './journal.ts'
 import {leaderByMetadata, replicasByMetadata, reportsOf} from './leaders.ts'
 import type {Links} from './links/links.ts'
@@ -81,6 +82,7 @@ export class Controller implements Cluster {
   #scheduled = false
   readonly brokersStandAlone: boolean
   readonly losses: Losses
+  readonly firstStates: FirstStates
   readonly #elections: ElectionJournal
   readonly #links: Links | undefined
   readonly faults: FaultList
@@ -116,6 +118,8 @@ export class Controller implements Cluster {
     this.membership = managed?.membership?.(engine.cluster)
     this.reconfiguration = managed?.reconfiguration?.(engine.cluster)
     this.#links = links
+    const {state, recovered, monitor} = ('launch' in engine.engine && engine.engine.definition) || {}
+    this.firstStates = new FirstStates(this, state && !recovered && !monitor ? links : undefined)
     this.faults = new FaultList(dir, journal, {expired: fault => this.#expired(fault), changed: () => this.#touch()})
     const processes = new ProcessList(dir)
     this.#handle = config => {

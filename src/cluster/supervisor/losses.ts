@@ -29,7 +29,8 @@ export class Losses {
 
   died(n: Watched): void {
     const state = n.group(this.#group)
-    if (!state) return
+    // A polled node may report a term, a vote or an entry before it has stored that.
+    if (!state || state.firstObserved) return
     // No commit depends on an observer's copy of the log, so it need not be durable.
     const commit = isObserver(n.config, n.config.node) ? 0 : state.commit
     this.#before.set(n.config.node, {term: state.term, vote: state.vote, commit})

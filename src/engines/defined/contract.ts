@@ -95,7 +95,6 @@ function lackedBy(definition: Definition): EngineContract['lacks'] {
   const withoutClient = isOwn ? WORKLOAD_NAMES.filter(name => !workloads?.[name]) : []
   const noState = state || monitor ? undefined : 'no live Raft state'
   const noDisk = disk ? undefined : 'no disk reader'
-  const hardStateOnly = noDisk ?? 'only the HardState is checked on disk'
   const all: EngineContract['lacks'] = {
     ...unsupported,
     removal: workloads?.removal ? undefined : unsupported?.['delete-records'],
@@ -107,8 +106,10 @@ function lackedBy(definition: Definition): EngineContract['lacks'] {
     'partition-leaders': isOwn && !partitions ? 'no partition leaders' : undefined,
     'recovered-state': noState,
     'disk-reader': noDisk,
-    'disk-entries': hardStateOnly,
-    'disk-records': hardStateOnly,
+    // Whether a reader gives these is known only once it has run.
+    'disk-entries': noDisk,
+    'disk-records': noDisk ?? (hasLog ? undefined : 'the engine has no log with offsets'),
+    'disk-details': noDisk ?? 'the disk reader does not show segments and encoded payloads',
     damage: damage ? undefined : 'no files to damage',
     'kafka-protocol': isOwn ? "the engine's client only writes and reads" : undefined,
     offsets: hasLog ? undefined : 'the engine has no log with offsets',

@@ -13,9 +13,11 @@ import type {
   BrokerId,
   EngineNode,
   GroupState,
+  LoggedRecovery,
   NodeMonitor,
   NodeProcess,
   NodeStatus,
+  OutputLine,
   PartitionReplica,
   RaftState,
 } from '../api.ts'
@@ -25,6 +27,7 @@ import {type Definition, hasOwnClient} from './definition.ts'
 import type {LeaderReports} from './leader-reports.ts'
 import {isMistake} from './mistakes.ts'
 import {numberOf} from './node.ts'
+import {PrintedRecovery} from './printed-recovery.ts'
 
 export const RESPONSE_MS = 3_000
 const POLL_MS = 100
@@ -45,6 +48,8 @@ export interface Monitoring {
 /** The monitor of a definition that has none: it polls `ready`, `state`, and `partitions` or Kafka's Metadata. */
 export class PollingMonitor implements NodeMonitor {
   readonly source: NodeMonitor['source']
+  readonly output: NodeMonitor['output']
+  readonly #printed: PrintedRecovery | undefined
   readonly #definition: Definition
   readonly #node: EngineNode<string>
   readonly #process: NodeProcess
@@ -77,6 +82,8 @@ export class PollingMonitor implements NodeMonitor {
     this.#groupName = metadataGroup
     this.#leaders = leaders
     this.#incarnation = incarnation
+    this.#printed = definition.recovered && new PrintedRecovery(process.output.file, metadataGroup)
+    this.output = definition.recovered && (line => this.#readLine(line))
     void this.#awaitReady()
   }
 
@@ -96,9 +103,22 @@ export class PollingMonitor implements NodeMonitor {
     return this.#responds ? this.#status : undefined
   }
 
+  recovery(): LoggedRecovery | undefined {
+    return this.#printed?.state
+  }
+
   close(): void {
     this.#closed = true
     clearInterval(this.#timer)
+  }
+
+  #readLine(line: OutputLine): void {
+    try {
+      const values = this.#definition.recovered?.(line.text)
+      if (values) this.#printed?.add(line, {...values, vote: this.#voteOf(values)})
+    } catch (error) {
+      void this.#logMistake(error)
+    }
   }
 
   async #awaitReady(): Promise<void> {
@@ -148,6 +168,7 @@ export class PollingMonitor implements NodeMonitor {
     if (!now) return
     this.#mistakeSinceMs = undefined
     this.#reportStateError(undefined)
+    this.#printed?.addVote(now.term, this.#voteOf(now))
     const voters = this.#node.members.filter(member => member.roles.includes('controller'))
     this.#status.group = this.#observe(
       this.#groupName,
@@ -218,7 +239,7 @@ export class PollingMonitor implements NodeMonitor {
     const {role, term, commit = 0, lastIndex = commit} = state
     const applied = state.commit === undefined ? 0 : (state.applied ?? commit)
     const unreported = (['commit', 'lastIndex'] as const).filter(index => state[index] === undefined)
-    const vote = state.vote === undefined ? undefined : this.#numberOf(state.vote)
+    const vote = this.#voteOf(state)
     const last = this.#groups.get(group)
     const before = last?.topicId === topicId ? last : undefined
     if (!before) this.#actedTerms.set(group, new ActedTerm())
@@ -238,7 +259,13 @@ export class PollingMonitor implements NodeMonitor {
       ...(unreported.length > 0 && {unreported}),
       voters,
       serving: role === 'leader',
-      firstObserved: before?.firstObserved ?? {term, vote},
+      firstObserved: before?.firstObserved ?? {
+        term,
+        vote,
+        commit: state.commit,
+        lastIndex: state.lastIndex,
+        isBeforePeers: this.#incarnation.hasHeardNoPeer?.() || undefined,
+      },
     }
     this.#groups.set(group, now)
     const keys = ['role', 'term', 'actedTerm', 'vote', 'leader', 'commit'] as const
@@ -253,6 +280,10 @@ export class PollingMonitor implements NodeMonitor {
     }
     if (leader !== undefined) return this.#numberOf(leader)
     return role === 'follower' ? this.#leaders.followedBy(this.#node, group, term) : 0
+  }
+
+  #voteOf({vote}: Pick<RaftState, 'vote'>): NodeId | undefined {
+    return vote === undefined ? undefined : this.#numberOf(vote)
   }
 
   #numberOf(id: BrokerId | null | undefined): NodeId {

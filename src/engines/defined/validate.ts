@@ -121,6 +121,7 @@ const DEFINITION = object({command: func}, {
   format: func,
   ready: func,
   state: func,
+  recovered: func,
   isLeader: func,
   partitions: func,
   disk: z.union([func, oneOf(...READER_NAMES)], `a function, or one of ${READER_NAMES.join(', ')}`),
@@ -298,6 +299,7 @@ function resultsOf(definition: Definition): Partial<Record<keyof Definition, z.Z
     format: z.unknown(),
     ready: flag,
     isLeader: flag,
+    recovered: z.optional(object({term: count}, {vote: node, commit: count, lastIndex: count})),
     state,
     partitions: list(
       object(
@@ -375,6 +377,8 @@ export function validated(exported: unknown, file: string): Definition {
 }
 
 function checkCombinations(definition: Definition, file: string): void {
+  if (definition.recovered && (!definition.state || definition.monitor))
+    throw mistakeIn(file, 'recovered', 'recovered needs state, and cannot be combined with monitor.')
   const {maxNodes = 1, membership, monitor, reconfiguration, reports = []} = definition
   if (membership?.move && hasOwnClient(definition) && !definition.partitions)
     throw mistakeIn(file, 'membership', 'membership.move needs partitions, to see where the replicas are.')

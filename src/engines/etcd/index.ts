@@ -4,7 +4,7 @@ import {alone} from './alone.ts'
 import {checkSettings, flagsOf, hasSerializableReads, variablesOf} from './flags.ts'
 import {membership} from './membership.ts'
 import {ETCD} from './program.ts'
-import {raftState} from './state.ts'
+import {raftState, recoveredIn} from './state.ts'
 
 /** etcd: a key-value store in one Raft group. */
 export const etcdDefinition: Definition<never> = {
@@ -26,6 +26,7 @@ export const etcdDefinition: Definition<never> = {
   command: node => [findProgram(ETCD, node.options), ...flagsOf(node)],
   env: variablesOf,
   state: raftState,
+  recovered: recoveredIn,
   disk: 'etcd-wal',
   alone,
   maintenanceSettings: {'auto-compaction-retention': '1s', 'max-wals': '1'},

@@ -1,4 +1,4 @@
-import type {BrokerId, EngineNode, RaftState, Role} from '../api.ts'
+import type {BrokerId, EngineNode, RaftState, RecoveredValues, Role} from '../api.ts'
 import {request} from './http.ts'
 import {memberNames} from './membership.ts'
 
@@ -41,4 +41,16 @@ export async function raftState(node: EngineNode, {signal}: {signal: AbortSignal
     applied,
     lastIndex: Math.max(commit, status.progress[status.id]?.match ?? 0),
   }
+}
+
+/** The lines of `newRaft`, and of a response to a request for a vote, in raft.go of etcd-io/raft. */
+const RECOVERED = /\bnewRaft \w+ \[peers: \[[\w,]*\], term: (\d+), commit: (\d+), applied: \d+, lastindex: (\d+),/
+const PRE_VOTE = /\[logterm: \d+, index: \d+, vote: (\w+)\] \w+ MsgPreVote .* at term (\d+)/
+
+/** A member serves its status only once it has joined a quorum. It prints its vote only when it gets a pre-vote. */
+export function recoveredIn(line: string): RecoveredValues | undefined {
+  const [isRecovery, term, commit, lastIndex] = RECOVERED.exec(line) ?? []
+  if (isRecovery) return {term: Number(term), commit: Number(commit), lastIndex: Number(lastIndex)}
+  const [isPreVote, vote, termOfVote] = PRE_VOTE.exec(line) ?? []
+  return isPreVote ? {term: Number(termOfVote), vote: names.get(vote ?? '')} : undefined
 }

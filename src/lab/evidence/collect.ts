@@ -60,7 +60,7 @@ function emptied({dir, files, group, topicId}: GroupReading): GroupReading {
 }
 
 /** Shares the records and entry checksums that a copy has in common with the previous one. */
-function keepNew(reading: DiskReading, before: DiskReading | undefined): DiskReading {
+export function keepNew(reading: DiskReading, before: DiskReading | undefined): DiskReading {
   const records = sharedIn<RecordFound>(before, 'records')
   keepShared(reading, 'records', SharedList.like(records, reading.records, {groupOf: r => r.group, same: sameRecord}))
   const earlier = new Map(before?.groups.map(g => [g.group, g.sums]))

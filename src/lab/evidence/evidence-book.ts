@@ -3,7 +3,7 @@ import type {JournalEvent} from '../../base/contracts/journal.ts'
 import type {GroupChange, NodeLive} from '../../base/contracts/node-state.ts'
 import type {ClusterSnapshot, NodeReading} from '../../base/contracts/supervisor-protocol.ts'
 import {EXIT} from '../../base/errors.ts'
-import type {GroupName, NodeId} from '../../base/ids.ts'
+import type {NodeId} from '../../base/ids.ts'
 import {merged} from '../../base/merged.ts'
 import {isDamage, lastingDamage} from '../../checks/damage.ts'
 import {
@@ -355,40 +355,6 @@ export class EvidenceBook {
       metadata: metadata.slice(mark.metadata),
       replicas: replicas.slice(mark.replicas),
     }
-  }
-
-  /** The metadata group's HardState in the newest copy of each node, and in the incarnation that followed it. */
-  beforeAfter(nodes: readonly NodeId[], metadata: GroupName) {
-    return nodes.flatMap(node => {
-      const disk = this.evidence.disks.findLast(d => d.node === node && d.after !== '')
-      if (!disk) return []
-      const found = disk.groups.find(g => g.group === metadata)?.hardState
-      const next = this.evidence.starts.find(s => s.node === node && s.previous === disk.after)?.incarnation
-      const incarnation = this.evidence.readings.filter(
-        r => (r.live?.incarnation ?? (r.told && r.incarnation)) === next,
-      )
-      const group = incarnation.find(r => r.live)?.live?.groups.find(g => g.group === metadata)
-      const report: {term: number; vote?: NodeId; commit?: number} | undefined =
-        incarnation.find(r => r.told?.hardState)?.told?.hardState ?? group?.recovery ?? group?.firstObserved
-      return [
-        {
-          node,
-          ...(found
-            ? {
-                before: {
-                  term: found.term,
-                  vote: found.vote,
-                  commit: found.commit,
-                  file: `${disk.dir}/${found.file}`,
-                  at: found.at,
-                  bytes: found.bytes,
-                },
-              }
-            : {}),
-          ...(report ? {after: {term: report.term, vote: report.vote, commit: report.commit}} : {}),
-        },
-      ]
-    })
   }
 
   #live(node: NodeId, incarnation: string): void {

@@ -3,7 +3,7 @@ import {nodeNames} from '../../base/node-names.ts'
 import {hardStateWords} from '../../checks/words.ts'
 import type {LogCapture} from '../../lab/evidence/log-captures/file.ts'
 import type {Report} from '../report.ts'
-import {compareStates} from '../text.ts'
+import {groupOfRow, matchWords} from '../text.ts'
 import {text} from './escape.ts'
 import type {PageFacts} from './facts.ts'
 import {changesOfRestart, hasMarks, type LogChange} from './log-changes.ts'
@@ -52,11 +52,12 @@ function restart(capture: LogCapture, {steps}: Report, facts: PageFacts, isOpen:
 
 function hardStateTable({table}: Report): string {
   if (table.length === 0) return ''
-  const rows = table.map(({node, before, after}) => {
-    const word = compareStates(before, after)
-    const style = {same: 'pass', later: 'pass', 'not seen': 'unknown', DIFFERS: 'fail'}[word]
-    return `<tr><th scope="row">n${text(node)}</th><td>${before ? text(hardStateWords(before)) : 'none'}</td><td>${after ? text(hardStateWords(after)) : 'not queried'}</td><td><span class="badge ${style}">${word}</span></td><td>${before ? `<code>${text(before.file)}@${text(before.at)}</code>` : ''}</td></tr>`
+  const rows = table.map(row => {
+    const {node, before, after} = row
+    const {word, why} = matchWords(row)
+    const style = word === 'same' ? 'pass' : word === 'DIFFERS' ? 'fail' : 'unknown'
+    return `<tr><th scope="row">n${text(node)}</th><td>${text(groupOfRow(row))}</td><td>${before ? text(hardStateWords(before)) : 'none'}</td><td>${after ? text(hardStateWords(after)) : 'not queried'}</td><td><span class="badge ${style}">${text(word)}</span>${text(why)}</td><td>${before ? `<code>${text(before.file)}@${text(before.at)}</code>` : ''}</td></tr>`
   })
-  return `<p class="hint">HardState of the metadata group: on disk while the node was down, and as the node reported it after recovery (in its log file, with --from).</p>
-<div class="scroll"><table><thead><tr><th>node</th><th>before (disk)</th><th>after (node)</th><th></th><th>where</th></tr></thead><tbody>${rows.join('')}</tbody></table></div>`
+  return `<p class="hint">The HardState on disk while the node was down, and as the node reported it after its recovery.</p>
+<div class="scroll"><table><thead><tr><th>node</th><th>group</th><th>before (disk)</th><th>after (node)</th><th></th><th>where</th></tr></thead><tbody>${rows.join('')}</tbody></table></div>`
 }

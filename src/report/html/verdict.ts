@@ -20,6 +20,7 @@ export const CLASS = {
   warning: 'unknown',
   accepted: 'unknown',
   partial: 'unknown',
+  missed: 'unknown',
   unknown: 'unknown',
   'not applicable': 'na',
 } as const

@@ -1,5 +1,6 @@
 import {sumRapidCounts} from '../../base/contracts/rapid-faults.ts'
 import {timeoutClock} from '../../base/io/node/timeout-clock.ts'
+import {beforeAndAfter} from '../../lab/before-after.ts'
 import {errorOf, type HostEnd} from '../hosting.ts'
 import type {LeftCluster} from './leave.ts'
 import type {LabParts} from './parts.ts'
@@ -16,10 +17,9 @@ export interface StageResults {
 /** The last event of a run on a cluster: all that the report needs besides the steps. */
 export function summaryOf(parts: LabParts, {times, error, counted, left}: StageResults): HostEnd {
   const {app, context, crashStates, lateRequests, load, signal, storms} = parts
-  const {book, clients, history, inForce, missingSyncSetting, rules, snapshot} = parts.opened
+  const {book, clients, history, inForce, missingSyncSetting, rules} = parts.opened
   const sync = rules.syncsOnlyWith
   const fsync = missingSyncSetting && sync && `${sync.brokerName ?? sync.name}=${sync.value}`
-  const nodes = snapshot.nodes.map(node => node.id)
   return {
     times,
     withheldMs: Math.round(timeoutClock.withheldMs),
@@ -38,7 +38,7 @@ export function summaryOf(parts: LabParts, {times, error, counted, left}: StageR
       ...clients.findings(history.operations),
     ],
     limits: [...app.limits, ...lateRequests.limits],
-    table: book.beforeAfter(nodes, snapshot.group),
+    table: beforeAndAfter(book.evidence, parts.about(), context.verdicts),
     interrupted: signal.aborted,
     ...left,
     error: error === undefined || signal.aborted ? undefined : errorOf(error),

@@ -86,8 +86,8 @@ function drawLoad({fsyncs, has, isSlow}: SearchSpace, faults: readonly FaultName
 /** Low limits, so that segments roll, snapshots are taken and the cleaner runs within seconds. */
 function drawSettings({has}: SearchSpace, load: LoadSpec, random: Random): Partial<NodeSettings> {
   const settings: Partial<NodeSettings> = {}
-  if (has('disk-entries') && random.below(3) === 0) settings['segment.bytes'] = 4_096
-  if (has('disk-entries') && random.below(3) === 0) settings['snapshot.interval.entries'] = oneOf(random, [5, 20])
+  if (has('disk-details') && random.below(3) === 0) settings['segment.bytes'] = 4_096
+  if (has('disk-details') && random.below(3) === 0) settings['snapshot.interval.entries'] = oneOf(random, [5, 20])
   if (load.keys) settings['log.retention.check.interval.ms'] = 500
   return settings
 }

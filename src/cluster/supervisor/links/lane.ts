@@ -19,6 +19,8 @@ export class Lane {
   /** Bytes pass, but a close is not propagated. */
   mute = false
   shape: LinkShape | undefined
+  /** While it is set, bytes wait. It is called whenever some could have been delivered. */
+  onDelayed: (() => void) | undefined
   /** Bytes delivered, and bytes dropped by a cut, since the relay started. */
   passedBytes = 0
   swallowedBytes = 0
@@ -69,7 +71,7 @@ export class Pipe {
     if (lane.cut || this.lost) {
       lane.swallowedBytes += bytes.length
       this.lost = true
-    } else if (!lane.shape && this.#blocked) {
+    } else if (!lane.shape && (this.#blocked || lane.onDelayed)) {
       this.#enqueue({dueMs: 0, bytes})
       if (this.#queuedBytes > QUEUE_BYTES_MIN) this.#ends.pause()
     } else if (!lane.shape && this.#queue.length === 0) this.#write(bytes)
@@ -98,7 +100,7 @@ export class Pipe {
       for (const item of this.#queue) item.dueMs = 0
       this.#lastDueMs = 0
       this.#run()
-    }
+    } else if (this.#queue.length > 0) this.#run()
   }
 
   /** The receiver has connected, or accepts bytes again. */
@@ -172,6 +174,10 @@ export class Pipe {
   #run(): void {
     clearTimeout(this.#timer)
     this.#timer = undefined
+    if (this.#lane.onDelayed && this.#queue.length > 0) {
+      if (!this.#blocked) this.#lane.onDelayed()
+      return
+    }
     let done = 0
     const now = performance.now()
     while (done < this.#queue.length && !this.#blocked && this.#queue[done].dueMs <= now) {

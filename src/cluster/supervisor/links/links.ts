@@ -275,6 +275,22 @@ export class Links {
     for (const relay of this.#to(node)) relay.down()
   }
 
+  /**
+   * Delays all that the other nodes send to this one, until the result is called. `onDelayed`: some bytes could have
+   * been delivered.
+   */
+  delayTo(node: NodeId, onDelayed: () => void): () => void {
+    const lanes = [...this.#links.values()].flatMap(link => {
+      const isIncoming = link.to === node && link.from !== 'clients'
+      if (!isIncoming && link.from !== node) return []
+      return relaysOf(link).map(relay => ({relay, lane: isIncoming ? ('forth' as const) : ('back' as const)}))
+    })
+    for (const {relay, lane} of lanes) relay.delay(lane, onDelayed)
+    return () => {
+      for (const {relay, lane} of lanes) relay.delay(lane, undefined)
+    }
+  }
+
   /** Applies a fault to open connections, and to new ones from their first byte. */
   async hold(hold: LinkHold): Promise<void> {
     this.#holds.set(hold.fault, hold)
@@ -338,11 +354,12 @@ export class Links {
       interceptions: new Map(this.#processes().map(({node, interception}) => [node, interception])),
       unixSockets: await unixSockets(new Map([...owners].filter(([, owner]) => owner !== 'lab'))),
       directConnects: routesFile ? directConnects(routesFile) : [],
-      hasProxiedPeers: this.#hasProxiedPeers,
+      hasProxiedPeers: this.hasProxiedPeers,
     }
   }
 
-  get #hasProxiedPeers(): boolean {
+  /** Has a node connected to another one through a shared proxy? */
+  get hasProxiedPeers(): boolean {
     const isFromPeer = (node: NodeId, {origins}: SharedProxy): boolean =>
       [...origins].some(who => typeof who === 'number' && who !== node)
     return (
@@ -397,7 +414,7 @@ export class Links {
         if ([set(relay.forth, forth), set(relay.back, responses, mute)].includes(true)) changed.push(relay)
     }
     // Only a connection that is accepted can show that the nodes use the proxies at all.
-    const mayRefuse = this.#hasProxiedPeers
+    const mayRefuse = this.hasProxiedPeers
     const relays = [...this.#links.values()].flatMap(relaysOf)
     await Promise.all([
       ...changed.map(r => r.changed()),

@@ -124,6 +124,12 @@ export class Relay {
     else if (this.#target === 'up') for (const pair of [...this.#pairs]) pair.dial(this.#to)
   }
 
+  /** Sets `Lane.onDelayed` of one direction. Without it, the bytes that have waited are delivered. */
+  delay(lane: 'forth' | 'back', onDelayed: (() => void) | undefined): void {
+    this[lane].onDelayed = onDelayed
+    if (!onDelayed) for (const pair of [...this.#pairs]) pair.flush()
+  }
+
   /** Closes the open connections, and goes on accepting new ones. */
   reset(): void {
     for (const pair of [...this.#pairs]) pair.destroy()
@@ -289,10 +295,14 @@ class Pair {
     this.#near.resume()
   }
 
-  changed(): void {
-    const {forth, back} = this.#relay
+  flush(): void {
     this.#forth.changed()
     this.#back?.changed()
+  }
+
+  changed(): void {
+    const {forth, back} = this.#relay
+    this.flush()
     if (forth.cut) {
       if (!this.#far) {
         // It was accepted while its target was starting; from now on, its bytes are dropped.

@@ -56,6 +56,8 @@ export abstract class NodeHandle {
   isUpgraded = false
   /** The crash search replaces its disk between starts, and checks that disk itself. */
   isTraced = false
+  /** No message of a peer can have reached its current process yet. */
+  hasHeardNoPeer = false
   /** Its process, where that is known. */
   id: ProcessId | undefined
   incarnation: string | undefined

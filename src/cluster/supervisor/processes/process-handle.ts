@@ -211,6 +211,7 @@ export class ProcessHandle extends NodeHandle {
         pid: child.pid ?? 0,
         logFile: this.logFile,
         logFrom: this.logFrom,
+        hasHeardNoPeer: () => this.hasHeardNoPeer,
         reportState: live => this.setState(live),
         changed: change => this.change(change),
         stateFailed: error => {

@@ -1,9 +1,11 @@
 import type {HardStateFound} from '../../../base/contracts/disk-reading.ts'
+import type {EngineContract} from '../../../base/contracts/engine.ts'
 import type {Fact, Started} from '../../../base/contracts/fact.ts'
-import type {RecoveryReport} from '../../../base/contracts/node-state.ts'
 import type {NodeFailure} from '../../../base/contracts/supervisor-protocol.ts'
 import {ChronikError, EXIT} from '../../../base/errors.ts'
 import {oneLine} from '../../../base/one-line.ts'
+import {Permissions} from '../../../checks/promise/permissions.ts'
+import {matchWithDisk, recoveredStateOf} from '../../../checks/recovered-state.ts'
 import type {NodeHandle} from './node-handle.ts'
 
 /** A node that did not come up: how its process ended, and the error in its output. */
@@ -31,28 +33,39 @@ export function quotedOutput({output, log}: NodeFailure): string {
   return ` Its ${output.isError ? 'error' : 'last lines'}${place}:\n  ${output.lines.join('\n  ')}`
 }
 
-/** The progress of a started node, and its recovered state next to what the WAL reader found before the start. */
+/** The progress of a started node, and its recovered state next to what its disk held before the start. */
 export function startedFact(
   n: NodeHandle,
-  group: string,
-  seen: {
+  contract: EngineContract,
+  seen: Pick<Started, 'upMs' | 'diskError'> & {
     /** How the wait ended; undefined: it has not caught up yet. */
     end: 'caught up' | 'gone' | 'refused' | 'no quorum' | undefined
-    upMs: number
     afterMs: number
     onDisk: HardStateFound | undefined
   },
-): Fact {
-  const {end, upMs, afterMs, onDisk} = seen
-  const state = n.group(group)
-  const recovered: Partial<RecoveryReport> | undefined = state?.recovery ?? n.loggedState()?.hardState
+): Extract<Fact, {fact: 'started'}> {
+  const {end, upMs, afterMs, onDisk, diskError} = seen
+  const {node} = n.config
+  const state = n.group(contract.metadataGroup)
+  const {term, ...recovered} = recoveredStateOf(state, n.loggedState()) ?? {}
+  const isKnown = term !== undefined
   return {
     fact: 'started',
-    node: n.config.node,
+    node,
     upMs,
     is: progressOf(),
-    recovered: recovered && {term: recovered.term, vote: recovered.vote, commit: recovered.commit},
-    onDisk: onDisk && {term: onDisk.term, vote: onDisk.vote, commit: onDisk.commit, file: onDisk.file, at: onDisk.at},
+    recovered: isKnown ? {term, vote: recovered.vote, commit: recovered.commit} : undefined,
+    onDisk: onDisk && {
+      term: onDisk.term,
+      vote: onDisk.vote,
+      voteId: onDisk.voteId,
+      commit: onDisk.commit,
+      file: onDisk.file,
+      at: onDisk.at,
+    },
+    match:
+      isKnown && onDisk ? matchWithDisk(node, onDisk, {...recovered, term}, Permissions.ofRules(contract)) : undefined,
+    diskError,
   }
 
   function progressOf(): Started['is'] {

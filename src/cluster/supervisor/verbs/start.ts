@@ -1,9 +1,13 @@
 import type {Requester} from '../../../base/contracts/action.ts'
+import {describeRecovery} from '../../../base/contracts/describe-facts.ts'
+import type {GroupReading} from '../../../base/contracts/disk-reading.ts'
 import type {ActionOutcome} from '../../../base/contracts/fact.ts'
 import {outOfSync} from '../../../base/contracts/node-state.ts'
-import {UsageError} from '../../../base/errors.ts'
+import {messageOf, UsageError} from '../../../base/errors.ts'
 import type {Index} from '../../../base/ids.ts'
 import {nodeFiles} from '../../../base/io/node/read-only-files.ts'
+import {ownDiskReader} from '../../../engines/find-reader.ts'
+import {hardStateFound} from '../../../engines/hard-state-found.ts'
 import {contractOf, withRelease} from '../../../engines/index.ts'
 import {readNode} from '../../../engines/node-logs.ts'
 import {isCutOff} from '../cluster-snapshot.ts'
@@ -56,16 +60,17 @@ export async function startOne(
   by: Requester,
   timeoutMs = CAUGHT_UP_MS,
 ): Promise<Effect> {
-  const {node, dataDir} = n.config
-  const {metadataGroup: group, journal} = cluster
+  const {node} = n.config
+  const {journal} = cluster
   await awaitUpOrDown(n, cluster, {startsIfUnsure: true})
   if (n.running) return unchanged(n)
-  // Read by the independent WAL reader, before the node can change its files.
-  const stored = n.isTraced ? undefined : readNode(nodeFiles, dataDir, {only: group}).find(g => g.group === group)
-  const onDisk = stored?.hardState
+  const {stored, diskError} = await readBeforeStart(n, cluster, {isAwaited: timeoutMs > 0})
   const begunMs = performance.now()
   const event = journal.add('node', `n${node} start by ${by.name} (pid ${by.pid})`, {node})
-  const line = await cluster.waitingFor(`n${node} to start`, cluster.boot(n))
+  const line = await cluster.waitingFor(
+    `n${node} to start`,
+    cluster.firstStates.whileStarting(n, () => cluster.boot(n)),
+  )
   if ('failed' in line) throw diedStarting(n, line.failed)
   const upMs = Math.round(performance.now() - begunMs)
   const known = cluster.losses.forGood.length
@@ -73,6 +78,11 @@ export async function startOne(
   const end = await cluster.waitingFor(`n${node} to catch up`, cluster.until(catchUpResult(n, cluster), timeoutMs))
   const afterMs = Math.round(performance.now() - begunMs)
   losses.push(...cluster.losses.forGood.slice(known).filter(loss => loss.node === node))
+  const started = startedFact(n, contractOf(cluster.spec), {end, upMs, afterMs, onDisk: stored?.hardState, diskError})
+  if (started.match?.result === 'differs') {
+    const {recovered, onDisk, match} = started
+    journal.add('node', `n${node} ${describeRecovery(started)}`, {node, data: {recovered, onDisk, match}})
+  }
   return {
     effect: {
       node,
@@ -82,10 +92,28 @@ export async function startOne(
       afterMs,
       event: event.number,
     },
-    facts: [
-      startedFact(n, group, {end, upMs, afterMs, onDisk}),
-      ...losses.map(loss => ({fact: 'loss' as const, ...loss})),
-    ],
+    facts: [started, ...losses.map(loss => ({fact: 'loss' as const, ...loss}))],
+  }
+}
+
+/**
+ * The metadata group on a node's disk, before the node can change its files. An engine's own reader may take long, and
+ * the proxies pause meanwhile, so it is left out if the caller does not wait for the node.
+ */
+async function readBeforeStart(
+  {config: {dataDir}, isTraced}: NodeHandle,
+  {spec, metadataGroup: group}: Cluster,
+  {isAwaited}: {isAwaited: boolean},
+): Promise<{stored?: Pick<GroupReading, 'hardState'>; diskError?: string}> {
+  if (isTraced) return {}
+  const reader = await ownDiskReader(spec)
+  if (!reader) return {stored: readNode(nodeFiles, dataDir, {only: group}).find(g => g.group === group)}
+  if (!isAwaited) return {}
+  try {
+    const [{hardState}] = reader.logsOfNode(dataDir, group)
+    return {stored: {hardState: hardState && hardStateFound(hardState)}}
+  } catch (error) {
+    return {diskError: messageOf(error)}
   }
 }
 

@@ -11,6 +11,7 @@ import type {InsideFaults} from '../faults/inside.ts'
 import type {FaultList} from '../faults/list.ts'
 import type {NetworkFaults} from '../faults/network.ts'
 import type {ClusterSpec} from '../files/spec.ts'
+import type {FirstStates} from '../first-state.ts'
 import type {Journal} from '../journal.ts'
 import type {Losses} from '../losses.ts'
 import type {NodeHandle} from '../processes/node-handle.ts'
@@ -44,6 +45,7 @@ export interface Cluster {
   readonly dir: string
   readonly journal: Journal
   readonly losses: Losses
+  readonly firstStates: FirstStates
   readonly nodes: readonly NodeHandle[]
   readonly random: Random
   readonly faults: FaultList

@@ -1,0 +1,38 @@
+import type {NodeId} from '../base/ids.ts'
+import {type Pair, pairCopies, recoveryMatch} from '../checks/definitions/recovered.ts'
+import {type About, type DiskReading, type Evidence, type GroupReading, metadataGroupOf} from '../checks/evidence.ts'
+import type {Verdict} from '../checks/verdict.ts'
+import {RESTARTS_HOLD} from './implied-checks.ts'
+import type {BeforeAfter} from './results.ts'
+
+/**
+ * One row for each node whose disk was copied while it was down. It shows the metadata group at the last such restart,
+ * or the first log that has made a check of the node's recovery fail.
+ */
+export function beforeAndAfter(evidence: Evidence, about: About, verdicts: readonly Verdict[]): BeforeAfter[] {
+  const all = {...evidence, about}
+  const {pairs} = pairCopies(all)
+  const metadata = metadataGroupOf(about)
+  const failures = verdicts.filter(v => v.result === 'fail' && RESTARTS_HOLD.some(name => name === v.check))
+  const rowOfPair = (pair: Pair): BeforeAfter => {
+    const {term, vote, commit} = pair.report ?? {}
+    const after = term === undefined ? undefined : {term, vote, commit}
+    return {...rowOf(pair.disk, pair.onDisk), after, match: recoveryMatch(pair, all)}
+  }
+  return about.nodes.flatMap((node: NodeId) => {
+    const own = pairs.filter(pair => pair.disk.node === node)
+    const hasFailed = failures.some(v => v.nodes.includes(node))
+    const failed = hasFailed ? own.find(pair => recoveryMatch(pair, all)?.result === 'differs') : undefined
+    if (failed) return rowOfPair(failed)
+    const disk = evidence.disks.findLast(d => d.node === node && d.after !== '')
+    if (!disk) return []
+    const pair = own.find(p => p.disk.dir === disk.dir && p.onDisk.group === metadata)
+    return pair ? rowOfPair(pair) : rowOf(disk, disk.groups.find(g => g.group === metadata) ?? {group: metadata})
+  })
+}
+
+function rowOf({node, dir}: DiskReading, {group, hardState}: Pick<GroupReading, 'group' | 'hardState'>): BeforeAfter {
+  if (!hardState) return {node, group}
+  const {term, vote, voteId, commit, file, at, bytes} = hardState
+  return {node, group, before: {term, vote, voteId, commit, file: `${dir}/${file}`, at, bytes}}
+}
