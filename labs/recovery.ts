@@ -13,6 +13,7 @@ import {
   lab,
 } from 'chronik/lab'
 import {briefRate} from './parts/brief.ts'
+import {killLeaderAndCandidate} from './parts/stalled-election.ts'
 
 export default lab(
   {
@@ -134,25 +135,13 @@ async function restartInTurn(run: Run): Promise<void> {
 async function killCandidate(run: Run): Promise<void> {
   const {check, cluster, missed, note, within} = run
   const old = await cluster.leader()
-  const killed = await cluster.act({do: 'kill', who: {nodes: [old.id]}, timeoutMs: 0})
-  const campaigns = ({changes, snapshot}: ClusterState) =>
-    changes
-      .filter(c => c.group === snapshot.group && c.atMs > killed.atMs && c.node !== old.id)
-      .find(c => c.role === 'candidate' || c.role === 'leader')
-  const candidate = await cluster.seen(campaigns, within)
-  let hasWon = false
+  const candidate = await killLeaderAndCandidate(cluster, old)
   if (candidate) {
-    await cluster.act({do: 'kill', who: {nodes: [candidate.node]}, timeoutMs: 0})
-    const won = ({changes}: ClusterState): boolean =>
-      changes.some(
-        c => c.group === candidate.group && c.node === candidate.node && c.atMs > killed.atMs && c.role === 'leader',
-      )
-    hasWon = (await cluster.seen(won, {withinMs: 0})) === true
     await cluster.node(candidate.node).disk()
     await cluster.node(candidate.node).start()
   }
-  const hit = candidate && `n${candidate.node} as ${hasWon ? 'leader' : 'candidate'} of term ${candidate.term}`
-  if (hit && hasWon) missed(`it hit ${hit}`)
+  const hit = candidate && `n${candidate.node} as ${candidate.role} of term ${candidate.term}`
+  if (candidate?.role === 'leader') missed(`it hit ${hit}`)
   else if (hit) note(hit)
   check.that('a candidate or the winner was killed and restarted', candidate ? true : undefined, {
     expected: `a candidate or a new leader within ${within.withinMs / 1_000} s after the old leader was killed`,

@@ -26,7 +26,7 @@ describe('verify recovery', () => {
     const steps: Array<[title: string, note: RegExp]> = [
       ['repeated leader crashes', /^n\d n\d n\d$/],
       ['rolling restart', /^$/],
-      ['crash during an election', /^(n\d as candidate|missed: it hit n\d as leader) of term \d+$/],
+      ['crash during an election', /^n\d as (pre-)?candidate of term \d+$/],
       ['crash during a snapshot', /^n\d at snapshot\.rename\.before$/],
       ['all killed, all restarted', /^leader after \d+\.\d s$/],
       ['all killed during recovery', /^last kill \d+ ms into the start$/],
@@ -43,7 +43,7 @@ describe('verify recovery', () => {
     expect(lines[11]).toMatch(
       /^PASS {2}11 replicas compared +1 check .* (\d+) of \1 replicas of \d+ partitions compared/,
     )
-    expect(lines[12]).toBe('      BEFORE (disk)             AFTER (node), metadata log')
+    expect(lines[12]).toBe('      BEFORE (disk)             AFTER (node), __raft_metadata/0')
     for (const n of [1, 2, 3])
       expect(lines[12 + n]).toMatch(new RegExp(`^n${n} {4}(term \\d+ vote \\d+ commit \\d+) +\\1 +same$`))
     expect(lines[16]).toBe('report ~/.local/state/chronik/runs/latest/report.html (chronik report open)')
