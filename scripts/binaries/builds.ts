@@ -28,6 +28,7 @@ export const BUILDS: Build[] = [
     tools: zig,
   },
   {folder: 'native/dwarf', outputs: ['reader.wasm', 'SHA256SUMS'], tools: rust},
+  {folder: 'native/highway', outputs: ['hash.wasm', 'SHA256SUMS'], tools: rust},
   {folder: 'java', outputs: ['lone-nodes.jar'], tools: async () => ({...(await jdk()), KAFKA_JARS: await kafkaJars()})},
 ]
 

@@ -71,8 +71,11 @@ function decoded(
 ): DecodedLog {
   const files = new Map<string, string>()
   const place: Place = ({file, at = 0, bytes = 0}) => {
-    const shown = files.get(file) ?? relative(path, resolve(dir, file))
-    files.set(file, shown)
+    let shown = files.get(file)
+    if (shown === undefined) {
+      shown = relative(path, resolve(dir, file))
+      files.set(file, shown)
+    }
     return {file: shown, at, bytes}
   }
   const snapshots = log.snapshots && listOf(naming, 'Snapshot', log.snapshots, place)
@@ -108,6 +111,7 @@ function decoded(
     entries,
     records,
     items: inTurn([snapshots, entries, records]),
+    itemsWithoutContents: itemsWithoutContents(naming, log, place),
     entriesFrom:
       log.entriesFrom &&
       (from => {
@@ -137,6 +141,26 @@ function* itemsOf(naming: Naming, kind: ListKind, items: Iterable<Item>, place: 
     } else {
       const {index, term, commit, overwritten, summary, content} = item as DiskEntry
       yield {kind, index, term, commit, overwritten, summary, content, ...place(item)}
+    }
+}
+
+/** It does not touch the other fields, which a reader may compute on request. */
+function* itemsWithoutContents(naming: Naming, log: DiskState, place: Place): Generator<DecodedItem> {
+  yield* itemsOf(naming, 'Snapshot', log.snapshots ?? [], place)
+  for (const item of log.entries ?? [])
+    if ('problem' in item) yield problemOf(item, place)
+    else if ('marker' in item) yield markerOf(naming, item, place)
+    else {
+      const {file, at, bytes} = place(item)
+      const {index, term, commit, overwritten} = item
+      yield {kind: 'Entry', index, term, commit, overwritten, file, at, bytes}
+    }
+  for (const item of log.records ?? [])
+    if ('problem' in item) yield problemOf(item, place)
+    else {
+      const {file, at, bytes} = place(item)
+      const {offset, sequence, deleted, deletedFrom} = item
+      yield {kind: 'Record', offset, sequence, deleted, deletedFrom, file, at, bytes}
     }
 }
 

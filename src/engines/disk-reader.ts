@@ -66,6 +66,8 @@ export interface DecodedLog {
   files?: Iterable<DecodedFile>
   /** Snapshots, entries and records, in this order. It can be iterated once. */
   items: Iterable<DecodedItem>
+  /** `items` without their summaries, contents and values, which is faster. Iterate only one of the two. */
+  itemsWithoutContents?: Iterable<DecodedItem>
   /** The same items as separate lists. Each is absent if the reader does not give it. Iterate these or `items`. */
   snapshots?: DiskList<DecodedItem>
   entries?: DiskList<DecodedItem>

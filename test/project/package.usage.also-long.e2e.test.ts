@@ -144,6 +144,7 @@ describe('package', () => {
         'native/SHA256SUMS',
         'native/build.sh',
         ...filesIn('native/dwarf'),
+        ...filesIn('native/highway'),
         ...readdirSync(join(projectRoot, 'native')).flatMap(name => (/\.[ch]$/.test(name) ? `native/${name}` : [])),
         'native/tracer-arm64',
         'native/tracer-x64',

@@ -1,9 +1,7 @@
 // Runs native/dwarf/reader.wasm. Its memory is limited when it is linked, and its time here.
-import {readFileSync} from 'node:fs'
-import {join} from 'node:path'
 import {createContext, Script} from 'node:vm'
+import {nativeModule} from '../../base/io/node/web-assembly.ts'
 import {once} from '../../base/once.ts'
-import {packageRoot} from '../../base/package-root.ts'
 import {attempt} from './attempt.ts'
 import type {Contents, Elf} from './elf.ts'
 import type {RawFrame} from './frame.ts'
@@ -22,13 +20,7 @@ interface Exports {
   demangle(): void
 }
 
-/** Node.js has it, but its types are part of the DOM's. */
-declare const WebAssembly: {
-  Module: new (bytes: Uint8Array) => object
-  Instance: new (module: object, imports: object) => {exports: Exports}
-}
-
-const compiled = once(() => new WebAssembly.Module(readFileSync(join(packageRoot(), 'native', 'dwarf', 'reader.wasm'))))
+const instantiate = nativeModule<Exports>('dwarf/reader.wasm')
 /** Only a script can be run with a timeout. */
 const timed = once(() => ({script: new Script('call()'), context: createContext({})}))
 
@@ -54,7 +46,7 @@ class Instance {
         this.#output.push(this.#memory(text, length).toString())
       },
     }
-    this.#exports = new WebAssembly.Instance(compiled(), {host}).exports
+    this.#exports = instantiate({host})
   }
 
   /** After a trap or a timeout, the memory may be inconsistent, so every later call throws too. */

@@ -7,37 +7,16 @@ import {diskReaderOf} from '../../../src/engines/find-reader.ts'
 import {checksumKey} from '../../../src/engines/nats/disk/checksum.ts'
 import {highwayHash} from '../../../src/engines/nats/disk/highway-hash.ts'
 import {tempDir} from '../../helpers/temp-dir.ts'
+import {blockBytes, littleEndian, type Message, SKIPPED} from './block-bytes.ts'
 
-const SKIPPED = 1n << 63n
 const EMPTY: Buffer = Buffer.alloc(0)
-
-function littleEndian(value: number | bigint, bytes = 8): Buffer {
-  return Buffer.from(BigUint64Array.of(BigInt(value)).buffer).subarray(0, bytes)
-}
-
-interface Message {
-  sequence: bigint
-  subject?: string
-  headers?: string
-  payload?: Buffer
-}
 
 /** Writes a store with one block in `dir`, and reads its stream or group. */
 function replica(dir: string, messages: Message[], files: Record<string, string | Buffer>): DecodedReplica {
   const store = tempDir()
   const path = join(store, 'jetstream', dir)
-  const records = messages.flatMap(({sequence, subject = '', headers = '', payload = EMPTY}) => {
-    const [head, body] = [Buffer.concat([littleEndian(sequence), littleEndian(0)]), [Buffer.from(headers), payload]]
-    const checksum = highwayHash(
-      checksumKey(`${basename(dir)}-1`),
-      Buffer.concat([head, Buffer.from(subject), ...body]),
-    )
-    const names = [littleEndian(subject.length, 2), Buffer.from(subject), littleEndian(headers.length, headers ? 4 : 0)]
-    const record = Buffer.concat([head, ...names, ...body, littleEndian(checksum)])
-    return [littleEndian(4 + record.length + (headers ? 2 ** 31 : 0), 4), record]
-  })
   mkdirSync(join(path, 'msgs'), {recursive: true})
-  for (const [name, bytes] of Object.entries({...files, 'msgs/1.blk': Buffer.concat(records)}))
+  for (const [name, bytes] of Object.entries({...files, 'msgs/1.blk': blockBytes(basename(dir), 1, messages)}))
     writeFileSync(join(path, name), bytes)
   return new DecodedReplica(diskReaderOf(nats)!.logsAt(store).at(-1)!)
 }

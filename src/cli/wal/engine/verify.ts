@@ -106,7 +106,7 @@ async function readDisk(disk: Disk, only: GroupName | undefined): Promise<ReadDi
 
 /** Adds one check to those of the reader: after the newest snapshot, no entry is missing. */
 function checkLog(disk: Disk, log: DecodedLog): FileTotals[] {
-  const {group, items} = log
+  const {group} = log
   const files = new Map<string, FileTotals>()
   const totalsOf = ({file, at, bytes}: Required<FilePosition>): FileTotals => {
     const totals = files.get(file) ?? {
@@ -125,7 +125,7 @@ function checkLog(disk: Disk, log: DecodedLog): FileTotals[] {
   let snapshot: number | undefined
   /** Undefined at the start of a log without a snapshot, and after bytes that were not decoded. */
   let previous: number | undefined
-  for (const item of items) {
+  for (const item of log.itemsWithoutContents ?? log.items) {
     const checked = totalsOf(item)
     if (item.kind === 'Problem') {
       addProblem(checked, item)

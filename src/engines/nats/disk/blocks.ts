@@ -1,38 +1,25 @@
-// The message blocks (`msgs/N.blk`) of a file store, which holds a stream or a Raft log. A record is little-endian:
-// length u32, sequence u64, time u64, subject length u16, subject, [header length u32, headers], payload, checksum u64.
+// The message blocks (`msgs/N.blk`) of a file store, which holds a stream or a Raft log.
 import {basename, join} from 'node:path'
 import {contentOf, filesIn} from '../../../base/io/node/live-files.ts'
 import type {DiskProblem, FilePosition} from '../../api.ts'
-import {CHECKSUM_BYTES, checksumKey} from './checksum.ts'
-import {highwayHash} from './highway-hash.ts'
+import {checksumKey} from './checksum.ts'
+import {type BlockBytes, HAS_HEADERS, Message, RECORD_BYTES_MIN} from './message.ts'
 
-const HEADER_BYTES = 22
-const RECORD_BYTES_MIN = HEADER_BYTES + CHECKSUM_BYTES
 const RECORD_BYTES_MAX = 32 * 1024 * 1024
-const HAS_HEADERS = 0x8000_0000
-/** Bit 63 of the sequence marks an erased or skipped message, and bit 62 a tombstone. */
-const SEQUENCE_BITS = 62
 const COMPRESSED = Buffer.from('cmp\x01', 'latin1')
 /** Limits the bytes that are hashed in search of valid records after damage, per block. */
 const SEARCH_BYTES_MAX = 64 * 1024 * 1024
-
-export interface Message {
-  position: Required<FilePosition>
-  sequence: number
-  /** The record only states that the message with this sequence is deleted. */
-  deleted: boolean
-  /** It was appended to delete an earlier record, and did not replace that. */
-  isTombstone: boolean
-  /** The record is the placeholder for messages that this store never received. */
-  skipped: boolean
-  subject: string
-  headers: Buffer
-  payload: Buffer
-  checksum: bigint
-}
+/** A block of 8 MB can hold over 200,000 messages, so its end is read in parts of about this size. */
+const PART_BYTES = 128 * 1024
 
 /** Whether a file is to be read. */
 export type FileFilter = (file: string) => boolean
+
+/** Consecutive records of one block. */
+export interface StorePart {
+  start: FilePosition
+  messages(): Iterable<Message | DiskProblem>
+}
 
 /** The store's directory must have its original name, from which the checksum keys are derived. */
 export function* messagesOf(
@@ -40,48 +27,89 @@ export function* messagesOf(
   isWanted: FileFilter,
   from?: FilePosition,
 ): Generator<Message | DiskProblem> {
-  const names = new Set(filesIn(join(store, 'msgs')))
-  const numbers = [...names].flatMap(name => /^(\d+)\.blk$/.exec(name)?.[1] ?? [])
-  const first = from ? Number.parseInt(basename(from.file), 10) : 0
-  for (const number of numbers.filter(number => Number(number) >= first)) {
-    const file = join(store, 'msgs', `${number}.blk`)
-    const block = isWanted(file) ? contentOf(file) : undefined
-    if (!block) continue
-    const whole = {file, at: 0, bytes: block.length, problem: 'undecoded'} as const
-    if (names.has(`${number}.key`)) yield {...whole, why: 'the block is encrypted'}
-    else if (block.subarray(0, COMPRESSED.length).equals(COMPRESSED)) yield {...whole, why: 'the block is compressed'}
-    else {
-      const key = checksumKey(`${basename(store)}-${number}`)
-      yield* new Block(file, block, key).read(number === numbers.at(-1), file === from?.file ? from.at : 0)
-    }
+  const first = from ? blockNumber(from.file) : 0
+  for (const {file, open} of blockFilesOf(store, isWanted)) {
+    const block = blockNumber(file) >= first ? open() : undefined
+    if (block instanceof Block) yield* block.read(file === from?.file ? from.at : 0)
+    else if (block) yield block
   }
 }
 
+/** The items of `messagesOf` in parts, the newest part first. `before`: the start of an earlier result. */
+export function* partsFromEnd(store: string, isWanted: FileFilter, before?: FilePosition): Generator<StorePart> {
+  const last = before ? blockNumber(before.file) : Number.POSITIVE_INFINITY
+  for (const {file, open} of blockFilesOf(store, isWanted).reverse()) {
+    const block = blockNumber(file) <= last ? open() : undefined
+    const parts = block instanceof Block ? block.parts() : block ? [{start: block, messages: () => [block]}] : []
+    yield* parts.filter(({start}) => file !== before?.file || (start.at ?? 0) < (before.at ?? 0)).reverse()
+  }
+}
+
+export function blockNumber(file: string): number {
+  return Number.parseInt(basename(file), 10)
+}
+
+interface BlockFile {
+  file: string
+  /** Undefined if the server has removed the file since it was listed. */
+  open(): Block | DiskProblem | undefined
+}
+
+function blockFilesOf(store: string, isWanted: FileFilter): BlockFile[] {
+  const names = new Set(filesIn(join(store, 'msgs')))
+  const numbers = [...names].flatMap(name => /^(\d+)\.blk$/.exec(name)?.[1] ?? [])
+  return numbers.flatMap(number => {
+    const file = join(store, 'msgs', `${number}.blk`)
+    const open = (): Block | DiskProblem | undefined => {
+      const bytes = contentOf(file)
+      if (!bytes) return undefined
+      const whole = {file, at: 0, bytes: bytes.length, problem: 'undecoded'} as const
+      if (names.has(`${number}.key`)) return {...whole, why: 'the block is encrypted'}
+      if (bytes.subarray(0, COMPRESSED.length).equals(COMPRESSED)) return {...whole, why: 'the block is compressed'}
+      const view = new DataView(bytes.buffer, bytes.byteOffset, bytes.length)
+      return new Block({file, bytes, view, key: checksumKey(`${basename(store)}-${number}`)}, number === numbers.at(-1))
+    }
+    return isWanted(file) ? {file, open} : []
+  })
+}
+
 class Block {
-  readonly #file: string
+  readonly #content: BlockBytes
   readonly #bytes: Buffer
-  readonly #key: Buffer
+  readonly #isNewest: boolean
   #searchedBytes = 0
 
-  constructor(file: string, bytes: Buffer, key: Buffer) {
-    this.#file = file
-    this.#bytes = bytes
-    this.#key = key
+  constructor(content: BlockBytes, isNewest: boolean) {
+    this.#content = content
+    this.#bytes = content.bytes
+    this.#isNewest = isNewest
   }
 
-  *read(isNewest: boolean, from = 0): Generator<Message | DiskProblem> {
+  *read(from = 0, to = this.#bytes.length): Generator<Message | DiskProblem> {
+    const {file} = this.#content
     const size = this.#bytes.length
-    for (let at = from; at < size; ) {
+    for (let at = from; at < to; ) {
       const length = this.#lengthAt(at)
       const message = this.#messageAt(at, length)
       const next = message ? at + length : this.#nextValid(at)
-      yield message ?? {file: this.#file, at, bytes: next - at, ...this.#diagnose(at, isNewest && next === size)}
+      yield message ?? {file, at, bytes: next - at, ...this.#diagnose(at, this.#isNewest && next === size)}
       at = next
     }
   }
 
+  /** Follows the records' lengths, and begins a part only with a valid record, at which any damage before it ends. */
+  parts(): StorePart[] {
+    const starts = [0]
+    for (let at = 0, length = this.#lengthAt(0); this.#fits(at, length); at += length, length = this.#lengthAt(at))
+      if (at >= starts[starts.length - 1] + PART_BYTES && this.#messageAt(at, length)) starts.push(at)
+    return starts.map((at, i) => ({
+      start: {file: this.#content.file, at},
+      messages: () => this.read(at, starts[i + 1]),
+    }))
+  }
+
   #lengthAt(at: number): number {
-    return at + 4 > this.#bytes.length ? RECORD_BYTES_MIN : this.#bytes.readUInt32LE(at) & ~HAS_HEADERS
+    return at + 4 > this.#bytes.length ? RECORD_BYTES_MIN : this.#content.view.getUint32(at, true) & ~HAS_HEADERS
   }
 
   #fits(at: number, length: number): boolean {
@@ -89,33 +117,7 @@ class Block {
   }
 
   #messageAt(at: number, length: number): Message | undefined {
-    if (!this.#fits(at, length)) return undefined
-    const record = this.#bytes.subarray(at, at + length)
-    const hasHeaders = record.readUInt32LE(0) >= HAS_HEADERS
-    const subjectEnd = HEADER_BYTES + record.readUInt16LE(20)
-    const bodyAt = subjectEnd + (hasHeaders ? 4 : 0)
-    const checksumAt = length - CHECKSUM_BYTES
-    if (bodyAt > checksumAt) return undefined
-    const subject = record.subarray(HEADER_BYTES, subjectEnd)
-    const body = record.subarray(bodyAt, checksumAt)
-    const headerBytes = hasHeaders ? record.readUInt32LE(subjectEnd) : 0
-    if (headerBytes > body.length) return undefined
-    // The checksum covers none of the three lengths.
-    const checksum = highwayHash(this.#key, Buffer.concat([record.subarray(4, 20), subject, body]))
-    if (checksum !== record.readBigUInt64LE(checksumAt)) return undefined
-    const flagged = record.readBigUInt64LE(4)
-    const sequence = BigInt.asUintN(SEQUENCE_BITS, flagged)
-    return {
-      position: {file: this.#file, at, bytes: length},
-      sequence: Number(sequence),
-      deleted: sequence !== flagged || sequence === 0n,
-      isTombstone: ((flagged >> 62n) & 1n) === 1n,
-      checksum,
-      skipped: flagged >> 63n === 1n && length === RECORD_BYTES_MIN,
-      subject: subject.toString(),
-      headers: body.subarray(0, headerBytes),
-      payload: body.subarray(headerBytes),
-    }
+    return this.#fits(at, length) ? Message.at(this.#content, at, length) : undefined
   }
 
   /** The position of the next valid record, or the end of the block. */

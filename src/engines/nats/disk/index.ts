@@ -13,10 +13,10 @@ import {nextStartOf} from './diagnosis.ts'
 import {groupFiles} from './group-files.ts'
 import {type NatsDamage, nextStepsOf, type Stream} from './next-steps.ts'
 import {serverOn} from './process.ts'
-import {entriesAndMarkers, entriesOf, snapshotsOf, termAndVote} from './raft-group.ts'
+import {entriesAndMarkers, entriesOf, entryListOf, snapshotsOf, termAndVote} from './raft-group.ts'
 import {type FileItem, trustedConfig} from './side-files.ts'
 import {StoreScan} from './store-scan.ts'
-import {recordsOf, type StreamConfig} from './stream.ts'
+import {recordListOf, type StreamConfig} from './stream.ts'
 import {type Replication, streamFiles} from './stream-files.ts'
 
 const INSIDE_STORE =
@@ -75,7 +75,7 @@ export function readStore(path: string): DiskState {
     add(
       partitionOf(name, account),
       open(dir, scan => [
-        {records: recordsOf(scan), id: ids.get(`${account}/${name}`)},
+        {records: recordListOf(scan), hasChecksums: true, id: ids.get(`${account}/${name}`)},
         streamFiles(scan, replicationOf(account, name, dir)),
       ]),
     )
@@ -130,7 +130,8 @@ function raftLog(scan: StoreScan): DiskLog {
   const {dir, isWanted} = scan
   return {
     hardState: termAndVote(dir, isWanted),
-    entries: entriesOf(dir, scan.messages()),
+    entries: entryListOf(scan),
+    hasChecksums: true,
     entriesFrom: position => entriesAndMarkers(dir, isWanted, position),
     snapshots: snapshotsOf(dir, isWanted),
   }

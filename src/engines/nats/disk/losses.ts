@@ -1,6 +1,6 @@
 // The messages that a damaged stream has lost.
-import {basename} from 'node:path'
 import type {DiskProblem, Loss} from '../../api.ts'
+import {blockNumber} from './blocks.ts'
 import {readIndex} from './side-files.ts'
 import type {StoreScan} from './store-scan.ts'
 import {furthestConsumer} from './stream-files.ts'
@@ -29,8 +29,4 @@ export function missingFrom(log: string, scan: StoreScan, problems: readonly Dis
   if (known === 0 && !problems.some(isAtEnd)) return [inner]
   const tail: Loss = {kind: 'tail', unit: 'message', log, from: (lastMessage?.sequence ?? 0) + 1, known}
   return atMost > 0 ? [inner, tail] : [tail]
-}
-
-function blockNumber(file: string): number {
-  return Number.parseInt(basename(file), 10)
 }

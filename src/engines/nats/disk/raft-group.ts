@@ -1,13 +1,15 @@
 // The directory of a Raft group: `tav.idx`, `commit.idx`, the log in `msgs`, and `snapshots`.
 import {basename, join} from 'node:path'
 import {contentOf, filesIn} from '../../../base/io/node/live-files.ts'
-import type {DiskEntry, DiskLog, DiskMarker, DiskProblem, FilePosition, NextStart} from '../../api.ts'
+import type {DiskEntry, DiskList, DiskLog, DiskMarker, DiskProblem, FilePosition, NextStart} from '../../api.ts'
 import {META_GROUP, PEER_ID_BYTES} from '../names.ts'
-import {type FileFilter, type Message, messagesOf} from './blocks.ts'
+import {type FileFilter, messagesOf, partsFromEnd} from './blocks.ts'
 import {CHECKSUM_BYTES, checksumKey} from './checksum.ts'
 import {type Command, describeCommand} from './commands.ts'
 import {highwayHash} from './highway-hash.ts'
+import type {Message} from './message.ts'
 import {bytesOf, natsWill} from './side-files.ts'
+import type {StoreScan} from './store-scan.ts'
 
 const TERM_BYTES = 8
 const INDEX_BYTES = 8
@@ -37,7 +39,32 @@ export function storedCommit(group: string): number | undefined {
   return checksum === bytes.readBigUInt64LE(INDEX_BYTES) ? u64(bytes, 0) : undefined
 }
 
-type Entry = DiskEntry & {commands: Command[]}
+/** Its summary is made on request, because `wal verify` does not need it. */
+class Entry implements DiskEntry {
+  readonly file: string
+  readonly at: number
+  readonly bytes: number
+  readonly index: number
+  readonly term: number
+  readonly commit: number
+  readonly content: Buffer
+  readonly commands: Command[]
+
+  constructor(position: Required<FilePosition>, fields: Omit<Entry, keyof FilePosition | 'summary'>) {
+    this.file = position.file
+    this.at = position.at
+    this.bytes = position.bytes
+    this.index = fields.index
+    this.term = fields.term
+    this.commit = fields.commit
+    this.content = fields.content
+    this.commands = fields.commands
+  }
+
+  get summary(): string {
+    return this.commands.map(describeCommand).join('; ')
+  }
+}
 
 /** Each entry is a whole AppendEntries request, which may hold several commands. */
 export function* entriesOf(group: string, messages: Iterable<Message | DiskProblem>): Generator<Entry | DiskProblem> {
@@ -45,6 +72,16 @@ export function* entriesOf(group: string, messages: Iterable<Message | DiskProbl
   for (const message of messages)
     if ('problem' in message) yield message
     else if (!message.deleted) yield entryOf(message, commit)
+}
+
+export function entryListOf(scan: StoreScan): DiskList<Entry | DiskProblem> {
+  const {dir, isWanted} = scan
+  return {
+    [Symbol.iterator]: () => entriesOf(dir, scan.messages()),
+    *fromEnd() {
+      for (const part of partsFromEnd(dir, isWanted)) yield entriesOf(dir, part.messages())
+    },
+  }
 }
 
 export function* entriesAndMarkers(
@@ -75,10 +112,9 @@ function entryOf({position, sequence: index, payload}: Message, groupCommit: num
     commands.push({type: payload[at + 4], data: payload.subarray(at + 5, at + 4 + length)})
     at += 4 + length
   }
-  const summary = commands.map(describeCommand).join('; ')
   const content = payload.subarray(APPEND.commands, at)
   const commit = Math.min(index, Math.max(groupCommit, u64(payload, APPEND.commit)))
-  return {...position, index, term: u64(payload, APPEND.term), commit, summary, content, commands}
+  return new Entry(position, {index, term: u64(payload, APPEND.term), commit, content, commands})
 }
 
 export function* snapshotsOf(

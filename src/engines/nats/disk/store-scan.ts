@@ -3,7 +3,8 @@ import {join} from 'node:path'
 import {linkedFiles} from '../../../base/io/node/linked-files.ts'
 import {filesIn} from '../../../base/io/node/live-files.ts'
 import type {DiskProblem} from '../../api.ts'
-import {type FileFilter, type Message, messagesOf} from './blocks.ts'
+import {type FileFilter, messagesOf} from './blocks.ts'
+import type {Message} from './message.ts'
 
 /** Sequences that no record holds. `file` and `at` are those of the next record. */
 export interface Gap {
@@ -23,13 +24,17 @@ export class StoreSummary {
   /** The highest sequence, also of a tombstone. */
   last = 0
   lastMessage: Message | undefined
-  /** The checksum at the end of the last block. */
-  lastChecksum: bigint | undefined
   messages = 0
   bytes = 0
   largest = 0
   #previous = 0
   #previousFile: string | undefined
+  #lastRecord: Message | undefined
+
+  /** The checksum at the end of the last block. */
+  get lastChecksum(): bigint | undefined {
+    return this.#lastRecord?.checksum
+  }
 
   add(item: Message | DiskProblem): void {
     if ('problem' in item) {
@@ -38,7 +43,7 @@ export class StoreSummary {
     }
     const {sequence, position, isTombstone, skipped, deleted} = item
     this.last = Math.max(this.last, sequence)
-    this.lastChecksum = item.checksum
+    this.#lastRecord = item
     if (isTombstone) this.tombstones.add(sequence)
     // A Raft log uses a sequence again after a truncation.
     else this.tombstones.delete(sequence)
@@ -80,7 +85,7 @@ export function blockNames(store: string): string[] {
   return filesIn(join(store, 'msgs')).filter(name => /^\d+\.blk$/.test(name))
 }
 
-/** Checksums are slow, so the summary comes from an earlier complete pass if there was one. */
+/** A pass reads every block, so the summary comes from an earlier complete pass if there was one. */
 export class StoreScan {
   readonly dir: string
   readonly isWanted: FileFilter

@@ -8,6 +8,7 @@ import {LIBRARY_SOURCES} from '../../../../src/disk/tracer/library.ts'
 it.each([
   {folder: 'native', recursive: false},
   {folder: 'native/dwarf', recursive: true},
+  {folder: 'native/highway', recursive: true},
 ])('the binaries in $folder were built from the current sources', ({folder, recursive}) => {
   const dir = join(packageRoot(), folder)
   const recorded = readFileSync(join(dir, 'SHA256SUMS'), 'utf8').trim().split('\n')
