@@ -16,7 +16,7 @@ const MAGIC = 0xed0cdaed
 const BRANCH = 1
 const LEAF = 2
 const FREELIST = 16
-const NO_FREELIST = 2 ** 64
+export const NO_FREELIST = 2 ** 64
 const PAGE_SIZES = [4_096, 8_192, 16_384, 32_768, 65_536]
 const DEPTH_MAX = 64
 /** The most that is read for one page with its overflow pages. */
@@ -29,6 +29,8 @@ export interface Flaw {
   why: string
   effect: (typeof EFFECTS)[number]
   page?: number
+  /** The whole page is gone, so no release of bolt can find any key in it. */
+  isUnreadable?: boolean
 }
 
 /** Damage that ends the walk. */
@@ -172,8 +174,8 @@ export class BoltWalk {
     const {pageSize, pages} = this.#meta
     if (id < 2 || id >= pages) throw new BoltError({effect: 'fatal', why: `page ${id} is out of range`})
     const header = this.#file.read(id * pageSize, HEADER)
-    if (header.length < HEADER) throw fatal(id, 'is beyond the end of the file')
-    if (uint64(header, 0) !== id) throw fatal(id, 'has an invalid header')
+    if (header.length < HEADER) throw unreadable(id, 'is beyond the end of the file')
+    if (uint64(header, 0) !== id) throw (header.some(Boolean) ? fatal : unreadable)(id, 'has an invalid header')
     const end = id + 1 + header.readUInt32LE(12)
     if (end > this.#seen.length) throw fatal(id, 'continues beyond the last page')
     // This also ends a cycle.
@@ -247,6 +249,10 @@ function flawed(page: number, what: string, effect: Flaw['effect']): BoltError {
 
 function fatal(page: number, what: string): BoltError {
   return flawed(page, what, 'fatal')
+}
+
+function unreadable(page: number, what: string): BoltError {
+  return new BoltError({...fatal(page, what).flaw, isUnreadable: true})
 }
 
 function uint64(bytes: Buffer, at: number): number {

@@ -1,6 +1,7 @@
 import {decodedWith} from './decoded-disk.ts'
 import type {DiskReader, Naming} from './disk-reader.ts'
 import {readDataDirectory as readEtcd} from './etcd/disk/index.ts'
+import {readRaftStores} from './hashicorp-raft/index.ts'
 import {readStore as readNats} from './nats/disk/index.ts'
 import {readDataDirectory as readRabbitMq} from './rabbitmq/disk/index.ts'
 
@@ -10,6 +11,7 @@ import {readDataDirectory as readRabbitMq} from './rabbitmq/disk/index.ts'
  */
 export const READERS: Readonly<Record<string, (naming: Naming) => DiskReader>> = {
   nats: decodedWith(readNats),
+  'hashicorp-raft': decodedWith(readRaftStores),
   'etcd-wal': decodedWith(readEtcd),
   rabbitmq: decodedWith(readRabbitMq),
 }

@@ -1,0 +1,62 @@
+// raft-boltdb. The bucket `logs` has each entry as a msgpack map, under its big-endian index. `conf` has the rest.
+import {EMPTY} from '../../base/bytes.ts'
+import type {Pair} from '../bolt.ts'
+import {type BoltLeaf, checkPages, leavesOf} from './bolt-file.ts'
+import {decodeFlatMap, isTime} from './msgpack.ts'
+import {readStableState} from './stable-state.ts'
+import {type Damage, entriesText, isCount, type LogItem, type LogStore, type RaftLog} from './store.ts'
+
+export const BOLT_BUCKETS = ['conf', 'logs']
+
+export function boltStore(path: string): LogStore {
+  return {
+    path,
+    hasChecksums: false,
+    *parts(isReversed) {
+      for (const leaf of leavesOf(path, 'logs', isReversed)) {
+        const items = leaf.pairs.map(pair => itemOf(path, pair))
+        yield leaf.damage ? [damageOf(leaf, leaf.damage), ...items] : items
+      }
+    },
+    stableState: () => readStableState(path, 'conf', 'BE'),
+    files: () => [checkPages(path, 'the store of raft-boltdb')],
+    isLeftOver: () => false,
+  }
+}
+
+function damageOf({from, to, lost}: BoltLeaf, damage: Damage): Damage {
+  if (!lost) return damage
+  const unreadable = {from: indexOf(from) ?? 0, to: (indexOf(to) ?? Infinity) - 1, ...lost}
+  return {...damage, why: `${damage.why}, so ${entriesText(unreadable)} cannot be read`, unreadable}
+}
+
+function itemOf(file: string, {key, value, at}: Pair): LogItem {
+  const index = indexOf(key)
+  const log = decodeLog(value)
+  const bytes = value.length
+  if (log && log.index === index)
+    return {file, at, bytes, index, term: log.term, type: log.type, data: log.data, extensions: log.extensions}
+  const damage = {file, at, bytes, problem: 'corrupt'} as const
+  // The library skips fields that it does not know, so it accepts some entries that are damaged.
+  if (!log && index !== undefined)
+    return {...damage, why: `entry ${index} is malformed`, unreadable: {from: index, to: index, isCertain: false}}
+  // Either of the two may be the one that has changed.
+  const why = `the key ${index ?? `of ${key.length} bytes`} holds ${log ? `entry ${log.index}` : 'no entry'}`
+  return {...damage, why, unreadable: {from: 0, to: Infinity, isCertain: false}}
+}
+
+function indexOf(key: Buffer | undefined): number | undefined {
+  return key?.length === 8 ? key.readUInt32BE(0) * 2 ** 32 + key.readUInt32BE(4) : undefined
+}
+
+/** Older releases have neither `Extensions` nor `AppendedAt`. */
+function decodeLog(value: Buffer): RaftLog | undefined {
+  const fields = decodeFlatMap(value)
+  if (!fields?.has('Data')) return undefined
+  const [index, term, type] = [fields.get('Index'), fields.get('Term'), fields.get('Type')]
+  const [data, extensions] = [fields.get('Data') ?? EMPTY, fields.get('Extensions') ?? EMPTY]
+  if (!isCount(index) || !isCount(term) || !isCount(type) || !isTime(fields.get('AppendedAt'))) return undefined
+  return data instanceof Uint8Array && extensions instanceof Uint8Array
+    ? {index, term, type, data, extensions}
+    : undefined
+}

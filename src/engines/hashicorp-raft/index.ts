@@ -1,0 +1,29 @@
+// The reader of a node of hashicorp/raft: its log in raft-boltdb or raft-wal, its term and vote, and its snapshots.
+import type {DiskState} from '../api.ts'
+import {isUnused, layoutOf} from './layout.ts'
+import {RaftNode} from './node.ts'
+
+/** Reads only the names of files, and the buckets of bolt files, until a field is used. */
+export function readRaftStores(path: string): DiskState {
+  const layout = layoutOf(path)
+  if (!layout) return {}
+  const node = new RaftNode(layout)
+  return {
+    get hardState() {
+      return node.stable().hardState
+    },
+    get hardStateProblem() {
+      return node.stable().damage ?? node.lostTerm()
+    },
+    get nextStart() {
+      return node.nextStart()
+    },
+    get hasChecksums() {
+      return node.logStore()?.hasChecksums
+    },
+    isUnused: file => isUnused(layout, file),
+    snapshots: {[Symbol.iterator]: () => node.snapshotItems().values()},
+    entries: {[Symbol.iterator]: () => node.entries(), fromEnd: () => node.entriesFromEnd()},
+    files: {[Symbol.iterator]: () => node.files().values()},
+  }
+}
