@@ -39,6 +39,7 @@ export function decodedWith(disk: (dir: string) => DiskState): (naming: Naming) 
       return wanted.map(([group, log]) => decoded(naming, group, log, {path, dir}))
     }
     return {
+      metadataGroup: naming.metadataGroup,
       recognises: path => hasLogs(() => disk(join(path, folderIn(path)))),
       logsOfNode: (nodeDir, only) => read(nodeDir, DATA, only),
       logsAt: (path, only) => read(path, folderIn(path), only),

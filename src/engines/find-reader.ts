@@ -1,9 +1,11 @@
 // Finds the reader for the disks of a cluster, or for files that a user names.
 import {DEFAULT_METADATA_GROUP, type EnginePorts} from '../base/contracts/engine.ts'
+import {systemCode} from '../base/errors.ts'
 import type {NodeId} from '../base/ids.ts'
 import type {BrokerId} from './api.ts'
 import {decodedWith} from './decoded-disk.ts'
 import {numberOf} from './defined/node.ts'
+import {detectingReader} from './disk/detecting-reader.ts'
 import type {DiskReader, Naming} from './disk-reader.ts'
 import type {Engine} from './engine.ts'
 import {ATTACHED, contractOf, ENGINES, type EngineRef, engineOf} from './index.ts'
@@ -14,8 +16,15 @@ type NodePort = {id: NodeId} & ({kafkaPort: number} | {kafka: {port: number}})
 
 const WITHOUT_ENGINE: Naming = {metadataGroup: DEFAULT_METADATA_GROUP, nodeOf: () => undefined}
 
-/** The engine's own disk reader; undefined if it has none, or chronik knows its files. */
-export async function ownDiskReader(ref: EngineRef & {nodes?: readonly NodePort[]}): Promise<DiskReader | undefined> {
+type ClusterRef = EngineRef & {nodes?: readonly NodePort[]}
+
+/** The reader for the nodes of a cluster. Undefined if its engine has none. */
+export async function clusterReader(ref: ClusterRef): Promise<DiskReader | undefined> {
+  return ref.engine === ATTACHED ? detectingReader(contractOf(ref).metadataGroup) : engineReader(ref)
+}
+
+/** The reader that the engine's definition names. It does not load an engine file that has none. */
+export async function engineReader(ref: ClusterRef): Promise<DiskReader | undefined> {
   if (ref.engine === ATTACHED || contractOf(ref).lacks?.['disk-reader']) return undefined
   return diskReaderOf(await engineOf(ref), ref.nodes)
 }
@@ -36,6 +45,21 @@ export function diskReaderOf(
 /** The name of the built-in reader that recognises a path. */
 export function formatAt(path: string): string | undefined {
   return READER_NAMES.find(name => builtInReader(name).recognises(path))
+}
+
+/** The name of the built-in reader for which a path is the whole directory of one node. */
+export function formatOfNode(path: string): string | undefined {
+  return READER_NAMES.find(name => isNode(builtInReader(name), path))
+}
+
+export function isNode(reader: DiskReader, path: string): boolean {
+  try {
+    return (reader.isNode ?? reader.recognises)(path)
+  } catch (error) {
+    // The commands report the files that cannot be read.
+    if (systemCode(error)) return false
+    throw error
+  }
 }
 
 /** It names logs and nodes as the built-in engine with that reader does, if there is one. */

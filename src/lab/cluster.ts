@@ -558,6 +558,7 @@ export class LabCluster implements Cluster {
       disk: async () => this.nodeDisks.read(id),
       files: new DeadNodeFiles({
         node: id,
+        reader: () => this.nodeDisks.reader,
         dataDir: () => {
           const view = this.nodeDisks.dead(id)
           if (this.#snapshot.attached)

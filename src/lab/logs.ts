@@ -2,9 +2,8 @@ import {brokersOf} from '../base/contracts/layout.ts'
 import type {LogAddress} from '../base/contracts/log-client.ts'
 import {type GroupName, type NodeId, type Offset, splitGroupName} from '../base/ids.ts'
 import {type Access, clientPorts} from '../base/io/node/client-ports.ts'
-import {nodeFiles} from '../base/io/node/read-only-files.ts'
 import {findLeader} from '../cluster/faults/leader.ts'
-import {readNode} from '../engines/node-logs.ts'
+import type {DiskReader} from '../engines/disk-reader.ts'
 import {deleteTopic, makeTopic, reassign} from '../protocol/client/admin.ts'
 import {NoResponse} from '../protocol/client/connection.ts'
 import {endOf, fetchFrom} from '../protocol/client/consumer.ts'
@@ -34,6 +33,7 @@ const FILLER_REQUESTS = 48
 interface Context {
   cluster: Pick<Cluster, 'snapshot' | 'has' | 'seen'>
   openOwn?(): CheckedClient
+  reader(): DiskReader | undefined
   access: Access
   unsupported: Unsupported
   now(): number
@@ -55,7 +55,7 @@ export class LabLogs implements Logs {
     const key = `${node} ${view.state} ${group}`
     const cached = this.#extents.get(key)
     if (cached && now() - cached.atMs < EXTENT_AGE_MS) return cached.extent
-    const extent = readExtent(view.dataDir, group)
+    const extent = readExtent(this.#context.reader(), view.dataDir, group)
     this.#extents.set(key, {atMs: now(), extent})
     return extent
   }
@@ -168,9 +168,9 @@ export class LabLogs implements Logs {
   }
 }
 
-function readExtent(dataDir: string, group: GroupName): LogExtent | undefined {
+function readExtent(reader: DiskReader | undefined, dataDir: string, group: GroupName): LogExtent | undefined {
   try {
-    const log = readNode(nodeFiles, dataDir, {only: group}).find(g => g.group === group)
+    const log = reader?.evidence?.logs(dataDir, group).find(g => g.group === group)
     if (!log) return undefined
     const {files, firstIndex, lastIndex, snapshot} = log
     return {firstIndex, lastIndex, snapshotIndex: Math.max(0, snapshot.index), segments: files.length}

@@ -1,34 +1,31 @@
-import {join} from 'node:path'
 import type {Lacks, Need} from '../base/contracts/capabilities.ts'
 import {isDown, type NodeView} from '../base/contracts/supervisor-protocol.ts'
 import {ChronikError, EXIT, messageOf} from '../base/errors.ts'
 import {groupName, type NodeId} from '../base/ids.ts'
-import {nodeFiles} from '../base/io/node/read-only-files.ts'
+import {once} from '../base/once.ts'
 import {changesFiles} from '../checks/damage.ts'
 import type {DiskReading} from '../checks/evidence.ts'
 import {logsKeptSince} from '../checks/node-changes.ts'
 import type {DiskReader} from '../engines/disk-reader.ts'
-import {ownDiskReader} from '../engines/find-reader.ts'
-import {readNode, recordsByLog} from '../engines/node-logs.ts'
+import {clusterReader} from '../engines/find-reader.ts'
 import type {Codecs} from '../protocol/kafka/codecs.ts'
 import type {ClusterObserver} from './cluster-observer.ts'
-import {collectDisk, keepNew} from './evidence/collect.ts'
+import {collectDisk} from './evidence/collect.ts'
 import {Copies} from './evidence/copies.ts'
-import {type DiskContents, diskContentsOf} from './evidence/engine-disk.ts'
 import type {EvidenceBook} from './evidence/evidence-book.ts'
 import {lacks, whyUnreadable} from './evidence/lacking.ts'
 import {LogsBefore} from './evidence/logs-before.ts'
 import {type DiskLogs, SharedLogs} from './evidence/shared-log.ts'
-import {builtInDiskRecords, type DiskRecords, engineDiskRecords} from './replicas/readers.ts'
+import {type DiskRecords, diskRecordsOf} from './replicas/readers.ts'
 
 /** Copies the data directories of a cluster into the run folder, and records what they hold as evidence. */
 export class NodeDisks {
   /** A directory of an attached node held no log that chronik can decode. */
   hasUnknownFiles = false
-  /** The first error of the engine's own reader on a disk that no step has damaged. */
+  /** The first error of the disk reader on a disk that no step has damaged. */
   readerError: string | undefined
-  #ownReader: DiskReader | undefined
-  /** What the engine's own reader has returned for any disk; undefined before the first. */
+  #reader: DiskReader | undefined
+  /** What the disk reader has returned for any disk; undefined before the first. */
   #hasGiven: {entries: boolean; values: boolean} | undefined
   readonly #observer: ClusterObserver
   readonly #book: EvidenceBook
@@ -62,12 +59,12 @@ export class NodeDisks {
 
   /** Notes where the logs end now: earlier entries do not belong to this run. */
   async markStart(): Promise<void> {
-    this.#ownReader = await ownDiskReader(this.#observer.snapshot)
+    this.#reader = await clusterReader(this.#observer.snapshot)
     const readings = await this.#observer.ask(this.#observer.snapshot.nodes.map(n => n.id))
     this.#before = new LogsBefore(readings, this.#opaqueTopics)
   }
 
-  /** What the engine's own reader has turned out not to give. */
+  /** What the disk reader has turned out not to give. */
   get lacks(): Lacks {
     const {entries = true, values = true} = this.#hasGiven ?? {}
     return {
@@ -76,19 +73,22 @@ export class NodeDisks {
     }
   }
 
-  #noteContents({groups, records}: DiskContents): void {
+  #noteContents({groups, records}: DiskReading): void {
     const {entries = false, values = false} = this.#hasGiven ?? {}
     this.#hasGiven = {entries: entries || groups.some(log => log.lastIndex > 0), values: values || records.length > 0}
+  }
+
+  get reader(): DiskReader | undefined {
+    return this.#reader
   }
 
   /** Undefined if the records of clients cannot be read from these disks. */
   get records(): DiskRecords | undefined {
     const {snapshot} = this.#observer
     if (snapshot.nodes.some(view => this.#whyUnreadable(view) !== undefined)) return undefined
-    if (this.#ownReader) return engineDiskRecords(this.#ownReader)
     // A broker that chronik did not start may have further log directories.
-    if (snapshot.attached || this.#whyNot('disk-records') !== undefined) return undefined
-    return builtInDiskRecords(this.#codecs)
+    if (snapshot.attached || (this.#reader?.evidence && this.#whyNot('disk-records') !== undefined)) return undefined
+    return this.#reader && diskRecordsOf(this.#reader, this.#codecs)
   }
 
   /** Call before each action: `logHash` then compares a new range. */
@@ -99,18 +99,14 @@ export class NodeDisks {
   /** Copies and reads the disk of a dead node. One that cannot be read gives an empty result, and no evidence. */
   read(id: NodeId): DiskReading {
     const view = this.dead(id)
-    if (this.#whyUnreadable(view) === undefined) return this.#copy(view, this.#book.lastIncarnation(id))
-    return {node: id, dir: '', after: '', copiedAtMs: this.#book.now(), groups: [], records: []}
+    const reading = this.#copy(view, this.#book.lastIncarnation(id))
+    return reading ?? {node: id, dir: '', after: '', copiedAtMs: this.#book.now(), groups: [], records: []}
   }
 
   /** Copies every disk as it is now, so that a verdict can say where a lost record still is. */
   search(): void {
-    if (this.#ownReader) return
-    for (const view of this.#observer.snapshot.nodes) {
-      if (this.#whyUnreadable(view) !== undefined) continue
-      const after = isDown(view) ? (view.incarnation ?? '') : ''
-      this.#copy(view, after)
-    }
+    if (!this.#reader?.evidence) return
+    for (const view of this.#observer.snapshot.nodes) this.#copy(view, isDown(view) ? (view.incarnation ?? '') : '')
   }
 
   #whyUnreadable(view: NodeView): string | undefined {
@@ -119,32 +115,36 @@ export class NodeDisks {
     return noReader ?? whyUnreadable(this.#observer.snapshot, view)
   }
 
-  #copyWith(read: DiskReader, {id: node, dataDir}: NodeView, after: string): DiskReading {
-    const dir = this.#copies.take(node, dataDir)
-    const reading: DiskReading = {node, dir, after, copiedAtMs: this.#book.now(), groups: [], records: []}
-    const {disks, faults, history} = this.#book.evidence
-    const wasDamaged = faults.some(f => changesFiles(f) && f.nodes.includes(node))
-    const before = disks.findLast(d => d.node === node)
-    const written = new Set(history.map(o => groupName(o.topic, o.partition)))
+  /** Undefined if the disk cannot be read. */
+  #copy(view: NodeView, after: string): DiskReading | undefined {
+    const reader = this.#reader
+    if (!reader || this.#whyUnreadable(view) !== undefined) return undefined
+    const wasDamaged = this.#book.evidence.faults.some(f => changesFiles(f) && f.nodes.includes(view.id))
+    let reading: DiskReading
     try {
-      const contents = diskContentsOf(read.logsOfNode(join(this.#runDir, dir)), {
-        earlier: wasDamaged ? [] : logsKeptSince(before, this.#book.evidence),
-        above: group => this.#before.lastOf(group),
-        keepsRecords: group => written.has(group),
-      })
-      keepNew(Object.assign(reading, contents), before)
-      this.#noteContents(contents)
-      this.#book.disk(reading)
+      reading = this.#collect(reader, view, {after, wasDamaged})
     } catch (error) {
-      if (!wasDamaged) this.readerError ??= `n${node}: ${messageOf(error)}`
+      // A reader with `evidence` reports all damage as data, so its error is a bug or a failure of this machine.
+      if (reader.evidence) throw error
+      if (!wasDamaged) this.readerError ??= `n${view.id}: ${messageOf(error)}`
+      return undefined
     }
+    const why = reader.evidence && this.#whyNot('disk-records')
+    if (why !== undefined) reading.undecoded = [{why}]
+    if (!reader.evidence) this.#noteContents(reading)
+    // A running broker has logs. If none is found in its directory, that is not evidence of an empty disk.
+    if (this.#observer.snapshot.attached && reading.groups.length === 0) this.hasUnknownFiles = true
+    else this.#book.disk(reading)
     return reading
   }
 
-  #copy(view: NodeView, after: string): DiskReading {
-    if (this.#ownReader) return this.#copyWith(this.#ownReader, view, after)
-    const written = new Set(this.#opaqueTopics ? this.#book.evidence.history.map(o => o.topic) : [])
-    const reading = collectDisk({
+  #collect(reader: DiskReader, view: NodeView, {after, wasDamaged}: {after: string; wasDamaged: boolean}): DiskReading {
+    const {disks, history} = this.#book.evidence
+    const before = disks.findLast(d => d.node === view.id)
+    const topics = new Set(this.#opaqueTopics && reader.evidence ? history.map(o => o.topic) : [])
+    const groups = once(() => new Set(history.map(o => groupName(o.topic, o.partition))))
+    return collectDisk({
+      reader,
       node: view.id,
       dataDir: view.dataDir,
       runDir: this.#runDir,
@@ -152,15 +152,13 @@ export class NodeDisks {
       after,
       atMs: this.#book.now(),
       codecs: this.#codecs,
-      above: (group, topicId) => this.#before.lastOf(group, topicId, written),
-      before: this.#book.evidence.disks.findLast(d => d.node === view.id),
+      above: (group, topicId) => this.#before.lastOf(group, topicId, topics),
+      before,
+      items: {
+        earlier: wasDamaged ? [] : logsKeptSince(before, this.#book.evidence),
+        keepsRecords: group => groups().has(group),
+      },
     })
-    const why = this.#whyNot('disk-records')
-    if (why !== undefined) reading.undecoded = [{why}]
-    // A running broker has logs. If none is found in its directory, that is not evidence of an empty disk.
-    if (this.#observer.snapshot.attached && reading.groups.length === 0) this.hasUnknownFiles = true
-    else this.#book.disk(reading)
-    return reading
   }
 
   /** Copies the final state of the disks to `nodes/nN-end`. */
@@ -195,8 +193,8 @@ export class NodeDisks {
   #logsOf(id: NodeId): DiskLogs {
     const view = this.#observer.view(id)
     const why = this.#whyNot('disk-details') ?? this.#whyUnreadable(view)
-    if (why !== undefined) throw lacks(why)
-    const {dataDir} = view
-    return {groups: readNode(nodeFiles, dataDir), eachRecord: recordsByLog(nodeFiles, dataDir, this.#codecs)}
+    const evidence = this.#reader?.evidence
+    if (why !== undefined || !evidence) throw lacks(why ?? 'no disk reader')
+    return {groups: evidence.logs(view.dataDir), eachRecord: evidence.recordsByLog(view.dataDir, this.#codecs)}
   }
 }

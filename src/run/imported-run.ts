@@ -11,6 +11,7 @@ import {runCheck} from '../checks/check.ts'
 import {CHECKS} from '../checks/definitions/index.ts'
 import {type About, type EvidenceSet, emptyEvidence} from '../checks/evidence.ts'
 import {worstOfStep} from '../checks/verdict.ts'
+import {detectingReader} from '../engines/disk/detecting-reader.ts'
 import {isKafkaNode} from '../engines/kafka/disk/node.ts'
 import {containersIn} from '../engines/log-lines.ts'
 import {engineOfFiles, type RecordedEngine} from '../engines/recorded.ts'
@@ -183,7 +184,19 @@ class DirectoryRun {
     const after = which === 'before' ? incarnationBefore(node) : ''
     const name = join('nodes', `n${node}-${which}`)
     const copies = new Copies(runDir, {linksSealed: false})
-    this.#book.disk(collectDisk({node, dataDir, runDir, copies, after, atMs: this.#book.now(), above: NOTHING, name}))
+    this.#book.disk(
+      collectDisk({
+        reader: detectingReader(),
+        node,
+        dataDir,
+        runDir,
+        copies,
+        after,
+        atMs: this.#book.now(),
+        above: NOTHING,
+        name,
+      }),
+    )
   }
 
   /** Records the restart that this log shows. A log without a recovery adds no evidence. */

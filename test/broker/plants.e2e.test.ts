@@ -3,7 +3,7 @@ import {fileURLToPath} from 'node:url'
 import {Kafka, logLevel} from 'kafkajs'
 import {describe, expect, it} from 'vitest'
 import {nodeFiles} from '../../src/base/io/node/read-only-files.ts'
-import {readNode} from '../../src/engines/node-logs.ts'
+import {readWalNode} from '../../src/engines/wal/node.ts'
 import {Nodes, until} from '../helpers/nodes.ts'
 
 const root = dirname(dirname(dirname(fileURLToPath(import.meta.url))))
@@ -38,7 +38,7 @@ async function restartedAll(plant?: string, {onlyMetadata = false} = {}): Promis
     await producer.disconnect()
     await admin.disconnect()
     await Promise.all([1, 2, 3].map(n => nodes.end(n, 'SIGKILL')))
-    const disks = [1, 2, 3].map(n => readNode(nodeFiles, nodes.config(n).dataDir))
+    const disks = [1, 2, 3].map(n => readWalNode(nodeFiles, nodes.config(n).dataDir))
     const replicas: Replica[] = []
     // Partitions may need a leader to be opened, but a node without its HardState can crash on what a leader sends.
     if (!onlyMetadata) await nodes.startAll(extra)

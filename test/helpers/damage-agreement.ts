@@ -1,12 +1,14 @@
 // Compares what `wal verify` predicts for damaged directories with what the broker does, or once did.
+
 import {cpSync, mkdirSync, readFileSync, rmSync, writeFileSync} from 'node:fs'
 import {join} from 'node:path'
 import {expect} from 'vitest'
 import {ChronikError, EXIT} from '../../src/base/errors.ts'
 import {type Diagnosis, diagnose} from '../../src/cli/wal/diagnosis.ts'
-import {detect} from '../../src/cli/wal/inspect-command.ts'
 import {exitOfDiagnoses} from '../../src/cli/wal/verdicts.ts'
+import {filesOf} from '../../src/cli/wal/verify.ts'
 import {applyDamage, type CaseOptions, type DamageCase, type Directories, damageCases, nameOf} from './damage-cases.ts'
+import {inspectionOf} from './inspection.ts'
 import {tempDir} from './temp-dir.ts'
 
 export interface Outcome {
@@ -135,9 +137,7 @@ export function tallyText(found: Tally): string {
 
 async function predict(path: string, {file}: DamageCase): Promise<Predicted> {
   try {
-    const inspector = await detect([{name: path, path}])
-    const screen = {asJson: false, out() {}, json() {}}
-    const files = await inspector.checkFiles({targets: [path], cluster: '', dir: path, group: undefined, ...screen})
+    const files = await filesOf(await inspectionOf([path]))
     const nodes = [...diagnose(files).values()]
     const answers = nodes.map(node => node.prediction?.willStart ?? null)
     const isDamaged = (json: {file?: string}): boolean => json.file === join(path, file)

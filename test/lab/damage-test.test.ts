@@ -19,6 +19,7 @@ function directory(contents: Record<string, string>, patterns?: readonly string[
     files: new DeadNodeFiles({
       node: 2,
       dataDir: () => dir,
+      reader: () => undefined,
       may: true,
       patterns,
       damaged: () => undefined,

@@ -10,20 +10,11 @@ const list = (names: string) => names.split(' ')
 /** The folders of `src`, lowest first. Each imports only from those before it. docs/internals/architecture.md draws them. */
 const FOLDERS = list('base protocol disk checks workloads engines cluster app lab search report run broker library cli')
 
-/**
- * These show or damage Kafka's files in more detail than an engine's `disk` function gives, so they call Kafka's reader.
- * They recognise the format by the files, and not by the name of the engine.
- */
-const READERS_OF_KAFKA_FILES = [
-  'src/cli/wal/kafka/',
-  'src/cli/wal/inspect-command.ts',
-  'src/cli/dashboard/log-items.ts',
-  'src/cluster/replica-logs/read/',
-  'src/run/imported-run.ts',
-  'src/cluster/supervisor/faults/log-files.ts',
-]
-/** The parts of `inspect` that Kafka's reader shares with that of the WAL. */
-const SHARED_BY_READERS = /^src\/engines\/wal\/(batch-values|diff|entry-sums|file-window|reread|scan)\.ts$/
+/** `verify from` tells the engine of a directory by its files. */
+const READERS_OF_KAFKA_FILES = ['src/run/imported-run.ts']
+/** What Kafka's reader shares with that of the WAL. */
+const SHARED_BY_READERS =
+  /^src\/engines\/(disk[/-]|wal\/(batch-values|diff|entry-sums|file-window|node|reread|scan)\.ts$)/
 
 /** Modules that run unchanged in production and under virtual time, and so do all I/O through `io`. */
 const PURE =

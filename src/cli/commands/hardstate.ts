@@ -1,9 +1,10 @@
 import {Flags, type Interfaces} from '@oclif/core'
 import {reportedIndexes} from '../../base/contracts/reported-indexes.ts'
-import type {ExitCode} from '../../base/errors.ts'
+import {EXIT, type ExitCode} from '../../base/errors.ts'
 import type {SupervisorClient} from '../../cluster/supervisor/client.ts'
 import {readCluster} from '../../cluster/supervisor/registry.ts'
-import {hardState, printHistory} from '../wal/hardstate.ts'
+import {hardState} from '../wal/hardstate.ts'
+import {printHistory} from '../wal/hardstate-history.ts'
 import {InspectCommand, logFlags, readerFlag} from '../wal/inspect-command.ts'
 
 export default class HardState extends InspectCommand {
@@ -14,15 +15,18 @@ export default class HardState extends InspectCommand {
   static override flags = {
     ...logFlags,
     engine: readerFlag,
-    history: Flags.boolean({summary: 'print every HardState record of the WAL, in file order'}),
+    history: Flags.boolean({summary: 'print each change of term or vote in the log (--json: every HardState)'}),
   }
 
   protected async execute(flags: Interfaces.InferredFlags<typeof HardState.flags>): Promise<ExitCode> {
-    const [inspector, inspection] = await this.inspect(flags)
-    if (flags.history && inspector.stateHistory) return printHistory(inspector.stateHistory(inspection), inspection)
+    const inspection = await this.inspect(flags)
+    if (flags.history) {
+      if (await printHistory(inspection)) return EXIT.ok
+      this.note('These logs have no HardState records, so only the current term and vote are known.')
+    }
     let connection: Promise<SupervisorClient | undefined> | undefined
     try {
-      return await hardState(inspector, inspection, async (node, group) => {
+      return await hardState(inspection, async (node, group) => {
         connection ??= this.connect()
         const readings = await (await connection)?.ask([node])
         const found = readings?.[0]?.live?.groups.find(g => g.group === group)

@@ -2,7 +2,7 @@ import type {ClusterSnapshot, NodeView} from '../../base/contracts/supervisor-pr
 import type {GroupName, Index} from '../../base/ids.ts'
 import type {DecodedEntry, GroupLogs} from '../../cluster/replica-logs/model.ts'
 import {ClusterLogs, whyNoLogs} from '../../cluster/replica-logs/read/cluster-logs.ts'
-import {ownDiskReader} from '../../engines/find-reader.ts'
+import {clusterReader} from '../../engines/find-reader.ts'
 import type {ReplicaFeed} from '../tui/host.ts'
 import {HighWatermarks} from './high-watermarks.ts'
 
@@ -32,7 +32,7 @@ export class ClusterReplicaFeed implements ReplicaFeed {
     this.#dueAtMs = Infinity
     const whyNot = whyNoLogs(snapshot)
     if (whyNot) throw new Error(whyNot)
-    this.#files ??= new ClusterLogs(await ownDiskReader(snapshot))
+    this.#files ??= new ClusterLogs(await clusterReader(snapshot))
     const withHighWatermarks = await this.#highWatermarks.fetch(snapshot, this.#logs)
     const before = process.cpuUsage()
     const [logs]: Array<GroupLogs | undefined> = this.#files.read(snapshot, [this.#group], SLICE_MS)

@@ -1,9 +1,9 @@
 // What the checked files say about each node: whether it will start, and what to do next.
 import {distinct, groupedBy} from '../../base/lists.ts'
 import type {NextStep} from '../../engines/api.ts'
+import type {CheckedFile, Prediction} from '../../engines/disk/results.ts'
 import {isScript} from '../../engines/remedies/script.ts'
 import {wrap} from '../terminal.ts'
-import type {CheckedFile, Prediction} from './inspector.ts'
 
 const ADVICE =
   "Stop the node, and take the first step that applies, as root or as the broker's user. Paste all its lines into sh " +

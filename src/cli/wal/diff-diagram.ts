@@ -3,9 +3,9 @@ import {termAt} from '../../base/term-runs.ts'
 import type {Diagram} from '../../cluster/replica-logs/diagram.ts'
 import type {GroupLogs, Mark} from '../../cluster/replica-logs/model.ts'
 import {drawLogs, legendLines} from '../../cluster/replica-logs/text.ts'
+import type {Comparison} from '../../engines/disk/results.ts'
 import {sanitise} from '../render/sanitise.ts'
 import {hasUnicode, painted, terminalColumns, WIDTH} from '../terminal.ts'
-import type {Comparison} from './inspector.ts'
 
 const INDENT = '  '
 const ASCII: Record<string, string> = {'│': '|', '×': 'x', '…': '~'}

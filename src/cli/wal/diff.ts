@@ -1,27 +1,43 @@
 // `wal diff`.
 import {EXIT, type ExitCode, UsageError} from '../../base/errors.ts'
 import {groupedBy} from '../../base/lists.ts'
+import {countWithCommas} from '../../base/plural.ts'
 import {formatCount} from '../../base/units.ts'
+import type {Absent, Comparison, Side} from '../../engines/disk/results.ts'
+import {distinctNames} from '../../engines/disk/text.ts'
+import type {Replica} from '../../engines/disk-reader.ts'
 import {readSettled} from '../../engines/wal/reread.ts'
 import {sanitise} from '../render/sanitise.ts'
+import {wrap} from '../terminal.ts'
+import {compareLogs} from './compare-logs.ts'
 import {DiffDiagrams} from './diff-diagram.ts'
-import type {Absent, Comparison, Inspection, Inspector, Side, Source} from './inspector.ts'
+import {differingLines} from './differing.ts'
+import {type Inspection, logName, pathOf, reopened, replicasOf} from './inspection.ts'
 import {exitOfComparisons, isIncomplete} from './verdicts.ts'
 
 const NAMED_MAX = 5
 
-export async function diff(inspector: Inspector, inspection: Inspection): Promise<ExitCode> {
+export async function diff(inspection: Inspection): Promise<ExitCode> {
+  const {reader} = inspection
   const all: Comparison[] = []
   const diagrams = new DiffDiagrams(inspection.colour ?? false)
-  const {sets, single} = await inspector.replicaSets(inspection)
+  const found = replicasOf(inspection, 'all')
+  const {compare = compareLogs} = (await reader.comparer?.(found)) ?? {}
+  const {sets, single} = replicaSets(found, inspection.targets.length)
+  const fresh = (replica: Replica): Replica[] =>
+    [reopened(reader, replica) ?? []].flat().map(log => ({...replica, log}))
   for (const replicas of sets) {
-    const [comparisons] = await readSettled<Source<Comparison[]>, Comparison[]>([replicas], {
-      read: source => source.read(),
-      isSuspect: found => exitOfComparisons(found) !== EXIT.ok,
-      version: source => source.version(),
+    const [comparisons] = await readSettled<Replica[], Comparison[]>([replicas], {
+      read: (set, previous) => compare(previous ? set.flatMap(fresh) : set),
+      isSuspect: results => exitOfComparisons(results) !== EXIT.ok,
+      version: versionOf,
     })
     if (inspection.asJson) for (const comparison of comparisons) inspection.json(jsonOf(comparison))
-    else for (const line of linesOf(comparisons, diagrams)) inspection.out(line)
+    else {
+      const detailsOf = (comparison: Comparison): Promise<string[]> =>
+        differingLines(comparison, replicas.flatMap(fresh))
+      for (const line of await linesOf(comparisons, diagrams, detailsOf)) inspection.out(line)
+    }
     all.push(...comparisons)
   }
   const {absent = []} = inspection
@@ -33,6 +49,7 @@ export async function diff(inspector: Inspector, inspection: Inspection): Promis
     else inspection.out(sanitise(`${one.name} ${one.why}, and was not compared.`))
   if (inspection.asJson) for (const group of single) inspection.json({group, verdict: 'single'})
   else if (single.length > 0) inspection.out(sanitise(singleText(single)))
+  if (!inspection.asJson) inspection.out(wrap(sanitise(conclusion(all, absent)), 0))
   const exit = exitOfComparisons(all)
   return exit === EXIT.ok && absent.length > 0 ? EXIT.unknown : exit
 }
@@ -42,8 +59,12 @@ export async function diff(inspector: Inspector, inspection: Inspection): Promis
  * logs do not change the exit code.
  */
 function singleText(logs: readonly string[]): string {
-  const more = logs.length > NAMED_MAX ? ` and ${formatCount(logs.length - NAMED_MAX)} more` : ''
-  return `Not compared, because only one of these nodes has a replica: ${logs.slice(0, NAMED_MAX).join(', ')}${more}.`
+  return `Not compared, because only one of these nodes has a replica: ${listed(logs)}.`
+}
+
+function listed(names: readonly string[]): string {
+  const more = names.length > NAMED_MAX ? ` and ${formatCount(names.length - NAMED_MAX)} more` : ''
+  return `${names.slice(0, NAMED_MAX).join(', ')}${more}`
 }
 
 /**
@@ -60,33 +81,68 @@ function absentJson({node, path, why}: Absent, other: Comparison | undefined): o
   return {group: other?.log ?? null, verdict: 'apart', left, right, same: null, at: null}
 }
 
-/** Every pair is compared, because two replicas can diverge beyond the end of a third. */
-export function pairsOf<T>(replicas: readonly T[]): Array<[T, T]> {
-  return replicas.flatMap((a, i) => replicas.slice(i + 1).map((b): [T, T] => [a, b]))
-}
-
-/** A node that was down while a topic was deleted and recreated still has the old topic. */
-export function differentTopics(a: string | undefined, b: string | undefined): string | undefined {
-  return a && b && a !== b ? `different topics, with IDs ${a} and ${b}` : undefined
-}
-
 /** Returns the replicas of each log that has at least two replicas, and the names of the other logs. */
-export function replicasByLog<T>(
-  replicas: readonly T[],
-  logOf: (replica: T) => string,
-): {replicated: T[][]; single: string[]} {
-  const logs = [...groupedBy(replicas, logOf)]
+function replicaSets(all: readonly Replica[], targets: number): {sets: Replica[][]; single: string[]} {
+  // Two folders that the user has named are compared whatever their names.
+  const isNamedPair = targets === 2 && all.length === 2 && all.every(({log}) => log.folderName !== undefined)
+  const replicas = all.filter(({log}) => !log.isAuxiliary)
+  const logs = [...groupedBy(replicas, ({log}) => (isNamedPair ? '' : logName(log)))]
   return {
-    replicated: logs.flatMap(([, set]) => (set.length > 1 ? [set] : [])),
-    single: logs.flatMap(([log, set]) => (set.length > 1 ? [] : log)),
+    sets: logs.flatMap(([, set]) => (set.length > 1 ? [withDistinctLabels(set)] : [])),
+    single: logs.flatMap(([name, set]) => (set.length > 1 ? [] : name)),
   }
 }
 
-function linesOf(comparisons: readonly Comparison[], diagrams: DiffDiagrams): string[] {
+/** Copies of one log in one node's directory are named by their folders or files. */
+function withDistinctLabels(replicas: Replica[]): Replica[] {
+  if (new Set(replicas.map(({label}) => label)).size === replicas.length) return replicas
+  const paths = replicas.map(replica =>
+    pathOf(replica, replica.log.segments?.at(0)?.file.replace(/\/?[^/]*$/, '') ?? ''),
+  )
+  const nameOf = distinctNames(paths)
+  return replicas.map((replica, i) => ({...replica, label: nameOf(paths[i])}))
+}
+
+/** The files of a path are taken to be at rest, unless its reader can tell. */
+function versionOf(replicas: readonly Replica[]): string | undefined {
+  const versions = replicas.map(({log, node}) => log.version?.() ?? (node === undefined ? '' : undefined))
+  return versions.includes(undefined) ? undefined : versions.join()
+}
+
+/** It begins with the result that gives the exit code. */
+function conclusion(all: readonly Comparison[], absent: readonly Absent[]): string {
+  const logsWith = (has: (comparison: Comparison) => boolean): Comparison[] =>
+    [...groupedBy(all.filter(has), ({log}) => log).values()].map(([first]) => first)
+  const total = logsWith(() => true).length
+  const share = (logs: readonly Comparison[]): string =>
+    `${formatCount(logs.length)} of ${countWithCommas(total, 'log')}`
+  const diverged = logsWith(({verdict}) => verdict === 'DIVERGED')
+  if (diverged.length > 0) {
+    const places = diverged.map(one => `${one.log} at ${placeOf(one)}`)
+    return `DIVERGED: the replicas differ in ${share(diverged)}: ${listed(places)}.`
+  }
+  const incomplete = logsWith(isIncomplete)
+  const left = [...absent.map(({name}) => name), ...incomplete.map(({log}) => log)]
+  if (left.length > 0) return `UNKNOWN: no divergence was found, but these were not compared in full: ${listed(left)}.`
+  const behind = logsWith(({verdict}) => verdict === 'behind')
+  const tails = logsWith(({verdict}) => verdict === 'tail')
+  return [
+    `OK: the replicas of ${countWithCommas(total, 'log')} agree`,
+    tails.length > 0 ? `, apart from uncommitted entries at the end of ${listed(tails.map(({log}) => log))}.` : '.',
+    behind.length > 0 ? ` A replica is behind in ${share(behind)}.` : '',
+  ].join('')
+}
+
+async function linesOf(
+  comparisons: readonly Comparison[],
+  diagrams: DiffDiagrams,
+  detailsOf: (comparison: Comparison) => Promise<string[]>,
+): Promise<string[]> {
   if (comparisons.length === 0) return []
-  const replicas = new Set(comparisons.flatMap(({unit, sides}) => sides.map(side => replicaLine(unit, side))))
-  const results = [...replicas, ...comparisons.flatMap(pairLines)].map(line => sanitise(line))
-  return [sanitise(comparisons[0].log), ...diagrams.draw(comparisons), ...results]
+  const results = [...new Set(comparisons.flatMap(({unit, sides}) => sides.map(side => replicaLine(unit, side))))]
+  for (const comparison of comparisons)
+    results.push(pairLine(comparison), ...(comparison.at === undefined ? [] : await detailsOf(comparison)))
+  return [sanitise(comparisons[0].log), ...diagrams.draw(comparisons), ...results.map(line => sanitise(line))]
 }
 
 function replicaLine(unit: string, {label, first, last, commit, damage}: Side): string {
@@ -94,11 +150,10 @@ function replicaLine(unit: string, {label, first, last, commit, damage}: Side): 
   return `  ${label}  ${range}${commit === undefined ? '' : `, committed to ${commit}`}${damage ? `  DAMAGED ${damage}` : ''}`
 }
 
-function pairLines(comparison: Comparison): string[] {
-  const {sides, at, caveat} = comparison
+function pairLine(comparison: Comparison): string {
+  const {sides, caveat} = comparison
   const result = [sharedText(comparison), verdictText(comparison), caveat].filter(Boolean).join('; ')
-  const details = at === undefined ? [] : sides.map(side => `    ${side.label}  ${side.differing ?? 'missing'}`)
-  return [`  ${sides[0].label} and ${sides[1].label}: ${result}`, ...details]
+  return `  ${sides[0].label} and ${sides[1].label}: ${result}`
 }
 
 function sharedText({unit, sides, same, sameWithoutContents, hasGaps}: Comparison): string {
@@ -109,8 +164,13 @@ function sharedText({unit, sides, same, sameWithoutContents, hasGaps}: Compariso
   return `${result} from ${range.from} to ${range.to}${where}`
 }
 
-function verdictText({verdict, unit, numbering, at, sides}: Comparison): string | undefined {
-  const where = `${unit === 'entries' ? 'index' : (numbering ?? 'offset')} ${at}`
+function placeOf({unit, numbering, at}: Comparison): string {
+  return `${unit === 'entries' ? 'index' : (numbering ?? 'offset')} ${at}`
+}
+
+function verdictText(comparison: Comparison): string | undefined {
+  const {verdict, sides} = comparison
+  const where = placeOf(comparison)
   if (verdict === 'DIVERGED') return `DIVERGED at ${where}`
   if (verdict === 'tail') return `different from ${where}, which is not known to be committed on both`
   if (verdict !== 'behind') return undefined

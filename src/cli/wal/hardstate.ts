@@ -1,28 +1,53 @@
 // `hardstate`.
-import {EXIT, type ExitCode} from '../../base/errors.ts'
-import type {GroupName, NodeId} from '../../base/ids.ts'
+import {EXIT, type ExitCode, messageOf, UsageError} from '../../base/errors.ts'
+import type {GroupName, Index, NodeId, Term} from '../../base/ids.ts'
+import {groupedBy} from '../../base/lists.ts'
 import {hardStateWords} from '../../checks/words.ts'
+import {damageText, position} from '../../engines/disk/text.ts'
+import type {DecodedHardState, DecodedLog, Replica} from '../../engines/disk-reader.ts'
 import {readSettled} from '../../engines/wal/reread.ts'
-import {Printer} from '../render/printer.ts'
 import {sanitise} from '../render/sanitise.ts'
 import {columns} from '../terminal.ts'
-import type {Inspection, Inspector, LiveState, Source, StateRecord, StoredState} from './inspector.ts'
-import {position} from './text.ts'
-import {exitOfVerdicts, type StateVerdict, stateVerdict} from './verdicts.ts'
+import {type Inspection, pathOf, reopened, replicasOf} from './inspection.ts'
+import {exitOfVerdicts} from './verdicts.ts'
+
+interface LiveState {
+  term: Term
+  /** The vote and the commit index are absent if the node does not report them. */
+  vote?: NodeId
+  commit?: Index
+}
 
 /** The state in a node's memory; undefined if the node is not running. */
 type ReadLiveState = (node: NodeId, group: GroupName) => Promise<LiveState | undefined>
 
-interface Row extends StoredState {
-  live?: LiveState
-  verdict?: StateVerdict
+/** The term, vote and commit index on one disk. */
+interface StoredState {
+  /** Its file is an absolute path. */
+  state?: DecodedHardState
+  problem?: {verdict: 'CORRUPT' | 'UNREADABLE' | 'UNKNOWN'; why: string}
+  note?: string
+  /** `disk`, and the fields of `--json` that only this format has. */
+  json: object
 }
 
-export async function hardState(inspector: Inspector, inspection: Inspection, live: ReadLiveState): Promise<ExitCode> {
-  const rows = await readSettled<Source<StoredState>, Row>(inspector.storedStates(inspection), {
-    read: async source => rowOf(await source.read(), live),
+interface Row extends StoredState, Pick<Replica, 'label' | 'node'> {
+  group: GroupName
+  live?: LiveState
+  verdict?: 'same' | 'ahead' | 'DIFFERS' | 'damaged' | 'unknown'
+}
+
+export async function hardState(inspection: Inspection, readLive: ReadLiveState): Promise<ExitCode> {
+  const rows = await readSettled<Replica, Row>(holdersOfState(inspection), {
+    async read(replica, previous) {
+      const {label, node, log} = replica
+      const stored = storedState(replica, () => (previous && reopened(inspection.reader, replica)) || log)
+      const live = node === undefined ? undefined : await readLive(node, log.group)
+      return {...stored, label, node, group: log.group, live, verdict: verdictOf(stored, live)}
+    },
     isSuspect: row => row.verdict === 'DIFFERS' || row.problem !== undefined,
-    version: source => source.version(),
+    // A node's memory can change while its files do not.
+    version: ({node, log}) => (node === undefined ? log.version?.() : undefined),
   })
   if (inspection.asJson) for (const row of rows) inspection.json(jsonOf(row))
   else inspection.out(columns([['NODE', 'ON DISK', 'WHERE', 'LIVE', ''], ...rows.map(cellsOf)]))
@@ -30,35 +55,70 @@ export async function hardState(inspector: Inspector, inspection: Inspection, li
   return rows.some(row => row.verdict === 'DIFFERS') ? EXIT.failed : exitOfVerdicts(problems, false)
 }
 
-export async function printHistory(records: Iterable<StateRecord>, {asJson}: Inspection): Promise<ExitCode> {
-  const printer = new Printer()
-  if (!asJson) await printer.line('NODE  TERM  VOTE  COMMIT  WHERE')
-  for (const record of records) await printer.line(asJson ? JSON.stringify(record) : historyLine(record))
-  await printer.flush()
-  return EXIT.ok
+/**
+ * A reader that describes its states gets a row for each log. Otherwise, the first log with a state stands
+ * for a path.
+ */
+function holdersOfState(inspection: Inspection): Replica[] {
+  const all = replicasOf(inspection, 'default')
+  const possible = all.filter(({log}) => log.whyNoHardState === undefined)
+  if (possible.length === 0) throw new UsageError(sanitise(all[0].log.whyNoHardState ?? ''))
+  return [...groupedBy(possible, ({path}) => path).values()].flatMap(own =>
+    own.length === 1 || own[0].log.describeHardState ? own : (own.find(hasState) ?? own[0]),
+  )
 }
 
-function historyLine(record: StateRecord): string {
-  const {node, term, vote, voteId = vote, commit} = record
-  const numbers = [term, voteId, commit ?? '-'].map((n, i) => String(n).padStart([4, 4, 6][i]))
-  return sanitise([(node === undefined ? '-' : `n${node}`).padEnd(4), ...numbers, position(record)].join('  '))
+function hasState(replica: Replica): boolean {
+  const {state, problem} = storedState(replica, () => replica.log)
+  return state !== undefined || problem !== undefined
 }
 
-async function rowOf(stored: StoredState, readLive: ReadLiveState): Promise<Row> {
-  const {node, group} = stored
-  const live = node === undefined || group === undefined ? undefined : await readLive(node, group)
-  return {...stored, live, verdict: stateVerdict(stored, live)}
+function storedState(replica: Replica, open: () => DecodedLog): StoredState {
+  const absolute = <Found extends {file: string}>(found: Found): Found => ({
+    ...found,
+    file: pathOf(replica, found.file),
+  })
+  try {
+    const log = open()
+    const state = log.hardState && absolute(log.hardState)
+    const damage = log.hardStateProblem && absolute(log.hardStateProblem)
+    const unsure = damage?.isUnreadable ? 'UNREADABLE' : 'UNKNOWN'
+    const problem =
+      damage && ({verdict: damage.problem === 'corrupt' ? 'CORRUPT' : unsure, why: damageText(damage)} as const)
+    const usual = {...(state && {disk: {...state, commit: state.commit ?? null}}), damage: damage && [damage]}
+    const {json = usual, note} = log.describeHardState?.() ?? {}
+    return {state, problem, note, json}
+  } catch (error) {
+    const why = messageOf(error)
+    return {problem: {verdict: 'UNKNOWN', why}, json: {error: why}}
+  }
+}
+
+/** Undefined if there is no live state to compare with. */
+function verdictOf({state, problem}: StoredState, live: LiveState | undefined): Row['verdict'] {
+  if (problem) return problem.verdict === 'CORRUPT' ? 'damaged' : 'unknown'
+  if (!live) return undefined
+  const {term, vote, commit} = state ?? {term: 0, vote: 0, commit: 0}
+  const aheadBy = commit === undefined || live.commit === undefined ? 0 : live.commit - commit
+  if (term !== live.term || vote !== (live.vote ?? vote) || aheadBy < 0) return 'DIFFERS'
+  return aheadBy > 0 ? 'ahead' : 'same'
 }
 
 function cellsOf(row: Row): string[] {
-  const {label, state, live, text} = row
+  const {label, state, live, note} = row
+  // Kafka can have a node 0, which a live state cannot tell from no vote.
+  const voteId = live?.vote === 0 && state?.voteId === 0 ? 0 : undefined
   return [
     label,
-    state ? (text?.state ?? hardStateWords(state)) : 'none',
+    state ? stateText(state) : 'none',
     state ? position(state) : '-',
-    live ? (text?.live ?? hardStateWords)(live) : '-',
-    [verdictText(row), text?.note].filter(Boolean).join(', '),
+    live ? stateText({...live, voteId}) : '-',
+    [verdictText(row), note].filter(Boolean).join(', '),
   ].map(cell => sanitise(cell))
+}
+
+function stateText({term, vote, voteId, commit}: LiveState & Pick<DecodedHardState, 'voteId'>): string {
+  return hardStateWords({term, vote: voteId ?? (vote === 0 ? 'none' : vote), commit})
 }
 
 function verdictText({problem, verdict}: Row): string | undefined {

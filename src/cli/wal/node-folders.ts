@@ -5,7 +5,7 @@ import {systemCode} from '../../base/errors.ts'
 import {fileTreeOf} from '../../base/io/node/file-tree.ts'
 import {isWithin, withoutAliases} from '../../base/io/node/linked-files.ts'
 import {directoriesIn} from '../../base/io/node/live-files.ts'
-import type {Absent} from './inspector.ts'
+import type {Absent} from '../../engines/disk/results.ts'
 import type {Target} from './targets.ts'
 
 /** A volume often has the data in a subdirectory, such as `var/lib/etcd`. */
@@ -60,8 +60,8 @@ function unreadableBeside(nodes: readonly Target[], folder: Target): Absent[] {
     .map(({path}) => ({...childOf(folder, relative(folder.path, path)), why: 'cannot be read'}))
 }
 
-export function withoutLog(target: Target): Absent {
-  return {...target, why: isEmpty(target.path) ? 'is empty' : 'has no log'}
+export function withoutLog({name, node, path}: Target): Absent {
+  return {name, node, path, why: isEmpty(path) ? 'is empty' : 'has no log'}
 }
 
 /** Says whether the path is a directory without a file at any depth. */

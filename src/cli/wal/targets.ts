@@ -7,8 +7,8 @@ import {nodeNames} from '../../base/node-names.ts'
 import {shellWord} from '../../base/shell-word.ts'
 import {dataDirOf} from '../../cluster/supervisor/attached/attached.ts'
 import {readSpecFile, specPath} from '../../cluster/supervisor/files/spec.ts'
+import type {Absent} from '../../engines/disk/results.ts'
 import {sanitise} from '../render/sanitise.ts'
-import type {Absent} from './inspector.ts'
 
 /** A `NODE` or `PATH` argument. */
 export interface Target {
@@ -17,6 +17,8 @@ export interface Target {
   node?: NodeId
   /** An existing file or directory. */
   path: string
+  /** The user has named this very node or path, and not its cluster or a folder of several nodes. */
+  isTyped?: boolean
 }
 
 /** `1`, `n1` and `node1` are the same node. */
@@ -29,14 +31,15 @@ export function targetsOf(args: readonly string[], {cluster, dir}: {cluster: str
     throw new ChronikError('CHRONIK_NO_CLUSTER', EXIT.labState, `No cluster ${cluster} in ${sanitise(dir)}.`, {
       next: 'chronik cluster up',
     })
-  return (args.length > 0 ? args : [...nodes.keys()].map(String)).map(arg => {
+  const isTyped = args.length > 0
+  return (isTyped ? args : [...nodes.keys()].map(String)).map(arg => {
     const match = NODE_ARGUMENT.exec(arg)
-    if (!match) return {name: arg, path: existingPath(arg)}
+    if (!match) return {name: arg, path: existingPath(arg), isTyped}
     const node = Number(match[1])
     const path = nodes.get(node)
-    if (path !== undefined) return {name: `n${node}`, node, path}
+    if (path !== undefined) return {name: `n${node}`, node, path, isTyped}
     // Copies of volumes are often named like nodes.
-    if (nodeFiles.stat(resolve(arg))) return {name: arg, path: existingPath(arg)}
+    if (nodeFiles.stat(resolve(arg))) return {name: arg, path: existingPath(arg), isTyped}
     throw noNode(cluster, node, [...nodes.keys()])
   })
 }

@@ -5,20 +5,15 @@ import {distinct, groupedBy} from '../../base/lists.ts'
 import {countWithCommas} from '../../base/plural.ts'
 import {formatCount} from '../../base/units.ts'
 import {hanging, wrapWords} from '../../base/wrap.ts'
+import {absentDirectory, unfinishedRemedies} from '../../engines/disk/left-out.ts'
+import {bySeverity, type CheckedFile, type FileFinding, VERDICTS, type Verdict} from '../../engines/disk/results.ts'
+import {span} from '../../engines/disk/text.ts'
 import {sanitise} from '../render/sanitise.ts'
 import {columns, terminalColumns, wrap} from '../terminal.ts'
+import {checkItems} from './check-items.ts'
 import {type Diagnosis, diagnose, stepLines} from './diagnosis.ts'
-import {
-  type CheckedFile,
-  type FileFinding,
-  type Inspection,
-  type Inspector,
-  VERDICTS,
-  type Verdict,
-} from './inspector.ts'
-import {absentDirectory, unfinishedRemedies} from './left-out.ts'
-import {span} from './text.ts'
-import {bySeverity, exitOfDiagnoses, hasUncheckedData} from './verdicts.ts'
+import {type Inspection, replicasOf} from './inspection.ts'
+import {exitOfDiagnoses, hasUncheckedData} from './verdicts.ts'
 
 const HEADING = ['NODE', 'LOG', 'FILE', 'BYTES', 'CONTENT', 'RANGE', 'VERDICT']
 const FINDINGS_SHOWN = 10
@@ -27,8 +22,8 @@ const SOUND: readonly Verdict[] = ['OK', 'IGNORED', 'LEFT OVER', 'NOT CHECKED']
 const NAMES_SHOWN = 3
 const INDENT = ' '.repeat(11)
 
-export async function ls(inspector: Inspector, inspection: Inspection): Promise<ExitCode> {
-  const files = await filesOf(inspector, inspection)
+export async function ls(inspection: Inspection): Promise<ExitCode> {
+  const files = await filesOf(inspection)
   if (inspection.asJson) printJson(files, inspection)
   else inspection.out(columns([HEADING, ...files.map(cellsOf)], new Set([HEADING.indexOf('BYTES')])))
   return EXIT.ok
@@ -42,11 +37,10 @@ export interface VerifyOptions {
 }
 
 export async function verify(
-  inspector: Inspector,
   inspection: Inspection,
   {strict = false, all = false, width = terminalColumns()}: VerifyOptions = {},
 ): Promise<ExitCode> {
-  const files = await filesOf(inspector, inspection)
+  const files = await filesOf(inspection)
   const nodes = [...diagnose(files).values()]
   if (inspection.asJson) printJson(files, inspection)
   else {
@@ -76,9 +70,10 @@ function fileLines(files: readonly CheckedFile[], all: boolean, width?: number):
   return lines.length > 0 ? ['', ...lines] : []
 }
 
-async function filesOf(inspector: Inspector, inspection: Inspection): Promise<CheckedFile[]> {
+export async function filesOf(inspection: Inspection): Promise<CheckedFile[]> {
   const absent = (inspection.absent ?? []).map(absentDirectory)
-  const files = await inspector.checkFiles(inspection)
+  const {reader, hint = (command: string): string => command} = inspection
+  const files = await (reader.checkFiles?.(replicasOf(inspection, 'all'), hint) ?? checkItems(inspection))
   return [...files, ...unfinishedRemedies(files), ...absent]
 }
 

@@ -2,8 +2,9 @@ import {METADATA_GROUP} from '../../base/ids.ts'
 import type {Definition} from '../defined/definition.ts'
 
 /** What chronik-server claims. The embedded broker has the same log messages, metadata group and record framing. */
-export const contract: Pick<Definition, 'metadataGroup' | 'durability' | 'rules' | 'quirks'> = {
+export const contract: Pick<Definition, 'metadataGroup' | 'disk' | 'durability' | 'rules' | 'quirks'> = {
   metadataGroup: METADATA_GROUP,
+  disk: 'chronik-wal',
   durability: {acknowledged: 'fsynced'},
   rules: {leaderWithinMs: 10_000, brokersStandAlone: true, catchesUpByIsr: false, loadAcks: '1'},
   quirks: {

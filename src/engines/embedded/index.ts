@@ -35,6 +35,7 @@ export const embeddedDefinition = defineEngine({
   exitsWithStdin: true,
   monitor: (node, process) => new ControlMonitor(node, process),
   reports: REPORTED,
+  disk: 'chronik-wal',
   damage: ['wal/**/wal_*.log'],
   crashPoints: {
     points: CRASH_POINTS,
@@ -70,7 +71,6 @@ export const builtInDefinition: Definition<never> = {
   whyNoSourceLines: 'the code of this broker is minified',
   quirks: {
     acknowledged: 'synced to the disks of a majority, and of min.insync.replicas nodes',
-    // chronik decodes the WAL itself, so the engine needs no `disk`.
     lacks: {queue: 'the embedded broker has no share groups'},
     hasWalFormat: true,
     isCpuBound: true,

@@ -57,8 +57,9 @@ const SAFE_SETTINGS: readonly SafeSetting[] = [
 ]
 
 /** What Kafka promises in KRaft mode, and how its state may change (KIP-595, KIP-966). */
-export const contract: Pick<Definition, 'metadataGroup' | 'durability' | 'rules' | 'quirks'> = {
+export const contract: Pick<Definition, 'metadataGroup' | 'disk' | 'durability' | 'rules' | 'quirks'> = {
   metadataGroup: CLUSTER_METADATA,
+  disk: 'kafka',
   durability: {
     acknowledged: 'in-page-cache',
     replicas: 'isr',
@@ -78,7 +79,6 @@ export const contract: Pick<Definition, 'metadataGroup' | 'durability' | 'rules'
     conformsWith: CONFORMANCE,
   },
   quirks: {
-    // chronik decodes Kafka's files itself, so the engine needs no `disk`.
     lacks: {'partition-raft': 'partitions are not Raft groups'},
   },
 }

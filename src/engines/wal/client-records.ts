@@ -1,22 +1,18 @@
-import type {GroupReading, RecordFound, Undecoded} from '../../base/contracts/disk-reading.ts'
+import type {RecordFound} from '../../base/contracts/disk-reading.ts'
 import type {GroupName, Index} from '../../base/ids.ts'
 import {keepsValues, METADATA_TOPIC} from '../../base/ids.ts'
 import type {ReadOnlyFiles} from '../../base/io/ports.ts'
 import type {Codecs} from '../../protocol/kafka/codecs.ts'
 import {BATCH_HEADER_BYTES, readBatchHeader} from '../../protocol/kafka/record-batch.ts'
+import type {NodeAndRecords, RecordsOfLog} from '../disk/evidence-reader.ts'
+import {type ChecksumsAbove} from '../disk/evidence-reader.ts'
 import {BATCH_BYTES_MAX, BatchValues} from './batch-values.ts'
 import {type EntryFound, TAG_BATCH} from './batches.ts'
 import {FileWindow, WINDOW_BYTES} from './file-window.ts'
 import {type GroupPlace, readGroup} from './group.ts'
 import {eachLiveEntry, type ReadLog} from './live-entries.ts'
-import {type ChecksumsAbove, groupPlaces, namer, readWalNode} from './node.ts'
+import {groupPlaces, namer, readWalNode} from './node.ts'
 import {topicIdOf} from './topic-file.ts'
-
-export interface NodeAndRecords {
-  groups: GroupReading[]
-  records: RecordFound[]
-  undecoded: Undecoded[]
-}
 
 /**
  * What `readWalNode` finds in a data directory. With `above`, also the checksums of the entries above that index.
@@ -56,13 +52,6 @@ export function readWalNodeAndRecords(
 function holdsClientRecords({topic}: GroupPlace): boolean {
   return topic !== METADATA_TOPIC && !keepsValues(topic)
 }
-
-/** Visits the records of one log in the entries `from` to `to`, in order. See `eachLiveEntry` for `begin`. */
-export type RecordsOfLog = (
-  group: GroupName,
-  range: {from: Index; to: Index},
-  begin: () => (record: RecordFound) => void,
-) => void
 
 /** Reads the client records of a data directory, one log at a time. */
 export function walRecordsByLog(files: ReadOnlyFiles, dataDir: string, codecs?: Codecs): RecordsOfLog {

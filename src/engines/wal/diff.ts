@@ -3,6 +3,7 @@ import type {GroupReading} from '../../base/contracts/disk-reading.ts'
 import type {Index, Term} from '../../base/ids.ts'
 import type {ReadOnlyFiles} from '../../base/io/ports.ts'
 import {appendRun, type TermRun} from '../../base/term-runs.ts'
+import type {DiffVerdict} from '../disk/results.ts'
 import type {EntryFound} from './batches.ts'
 import {FileWindow, WINDOW_BYTES} from './file-window.ts'
 import type {FoldListener} from './fold.ts'
@@ -17,16 +18,6 @@ export interface EntryPlace {
   at: number
   dataBytes: number
 }
-
-/**
- * How two replicas compare.
- * - `same`: equal at every index, with the same end.
- * - `behind`: one ends earlier.
- * - `tail`: they differ only above the commit index of one of them. The next leader overwrites such entries.
- * - `DIVERGED`: they differ at an index that both know to be committed, or at the same index and term.
- * - `apart`: they have no index in common.
- */
-export type DiffVerdict = 'same' | 'behind' | 'tail' | 'DIVERGED' | 'apart'
 
 export interface LogDiff {
   verdict: DiffVerdict

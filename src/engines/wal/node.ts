@@ -1,7 +1,8 @@
 import {equalBytes, toHex} from '../../base/bytes.ts'
 import type {GroupReading} from '../../base/contracts/disk-reading.ts'
-import {type GroupName, groupName, type Index, METADATA_TOPIC, splitGroupName, topicInFolder} from '../../base/ids.ts'
+import {type GroupName, groupName, METADATA_TOPIC, splitGroupName, topicInFolder} from '../../base/ids.ts'
 import type {ReadOnlyFiles} from '../../base/io/ports.ts'
+import type {ChecksumsAbove} from '../disk/evidence-reader.ts'
 import {EntrySums} from './entry-sums.ts'
 import type {FoldListener} from './fold.ts'
 import {firstLogId, type GroupPlace, readGroup} from './group.ts'
@@ -72,12 +73,6 @@ function both(a: FoldListener | undefined, b: FoldListener | undefined): FoldLis
   }
 }
 
-/**
- * For each log, an index above which every entry needs its own checksum; Infinity: none does. `topicId` is given if
- * there is a valid `topic.json`.
- */
-export type ChecksumsAbove = (group: GroupName, topicId: string | undefined) => Index
-
 /** Returns a function that makes a path relative to `dir`; for `dir` itself, if that is a file, it returns its name. */
 export function namer(dir: string): (path: string) => string {
   const root = plain(dir)
@@ -89,10 +84,16 @@ export function namer(dir: string): (path: string) => string {
 }
 
 /** The groups in a directory: those with segments, and those that groups.log lists although their segments are gone. */
-export function groupPlaces(files: ReadOnlyFiles, dataDir: string): GroupPlace[] {
+export function groupPlaces(files: ReadOnlyFiles, dataDir: string, only?: GroupName): GroupPlace[] {
   const root = plain(dataDir)
   if (files.stat(root)?.kind === 'file') return oneFile(files, root)
-  return placesBy(files, root, groupsLog(files, root))
+  const listing = groupsLog(files, root)
+  if (only === undefined) return placesBy(files, root, listing)
+  // A node may have thousands of groups, so a listed one is looked for in its usual folder first.
+  const dir = groupDirIn(`${root}/wal`, only)
+  const usual = listing?.listed.has(only) && placeOf(files, dir, splitGroupName(only).partition, listing, true)
+  if (usual && usual.group === only && usual.segments.length > 0) return [usual]
+  return placesBy(files, root, listing).filter(place => place.group === only)
 }
 
 /** Without a listing, the groups with segments. */

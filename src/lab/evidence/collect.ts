@@ -1,19 +1,20 @@
 import {join} from 'node:path'
 import {emptyLog, type GroupReading} from '../../base/contracts/disk-reading.ts'
 import type {NodeId} from '../../base/ids.ts'
-import {nodeFiles} from '../../base/io/node/read-only-files.ts'
 import type {DiskReading, RecordFound} from '../../checks/evidence.ts'
-import {readNodeAndRecords} from '../../engines/node-logs.ts'
-import {type ChecksumsAbove, deletedTopicIds} from '../../engines/wal/node.ts'
+import type {ChecksumsAbove, NodeAndRecords} from '../../engines/disk/evidence-reader.ts'
+import type {DiskReader} from '../../engines/disk-reader.ts'
 import type {Codecs} from '../../protocol/kafka/codecs.ts'
 import type {Copies} from './copies.ts'
+import {diskContentsOf, type ReadingOptions} from './engine-disk.ts'
 import {keepShared, SharedList, sharedIn} from './shared-list.ts'
 
 /**
- * Copies a node's data directory into the run folder, and parses the copy with the independent reader. It reads
+ * Copies a node's data directory into the run folder, and parses the copy with the engine's reader. It reads
  * everything, but keeps only the entries above `above`, and shares those that the previous copy (`before`) has.
  */
 export function collectDisk(o: {
+  reader: DiskReader
   node: NodeId
   dataDir: string
   runDir: string
@@ -24,13 +25,18 @@ export function collectDisk(o: {
   codecs?: Codecs
   above?: ChecksumsAbove
   before?: DiskReading
+  /** For a reader without `evidence`. */
+  items?: Omit<ReadingOptions, 'above'>
   /** Where the copy goes, relative to the run folder; undefined: the next free name. */
   name?: string
 }): DiskReading {
-  const {above = () => 0} = o
+  const {reader, above = () => 0} = o
   const dir = o.copies.take(o.node, o.dataDir, o.name)
   const copy = join(o.runDir, dir)
-  const {groups, records, undecoded} = readNodeAndRecords(nodeFiles, copy, undefined, above, o.codecs)
+  const contents: NodeAndRecords =
+    reader.evidence?.logsAndRecords(copy, above, o.codecs) ??
+    diskContentsOf(reader.logsOfNode(copy), {...o.items, above: group => above(group, undefined)})
+  const {groups, records, undecoded, putAside = []} = contents
   const reading: DiskReading = {
     node: o.node,
     dir,
@@ -40,7 +46,6 @@ export function collectDisk(o: {
     records,
   }
   if (undecoded.length > 0) reading.undecoded = undecoded
-  const putAside = deletedTopicIds(nodeFiles, copy)
   if (putAside.length > 0) reading.putAside = putAside
   return keepNew(reading, o.before)
 }
@@ -60,7 +65,7 @@ function emptied({dir, files, group, topicId}: GroupReading): GroupReading {
 }
 
 /** Shares the records and entry checksums that a copy has in common with the previous one. */
-export function keepNew(reading: DiskReading, before: DiskReading | undefined): DiskReading {
+function keepNew(reading: DiskReading, before: DiskReading | undefined): DiskReading {
   const records = sharedIn<RecordFound>(before, 'records')
   keepShared(reading, 'records', SharedList.like(records, reading.records, {groupOf: r => r.group, same: sameRecord}))
   const earlier = new Map(before?.groups.map(g => [g.group, g.sums]))

@@ -15,15 +15,12 @@ import {
   writeFileSync,
   writeSync,
 } from 'node:fs'
-import {dirname, join, relative, resolve, sep} from 'node:path'
+import {dirname, join, resolve, sep} from 'node:path'
 import picomatch from 'picomatch'
 import {ChronikError, EXIT} from '../../base/errors.ts'
 import type {GroupName, NodeId} from '../../base/ids.ts'
-import {nodeFiles} from '../../base/io/node/read-only-files.ts'
-import {FileWindow} from '../../engines/wal/file-window.ts'
-import type {GroupPlace} from '../../engines/wal/group.ts'
-import {groupPlaces} from '../../engines/wal/node.ts'
-import {walk} from '../../engines/wal/walk.ts'
+import {itemsInFile} from '../../engines/disk/items.ts'
+import type {DecodedLog, DiskReader} from '../../engines/disk-reader.ts'
 import type {DamageableFile, FileRecord, NodeFiles} from './node-files-api.ts'
 
 /** Blocks are shared where the file system can do that. */
@@ -32,7 +29,7 @@ const CLONE = {recursive: true, verbatimSymlinks: true, mode: constants.COPYFILE
 /** Deleted topics and backups of truncated tails, which the broker never reads again. */
 const ASIDE = /\.deleted-[^/]+\/|\/cut\//
 
-const KINDS: ReadonlySet<string> = new Set(['BatchMark', 'Entry', 'HardState', 'ConfState', 'SnapshotMarker'])
+const KINDS = ['BatchMark', 'Entry', 'HardState', 'ConfState', 'SnapshotMarker'] as const
 
 /** A change to one file, or without `file` to all of them. */
 export interface FileDamage {
@@ -45,6 +42,7 @@ export interface FileDamage {
 export class DeadNodeFiles implements NodeFiles {
   readonly #node: NodeId
   readonly #dataDir: () => string
+  readonly #reader: () => DiskReader | undefined
   readonly #may: boolean
   readonly #patterns: readonly string[]
   readonly #damaged: (damage: FileDamage) => void
@@ -53,6 +51,7 @@ export class DeadNodeFiles implements NodeFiles {
   constructor(o: {
     node: NodeId
     dataDir(): string
+    reader(): DiskReader | undefined
     may: boolean
     patterns?: readonly string[]
     damaged(damage: FileDamage): void
@@ -61,6 +60,7 @@ export class DeadNodeFiles implements NodeFiles {
   }) {
     this.#node = o.node
     this.#dataDir = o.dataDir
+    this.#reader = o.reader
     this.#may = o.may
     this.#patterns = o.patterns ?? []
     this.#damaged = o.damaged
@@ -69,7 +69,7 @@ export class DeadNodeFiles implements NodeFiles {
 
   async save(groups?: readonly GroupName[]): Promise<{restore(): Promise<void>}> {
     const dataDir = this.#dataDir()
-    const folders = groups?.map(group => relative(dataDir, this.#placeOf(group).dir)) ?? ['.']
+    const folders = groups?.map(group => dirname(this.#logOf(group).last.file)) ?? ['.']
     const copy = mkdtempSync(`${dataDir}.saved-`)
     for (const folder of folders) cpSync(join(dataDir, folder), join(copy, folder), CLONE)
     const backup = this.#saved()
@@ -110,21 +110,21 @@ export class DeadNodeFiles implements NodeFiles {
   }
 
   records(): FileRecord[] {
-    const dataDir = this.#dataDir()
     const found: FileRecord[] = []
-    for (const {group, segments} of groupPlaces(nodeFiles, dataDir))
-      for (const [segment, {path, bytes: size}] of segments.entries())
-        for (const seen of walk(new FileWindow(nodeFiles, path, size))) {
-          if (seen.seen !== 'record') continue
-          const {at, bytes, content: said} = seen
+    for (const log of this.#reader()?.logsOfNode(this.#dataDir()) ?? [])
+      for (const [segment, {file}] of log.segments?.entries() ?? [])
+        for (const item of itemsInFile(log, file)) {
+          if (item.kind === 'Problem') continue
+          const kind = KINDS.find(name => name === item.kind || name === item.detail?.name) ?? 'other'
+          const {at, bytes} = item
           found.push({
-            group,
-            file: path.slice(dataDir.length + 1),
+            group: log.group,
+            file,
             segment,
             at,
             bytes,
-            kind: KINDS.has(said.kind) ? (said.kind as FileRecord['kind']) : 'other',
-            ...(said.kind === 'Entry' ? {index: said.index} : {}),
+            kind,
+            ...(item.kind === 'Entry' && {index: item.index}),
           })
         }
     return found
@@ -137,11 +137,10 @@ export class DeadNodeFiles implements NodeFiles {
   }
 
   async tear(group: GroupName, bytes: number): Promise<boolean> {
-    const dataDir = this.#dataDir()
-    const [last] = this.#placeOf(group).segments.slice(-1)
-    const ends = [...walk(new FileWindow(nodeFiles, last.path, last.bytes))]
-    if (ends.length === 0 || ends.some(seen => seen.seen !== 'record')) return false
-    const file = last.path.slice(dataDir.length + 1)
+    const {log, last} = this.#logOf(group)
+    const {file} = last
+    const items = [...itemsInFile(log, file)]
+    if (items.length === 0 || items.some(({kind}) => kind === 'Problem')) return false
     const path = this.#path(file, 0)
     const begun = Buffer.alloc(bytes)
     const fd = openSync(path, 'r+')
@@ -184,10 +183,11 @@ export class DeadNodeFiles implements NodeFiles {
     this.#damaged({what: 'flip', file, at})
   }
 
-  /** The location of a group's log, which has at least one segment. */
-  #placeOf(group: GroupName): GroupPlace {
-    const place = groupPlaces(nodeFiles, this.#dataDir()).find(p => p.group === group)
-    if (place && place.segments.length > 0) return place
+  /** A group's log, and its newest segment. */
+  #logOf(group: GroupName): {log: DecodedLog; last: {file: string; bytes: number}} {
+    const log = this.#reader()?.logsOfNode(this.#dataDir(), group).at(0)
+    const last = log?.segments?.at(-1)
+    if (log && last) return {log, last}
     throw new ChronikError('CHRONIK_LAB', EXIT.usage, `n${this.#node} has no log of ${group}`)
   }
 

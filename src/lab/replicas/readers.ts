@@ -1,10 +1,9 @@
 // The two ways to get the records of one replica: from its node, and from its data directory.
 import {messageOf} from '../../base/errors.ts'
 import {type GroupName, type Offset, splitGroupName} from '../../base/ids.ts'
-import {nodeFiles} from '../../base/io/node/read-only-files.ts'
 import type {FinalLog} from '../../checks/history/final-log.ts'
+import type {EvidenceReader} from '../../engines/disk/evidence-reader.ts'
 import type {DecodedLog, DiskReader} from '../../engines/disk-reader.ts'
-import {recordsByLog} from '../../engines/node-logs.ts'
 import type {Codecs} from '../../protocol/kafka/codecs.ts'
 import {TOPIC_MISSING} from '../../workloads/clients/checked-client.ts'
 import type {NodeFetcher} from '../../workloads/clients/node-reader.ts'
@@ -36,12 +35,15 @@ export async function readFromNode(fetcher: NodeFetcher, log: FinalLog): Promise
 /** Reads the logs of a data directory, whose node may be running. Undefined: the records of a log cannot be decoded. */
 export type DiskRecords = (dataDir: string) => (group: GroupName) => ReplicaContent | undefined
 
-/** For the formats that chronik decodes itself. */
-export function builtInDiskRecords(codecs: Codecs | undefined): DiskRecords {
+export function diskRecordsOf(reader: DiskReader, codecs: Codecs | undefined): DiskRecords {
+  return reader.evidence ? recordsInEntries(reader.evidence, codecs) : recordsAmongItems(reader)
+}
+
+function recordsInEntries(evidence: EvidenceReader, codecs: Codecs | undefined): DiskRecords {
   return dataDir => group =>
     orError(() => {
       const records: Records = new Map()
-      recordsByLog(nodeFiles, dataDir, codecs)(group, {from: 0, to: Infinity}, () => {
+      evidence.recordsByLog(dataDir, codecs)(group, {from: 0, to: Infinity}, () => {
         records.clear()
         return ({offset, value}) => records.set(offset, value)
       })
@@ -50,7 +52,7 @@ export function builtInDiskRecords(codecs: Codecs | undefined): DiskRecords {
 }
 
 /** For an engine whose `disk` function returns the `value` of each record. */
-export function engineDiskRecords(read: DiskReader): DiskRecords {
+function recordsAmongItems(read: DiskReader): DiskRecords {
   return dataDir => {
     let logs: DecodedLog[] | undefined
     return group =>

@@ -1,10 +1,9 @@
 import {join} from 'node:path'
-import {hex32} from '../../base/bytes.ts'
 import {nodeFiles} from '../../base/io/node/read-only-files.ts'
-import {FileWindow} from '../../engines/wal/file-window.ts'
+import {bytesIn, descriptionOf, itemsInFile} from '../../engines/disk/items.ts'
+import type {DecodedItem} from '../../engines/disk-reader.ts'
+import {builtInReader, formatAt} from '../../engines/find-reader.ts'
 import {hexView} from '../../engines/wal/hex.ts'
-import {alsoReadsAs, ENTRY_TYPES} from '../../engines/wal/kinds.ts'
-import {type Seen, walk} from '../../engines/wal/walk.ts'
 
 const HEX_BYTES_MAX = 256
 
@@ -24,51 +23,37 @@ export function bytesAt(dir: string, file: string, at: number): ShownBytes | und
     const path = join(dir, file)
     const stat = nodeFiles.stat(path)
     if (stat?.kind !== 'file' || at < 0 || at >= stat.size) return undefined
-    const window = new FileWindow(nodeFiles, path, stat.size)
-    const seen = walk(window, at).next().value as Seen | undefined
-    if (!seen) return undefined
-    const bytes = window.view(at, Math.min(seen.bytes, HEX_BYTES_MAX)).slice()
-    return {fields: fieldsOf(seen), hex: hexView(bytes, at), left: seen.bytes - bytes.length}
+    const item = itemAt(path, at)
+    const length = item?.bytes ?? Math.min(stat.size - at, HEX_BYTES_MAX)
+    const bytes = bytesIn(path, {at, bytes: length}, HEX_BYTES_MAX)
+    return {fields: item ? fieldsOf(item) : [], hex: hexView(bytes, at), left: length - bytes.length}
   } catch {
     return undefined
   }
 }
 
-function fieldsOf(seen: Seen): ShownBytes['fields'] {
-  const head: ShownBytes['fields'] = [
-    ['bytes', String(seen.bytes)],
-    [
-      'CRC-32',
-      seen.seen === 'record'
-        ? `${hex32(seen.record.crc32)}, valid`
-        : seen.crc32 === undefined
-          ? 'none'
-          : `${hex32(seen.crc32)}, INVALID`,
-    ],
-  ]
-  if (seen.seen === 'invalid') return [...head, ['invalid', seen.why]]
-  const {content: said} = seen
-  switch (said.kind) {
-    case 'HardState': {
-      const other = alsoReadsAs(said)
-      return [
-        ...head,
-        ['kind', 'HardState'],
-        ['term', String(said.term)],
-        ['vote', said.vote === 0 ? '0 (no vote)' : `${said.vote} (for n${said.vote})`],
-        ['commit', String(said.commit)],
-        ...(other ? ([['also reads as', other]] as ShownBytes['fields']) : []),
-      ]
-    }
-    case 'Entry':
-      return [
-        ...head,
-        ['kind', `Entry ${ENTRY_TYPES[said.entry.type]}`],
-        ['term', String(said.term)],
-        ['index', String(said.index)],
-        ['says', seen.description],
-      ]
-    default:
-      return [...head, ['kind', said.kind], ['says', seen.description]]
+/** Undefined if no built-in reader knows the file. A report never runs an engine file. */
+function itemAt(path: string, at: number): DecodedItem | undefined {
+  const format = formatAt(path)
+  for (const log of format === undefined ? [] : builtInReader(format).logsAt(path)) {
+    const [item] = itemsInFile(log, '', at)
+    if (item?.at === at) return item
+    const {hardState} = log
+    if (hardState?.file === '' && hardState.at === at) return {kind: 'HardState', ...hardState}
   }
+  return undefined
+}
+
+function fieldsOf(item: DecodedItem): ShownBytes['fields'] {
+  const fields: ShownBytes['fields'] = [['bytes', String(item.bytes)]]
+  const {name = item.kind, checksum} = item.detail ?? {}
+  if (checksum) fields.push(['checksum', `${checksum}, ${item.kind === 'Problem' ? 'INVALID' : 'valid'}`])
+  if (item.kind === 'Problem') return [...fields, ['invalid', item.why]]
+  fields.push(['kind', name])
+  if ('term' in item) fields.push(['term', String(item.term)])
+  if ('index' in item) fields.push(['index', String(item.index)])
+  if (item.kind !== 'HardState') return [...fields, ['says', descriptionOf(item)]]
+  const {vote, voteId, commit} = item
+  fields.push(['vote', voteId === undefined ? `${vote} (${vote === 0 ? 'no vote' : `for n${vote}`})` : String(voteId)])
+  return commit === undefined ? fields : [...fields, ['commit', String(commit)]]
 }

@@ -83,7 +83,7 @@ export class LabParts {
     this.#conformance = this.#newConformanceClient()
     this.lateRequests = this.#newLateRequests()
     this.crashStates = this.#newCrashStates(workloads)
-    this.#logs = new LabLogs({...clients, cluster, now, signal})
+    this.#logs = new LabLogs({...clients, cluster, reader: () => cluster.nodeDisks.reader, now, signal})
     // The crash search keeps to its time by itself.
     const endsAtWallMs = run.lab.isCrashSearch ? undefined : run.endsAtWallMs
     this.#deadline = endsAtWallMs === undefined ? undefined : new Deadline(endsAtWallMs)

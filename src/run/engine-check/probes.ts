@@ -6,7 +6,6 @@ import {NO_COMMIT_INDEX} from '../../base/contracts/reported-indexes.ts'
 import type {ClusterSnapshot, NodeView} from '../../base/contracts/supervisor-protocol.ts'
 import {ChronikError, EXIT, messageOf} from '../../base/errors.ts'
 import {clientPorts} from '../../base/io/node/client-ports.ts'
-import {nodeFiles} from '../../base/io/node/read-only-files.ts'
 import {timeoutClock} from '../../base/io/node/timeout-clock.ts'
 import {count} from '../../base/plural.ts'
 import {formatDuration} from '../../base/units.ts'
@@ -20,9 +19,8 @@ import {hasJournal, readHeader} from '../../disk/power-loss/undo/journal.ts'
 import {whyDataIsOutside} from '../../disk/power-loss/undo/outside-data.ts'
 import {mistakeIn} from '../../engines/defined/mistakes.ts'
 import {DATA} from '../../engines/defined/node.ts'
-import {ownDiskReader} from '../../engines/find-reader.ts'
+import {clusterReader} from '../../engines/find-reader.ts'
 import {contractOf} from '../../engines/index.ts'
-import {readNode} from '../../engines/node-logs.ts'
 import {describeStorm, LONGER_TIMEOUTS, type Storm, TermRises} from '../../lab/elections/storm.ts'
 import {engineClientsOf} from '../../lab/engine-clients.ts'
 import {damageableFiles} from '../../lab/evidence/node-files.ts'
@@ -236,13 +234,12 @@ export class EngineProbes {
   async disk(): Promise<string> {
     await this.#supervisor.act({do: 'kill', who: ALL})
     const [{dataDir}] = this.#cluster.nodes
-    const own = (await ownDiskReader(this.#cluster))?.logsOfNode(dataDir)[0]
-    const {hardState} = own ?? readNode(nodeFiles, dataDir).find(g => g.group === this.#cluster.group) ?? {}
-    if (!hardState) throw new Error('no HardState was found on the disk of n1')
-    const entries = own
-      ? `, ${count([...own.items].filter(item => item.kind === 'Entry').length, 'entry', 'entries')}`
-      : ''
-    return `n1: ${hardStateWords(hardState)} in ${hardState.file}${entries}`
+    const reader = await clusterReader(this.#cluster)
+    const log = reader?.logsOfNode(dataDir, reader.metadataGroup).at(0)
+    const hardState = log?.hardState
+    if (!log || !hardState) throw new Error('no HardState was found on the disk of n1')
+    const entries = [...log.items].filter(item => item.kind === 'Entry').length
+    return `n1: ${hardStateWords(hardState)} in ${hardState.file}, ${count(entries, 'entry', 'entries')}`
   }
 
   damage(): string {

@@ -65,10 +65,10 @@ describe('with the disk function of an engine file', () => {
     expect(stdout).not.toContain('identical')
   })
 
-  it('names a log that only one node has in the last line', async () => {
+  it('names a log that only one node has, before the conclusion', async () => {
     const args = argumentsFor(entries(a), {...entries(a), partitions: [{topic: 'orders', partition: 0, ...entries(a)}]})
     expect((await diff(...args)).rows.at(-1)).toEqual({group: 'orders/0', verdict: 'single'})
-    expect((await home.ok('wal', 'diff', ...args)).stdout).toMatch(/^Not compared.*orders\/0\.\n$/m)
+    expect((await home.ok('wal', 'diff', ...args)).stdout).toMatch(/^Not compared.*orders\/0\.\nOK: /m)
   })
 })
 

@@ -141,7 +141,7 @@ describe('wal dump', () => {
     mkdirSync(dir, {recursive: true})
     const bytes = segment(1).bytes()
     writeFileSync(path, bytes.subarray(0, bytes.length - 10))
-    expect((await home.ok('wal', 'dump', dir)).stdout).toMatch(/torn tail: 502 bytes from wal_0_0\.log@1024 /)
+    expect((await home.ok('wal', 'dump', dir)).stdout).toMatch(/torn tail: 502 bytes from wal_0_0\.log@1024$/m)
     bytes[946] ^= 1
     writeFileSync(path, bytes)
     const {stdout} = await home.ok('wal', 'dump', dir)
@@ -216,12 +216,12 @@ describe('hardstate', () => {
     expect(lines[2]).toMatch(/^n2 {4}term 1 vote 2 commit 1 {2}wal_0_0\.log@\d+ {2}-$/)
   })
 
-  it('--history shows every one there ever was', async () => {
+  it('--history has a row for each term and vote', async () => {
     const {stdout} = await home.ok('hardstate', '2', '--history')
     expect(stdout.split('\n').slice(0, 3)).toEqual([
-      'NODE  TERM  VOTE  COMMIT  WHERE',
-      'n2       0     0       0  wal_0_0.log@336',
-      'n2       1     2       0  wal_0_0.log@963',
+      'NODE  TERM  VOTE         COMMIT  WHERE',
+      'n2       0  none              0  wal_0_0.log@336',
+      'n2       1     2            0-1  wal_0_0.log@963',
     ])
   })
 

@@ -10,7 +10,7 @@ afterAll(() => home.remove())
 describe("Kafka's files on the command line", () => {
   it('wal dump shows batches and records, whatever the codec', async () => {
     const {stdout} = await home.ok('wal', 'dump', join(fixtures, 'static/n1/orders-0'), '--index', '11..14')
-    expect(stdout).toMatch(/^ +597 +143 {2}ok {3}offset 10-11 {2}epoch 0 {2}2 records {2}snappy /m)
+    expect(stdout).toMatch(/^ +597 +143 {2}ok {3}Batch +0 +10 {2}offset 10-11 {2}2 records {2}snappy /m)
     expect(stdout).toMatch(/^ +offset 14 {2}key key-14 {2}value value-14 x+ {2}header h1=v1 {2}header seq=14$/m)
     expect(stdout).not.toMatch(/offset 10 {2}key/)
     expect(stdout).toContain('6 batches, 19 records, 1,177 bytes, all CRCs ok, no torn tail')
@@ -45,7 +45,7 @@ describe("Kafka's files on the command line", () => {
 
   it('hardstate shows term and vote of quorum-state in the table of every engine', async () => {
     const {stdout} = await home.ok('hardstate', join(fixtures, 'static/t0-n2'))
-    expect(stdout).toMatch(/term 1 vote 2 commit - {2}quorum-state@0 {2}- +leader 3$/m)
+    expect(stdout).toMatch(/term 1 vote 2 {2}quorum-state@0 {2}- +leader 3$/m)
   })
 
   /** A file below the home of this test; gives its path. */
@@ -103,7 +103,7 @@ describe("Kafka's files on the command line", () => {
     cpSync(join(fixtures, 'static/n1'), join(node, 'data'), {recursive: true})
     for (const where of ['1', node]) {
       const {stdout} = await home.ok('wal', 'dump', where, '-t', 'orders', '--tail', '1')
-      expect(stdout).toMatch(/^orders-0 {2}/)
+      expect(stdout).toMatch(/^(n1 {2})?orders-0 {2}/)
       expect(stdout).not.toContain('__cluster_metadata')
       const missing = await home.run(['wal', 'verify', where, '-t', 'no-such-topic'])
       expect([missing.code, missing.stderr]).toEqual([5, expect.stringMatching(/has no log of no-such-topic-0/)])

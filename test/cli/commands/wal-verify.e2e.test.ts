@@ -312,7 +312,7 @@ describe('wal dump of a snapshot', () => {
     const path = join(dir, 'snapshots', 'snapshot_7_2.snap')
     writeFileSync(path, bytes)
     expect((await home.ok('wal', 'dump', path)).stdout).toMatch(
-      /snapshot_7_2\.snap {2}\d+ bytes\n {2}index {7}7 {2}term 2\n {2}voters {6}1 2 3\n {2}data {8}5 bytes\n {2}state hash {2}[0-9a-f]{64} {2}ok\n {2}crc32 {7}[0-9a-f]{8} {2}ok\n {2}verdict {5}OK\n$/,
+      /Snapshot +2 +7\n {2}index {7}7 {2}term 2\n {2}voters {6}1 2 3\n {2}data {8}5 bytes\n {2}state hash {2}[0-9a-f]{64} {2}ok\n {2}crc32 {7}[0-9a-f]{8} {2}ok\n {2}verdict {5}OK\n/,
     )
     const [json] = (await home.ok('wal', 'dump', path, '--json')).stdout.trim().split('\n')
     expect(JSON.parse(json)).toMatchObject({kind: 'snapshot', verdict: 'OK', index: 7, crcOk: true, stateHashOk: true})

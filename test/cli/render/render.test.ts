@@ -1,8 +1,8 @@
 import {describe, expect, it} from 'vitest'
 import {sanitise, shortened} from '../../../src/cli/render/sanitise.ts'
-import {walLine, walRow} from '../../../src/cli/render/wal-row.ts'
+import {itemLine, itemRow} from '../../../src/cli/wal/item-row.ts'
+import type {DecodedItem} from '../../../src/engines/disk-reader.ts'
 import {hexView} from '../../../src/engines/wal/hex.ts'
-import type {Seen} from '../../../src/engines/wal/walk.ts'
 
 const UNFIT = /[\u0000-\u001f\u007f-\u009f\u061c\u200b-\u200f\u2028-\u202e\u2060-\u206f\ufeff]/u
 
@@ -33,8 +33,8 @@ describe('terminal output', () => {
 
   it('a record whose words come from a client is shown as one harmless line', () => {
     for (const [, attack] of ATTACKS) {
-      const seen: Seen = {seen: 'invalid', at: 1, bytes: 2, why: attack, end: false}
-      for (const line of [walRow(seen, 6), walLine(seen, 'n1', `wal${attack}.log`)]) expect(line).not.toMatch(UNFIT)
+      const item: DecodedItem = {kind: 'Metadata', file: `wal${attack}.log`, at: 1, bytes: 2, summary: attack}
+      for (const line of [itemRow(item, {}, 6), itemLine(item, {}, attack)]) expect(line).not.toMatch(UNFIT)
     }
   })
 

@@ -1,41 +1,48 @@
 import {appendFileSync} from 'node:fs'
 import {join} from 'node:path'
-import {describe, expect, it, vi} from 'vitest'
+import {describe, expect, it} from 'vitest'
 import {packageRoot} from '../../../src/base/package-root.ts'
-import {decodedItems, kafkaBatches} from '../../../src/cli/dashboard/log-items.ts'
-import {type LogItem, rereadFeed} from '../../../src/cli/dashboard/reread-feed.ts'
-import {ownDiskReader} from '../../../src/engines/find-reader.ts'
+import {logFeed} from '../../../src/cli/dashboard/log-feed.ts'
+import type {DecodedItem} from '../../../src/engines/disk-reader.ts'
+import {builtInReader} from '../../../src/engines/find-reader.ts'
 import {tempDir} from '../../helpers/temp-dir.ts'
 
 const FIXTURES = join(packageRoot(), 'test', 'fixtures')
 
-/** One node, whose reader takes `itemMs` of virtual time for each item. */
+/** One node, whose reader takes `itemMs` of virtual time for each entry. An entry's term is the code of its letter. */
 function node(itemMs = 0) {
   const dir = tempDir()
   const clock = {ms: 0}
+  const reader = {reads: 0, error: undefined as Error | undefined}
   let log: string[] = []
-  const read = vi.fn(function* (): Generator<LogItem> {
-    for (const text of log) {
+  function* read(): Generator<DecodedItem> {
+    reader.reads++
+    if (reader.error) throw reader.error
+    for (const [index, summary] of log.entries()) {
       clock.ms += itemMs
-      yield {file: 'log', at: 0, text, isDamage: text === 'TORN'}
+      const place = {file: 'log', at: index, bytes: 1}
+      if (summary === 'torn' || summary === 'corrupt') yield {kind: 'Problem', problem: summary, why: summary, ...place}
+      else yield {kind: 'Entry', index, term: summary.charCodeAt(0), summary, ...place}
     }
-  })
-  const feed = rereadFeed(() => new Map([[1, dir]]), read, {now: () => clock.ms, cpu: () => clock.ms})
+  }
+  const entries = {[Symbol.iterator]: read}
+  const open = () => ({group: 'm/0', entries, items: entries})
+  const feed = logFeed(() => new Map([[1, dir]]), open, {now: () => clock.ms, cpu: () => clock.ms})
   const write = (...texts: string[]): void => {
     log = texts
     appendFileSync(join(dir, 'log'), 'x')
   }
-  return {clock, read, write, rows: (isShown = true) => feed(isShown).map(row => row.text.split(' ').at(-1))}
+  return {clock, reader, write, rows: (isShown = true) => feed(isShown).map(row => row.text.split(' ').at(-1))}
 }
 
-describe('WAL pane of an external engine', () => {
+describe('the WAL pane', () => {
   it('shows appended and replaced entries once, and reads only changed files of a visible pane', () => {
-    const {read, rows, write} = node()
+    const {reader, rows, write} = node()
     write('a', 'b')
     expect([rows(false), rows(), rows()]).toEqual([[], ['a', 'b'], []])
     write('a', 'B', 'c')
     expect(rows()).toEqual(['B', 'c'])
-    expect(read).toHaveBeenCalledTimes(2)
+    expect(reader.reads).toBe(2)
   })
 
   it('suspends a long read, and rests in proportion to its cost', () => {
@@ -43,45 +50,42 @@ describe('WAL pane of an external engine', () => {
     write('a', 'b', 'c')
     expect([rows(), rows()]).toEqual([[], ['a', 'b', 'c']])
     write('d')
-    expect(rows()).toEqual(['d'])
+    expect([rows(), rows()].flat()).toEqual(['d'])
     write('e')
     expect(rows()).toEqual([])
     clock.ms += 600
     expect(rows()).toEqual(['e'])
   })
 
-  it('shows damage only if no write overlapped the read', () => {
-    const {clock, rows, write} = node(30)
-    write('a', 'TORN')
-    rows()
-    write('a', 'TORN')
-    expect([rows(), rows()]).toEqual([['a'], []])
-    clock.ms += 2_000
-    expect(rows()).toEqual(['TORN'])
+  it('shows damage once, but not a write that may be in progress', () => {
+    const {rows, write} = node()
+    write('a', 'torn')
+    expect(rows()).toEqual(['a'])
+    write('a', 'b', 'corrupt')
+    expect(rows()).toEqual(['b', 'corrupt'])
+    write('a', 'b', 'corrupt')
+    expect(rows()).toEqual([])
   })
 
-  it('shows the error of a reader', () => {
-    const {read, rows} = node()
-    read.mockImplementation(() => {
-      throw new Error('EACCES')
+  it('shows the error of a reader once', () => {
+    const {reader, rows} = node()
+    reader.error = new Error('EACCES')
+    expect([rows(), rows()]).toEqual([['EACCES'], []])
+  })
+
+  it.each([
+    ['nats', 'nats/store', undefined, 'HardState'],
+    ['etcd-wal', 'etcd', undefined, 'HardState'],
+    ['kafka', 'kafka-volume', 'orders/0', 'Batch'],
+    ['chronik-wal', 'chronik-server/before/node1', undefined, 'HardState'],
+  ])('shows the end of a log of %s, once', (format, fixture, group, kind) => {
+    const reader = builtInReader(format)
+    const dirs = () => new Map([[1, join(FIXTURES, fixture)]])
+    const feed = logFeed(dirs, dir => reader.logsAt(dir, group ?? reader.metadataGroup)[0], {
+      now: () => 0,
+      cpu: () => 0,
     })
-    expect(rows()).toEqual(['EACCES'])
-  })
-
-  it('reads the files of NATS, and resumes at an entry that is still there', async () => {
-    const read = await ownDiskReader({engine: 'nats'})
-    const itemsFrom = (from?: LogItem): LogItem[] => [
-      ...decodedItems({...read!, logsOfNode: read!.logsAt}, join(FIXTURES, 'nats/store'), undefined, from),
-    ]
-    const items = itemsFrom()
-    expect(itemsFrom(items[1])).toEqual(items.slice(1))
-    expect(itemsFrom({...items[1], text: 'replaced'})).toEqual(items)
-    expect(items.map(item => item.text.split(' ')[0])).toEqual(expect.arrayContaining(['Entry', 'HardState']))
-  })
-
-  it('reads the files of Kafka', () => {
-    const batches = (group: string): LogItem[] => [...kafkaBatches(join(FIXTURES, 'kafka-volume'), group)]
-    expect(batches('orders/0')[0]).toMatchObject({at: 0, isDamage: false})
-    expect(batches('absent/0')).toEqual([])
+    expect(feed(true).map(({text}) => text)).toContainEqual(expect.stringContaining(kind))
+    expect(feed(true)).toEqual([])
   })
 })

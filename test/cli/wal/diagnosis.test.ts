@@ -1,24 +1,18 @@
 import {describe, expect, it} from 'vitest'
 import {groupName} from '../../../src/base/ids.ts'
-import {engineInspector} from '../../../src/cli/wal/engine/index.ts'
 import {verify} from '../../../src/cli/wal/verify.ts'
 import type {NextStart} from '../../../src/engines/api.ts'
 import type {DecodedFile, DecodedLog} from '../../../src/engines/disk-reader.ts'
+import {inspectionOf} from '../../helpers/inspection.ts'
 
 const STEP = {text: 'Replace the node. '.repeat(9), commands: ['broker remove n1'], loses: 'nothing'}
 const FILE: DecodedFile = {kind: 'File', file: 'users', at: 0, bytes: 4, summary: 'the users', checked: false}
 
 async function verified(log: Partial<DecodedLog>, asJson = true, strict = false) {
-  const [lines, rows]: [string[], unknown[]] = [[], []]
   const read = () => [{group: groupName('m', 0), items: [], files: [FILE], ...log}]
-  const screen = {asJson, out: (line: string) => lines.push(line), json: (row: unknown) => rows.push(row)}
-  const inspection = {targets: [], cluster: '', dir: '', group: undefined, ...screen}
-  const exit = await verify(
-    engineInspector({recognises: () => true, logsAt: read, logsOfNode: read}, [{name: 'copy', path: '/copy'}]),
-    inspection,
-    {strict},
-  )
-  return {exit, lines, rows}
+  const reader = {metadataGroup: 'm/0', recognises: () => true, logsAt: read, logsOfNode: read}
+  const inspection = await inspectionOf([], {reader, targets: [{name: 'copy', path: '/copy'}], asJson})
+  return {exit: await verify(inspection, {strict}), lines: inspection.lines, rows: inspection.rows}
 }
 
 describe('the diagnosis of a node', () => {

@@ -2,9 +2,9 @@ import {cpSync, mkdirSync, writeFileSync} from 'node:fs'
 import {dirname, join} from 'node:path'
 import {afterAll, describe, expect, it} from 'vitest'
 import {diff} from '../../../src/cli/wal/diff.ts'
-import {detect, nodesOf} from '../../../src/cli/wal/inspect-command.ts'
 import {listing, SegmentBuilder} from '../../engines/wal/fixtures.ts'
 import {Home, projectRoot} from '../../helpers/chronik.ts'
+import {inspectionOf} from '../../helpers/inspection.ts'
 import {tempDir} from '../../helpers/temp-dir.ts'
 
 const home = new Home()
@@ -25,15 +25,9 @@ const WRITERS: Record<string, (dir: string) => void> = {
 }
 
 async function compared(paths: string[]) {
-  const {targets, absent} = await nodesOf(
-    paths.map(path => ({name: path, path})),
-    undefined,
-    true,
-  )
-  const rows: Array<{verdict: string; right?: {dir: string; absent?: string}}> = []
-  const screen = {asJson: true, out() {}, json: (row: unknown) => rows.push(row as (typeof rows)[number])}
-  const inspection = {targets: targets.map(({name}) => name), absent, cluster: '', dir: home.dir, group: undefined}
-  const exit = await diff(await detect(targets), {...inspection, ...screen})
+  const inspection = await inspectionOf(paths, {skipsEmpty: true, asJson: true})
+  const exit = await diff(inspection)
+  const rows = inspection.rows as Array<{verdict: string; right?: {dir: string; absent?: string}}>
   const missing = rows.flatMap(({right}) => (right?.absent ? right.dir : []))
   return {exit, hasPairs: rows.some(row => row.verdict === 'same'), missing}
 }

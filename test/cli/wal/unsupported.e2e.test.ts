@@ -48,9 +48,9 @@ it.each<[string, Uint8Array | string, string | undefined]>([
 })
 
 it.each<[string, Uint8Array, string]>([
-  ['wal_0_0.log', random, 'raft-wal'],
-  ['torn-wal.bin', wal.subarray(0, 40), 'raft-wal'],
-  ['overwritten-start.bin', Buffer.concat([random, wal]), 'raft-wal'],
+  ['wal_0_0.log', random, 'chronik-wal'],
+  ['torn-wal.bin', wal.subarray(0, 40), 'chronik-wal'],
+  ['overwritten-start.bin', Buffer.concat([random, wal]), 'chronik-wal'],
   [`${ZERO}.log`, random, 'kafka'],
   [`${ZERO}.index`, random, 'kafka'],
   ['torn-segment.bin', segment.subarray(0, 70), 'kafka'],

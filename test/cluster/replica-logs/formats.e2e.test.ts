@@ -3,7 +3,7 @@ import {basename, join} from 'node:path'
 import {afterAll, expect, it} from 'vitest'
 import {lengthOf, termAt} from '../../../src/base/term-runs.ts'
 import {ClusterLogs, whyNoLogs} from '../../../src/cluster/replica-logs/read/cluster-logs.ts'
-import {ownDiskReader} from '../../../src/engines/find-reader.ts'
+import {clusterReader} from '../../../src/engines/find-reader.ts'
 import {killedNode, snapshot} from '../../cli/tui/sample.ts'
 import {Home, projectRoot} from '../../helpers/chronik.ts'
 
@@ -18,7 +18,7 @@ it.each([
   ['rabbitmq', 'rabbitmq', undefined],
 ])('%s', async (engine, fixture, named) => {
   const view = {...killedNode(1), live: undefined, dataDir: join(projectRoot, 'test/fixtures', fixture)}
-  const reader = await ownDiskReader({engine})
+  const reader = await clusterReader({engine})
   const group =
     named ?? reader!.logsAt(view.dataDir).findLast(log => [...log.items].some(i => i.kind === 'Entry'))!.group
   const [topic, partition] = group.split('/')

@@ -11,7 +11,7 @@ import {
 import {join} from 'node:path'
 import {beforeEach, expect, it} from 'vitest'
 import {LogIndex} from '../../../src/cluster/replica-logs/read/log-index.ts'
-import {type LogSource, startsIn} from '../../../src/cluster/replica-logs/read/source.ts'
+import type {LogSource} from '../../../src/cluster/replica-logs/read/source.ts'
 import {tempDir} from '../../helpers/temp-dir.ts'
 import {replicaOf} from './sample.ts'
 
@@ -36,7 +36,11 @@ const source: LogSource = {
   canResume: true,
   describe: async () => '',
   *items(position) {
-    for (const {file, at: start} of startsIn([a, b].filter(existsSync), position)) {
+    const files = [a, b].filter(existsSync)
+    for (const file of position && !files.includes(position.file)
+      ? []
+      : files.slice(files.indexOf(position?.file ?? files[0]))) {
+      const start = file === position?.file ? position.at : 0
       const text = readFileSync(file, 'latin1')
       for (let at = start; at + BYTES <= text.length; at += BYTES) {
         reads++

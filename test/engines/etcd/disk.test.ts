@@ -2,15 +2,15 @@ import {cpSync, mkdirSync, rmSync, truncateSync, writeFileSync} from 'node:fs'
 import {join} from 'node:path'
 import {afterAll, describe, expect, it} from 'vitest'
 import {crc32c} from '../../../src/base/crc32c.ts'
-import {compareDecoded, DecodedReplica} from '../../../src/cli/wal/engine/compare.ts'
-import {stateHistory, storedStates} from '../../../src/cli/wal/engine/hardstate.ts'
-import {Disk} from '../../../src/cli/wal/engine/sources.ts'
-import {checkFiles} from '../../../src/cli/wal/engine/verify.ts'
+import {compareDecoded, DecodedReplica} from '../../../src/cli/wal/compare-items.ts'
+import {hardState} from '../../../src/cli/wal/hardstate.ts'
+import {filesOf} from '../../../src/cli/wal/verify.ts'
 import {etcd} from '../../../src/engines/built-in.ts'
 import {numberedName} from '../../../src/engines/etcd/disk/layout.ts'
 import {diskReaderOf, formatAt} from '../../../src/engines/find-reader.ts'
 import {ProtobufWriter} from '../../../src/protocol/protobuf.ts'
 import {Home, projectRoot} from '../../helpers/chronik.ts'
+import {inspectionOf} from '../../helpers/inspection.ts'
 import {tempDir} from '../../helpers/temp-dir.ts'
 import {DAMAGE, MemberFiles} from './damage.ts'
 
@@ -18,8 +18,7 @@ const FIXTURE = join(projectRoot, 'test/fixtures/etcd')
 const home = new Home()
 afterAll(() => home.remove())
 
-const diskOf = (path: string) => new Disk({name: path, path}, diskReaderOf(etcd)!)
-const logOf = (path: string) => diskOf(path).logs()[0]
+const logOf = (path: string) => diskReaderOf(etcd)!.logsAt(path)[0]
 const entriesOf = (path: string) => [...logOf(path).items].flatMap(item => (item.kind === 'Entry' ? item : []))
 const problemsOf = (path: string) => [...logOf(path).items].filter(item => item.kind === 'Problem')
 
@@ -36,7 +35,7 @@ describe('the files of a real member', () => {
   it('are detected and verified, also in part', async () => {
     for (const path of [FIXTURE, join(FIXTURE, 'member'), join(FIXTURE, 'member/wal'), ...segments]) {
       expect(formatAt(path)).toEqual('etcd-wal')
-      const files = await checkFiles([diskOf(path)], undefined)
+      const files = await filesOf(await inspectionOf([path]))
       expect(new Set(files.map(file => file.verdict))).toEqual(new Set(['OK']))
     }
   })
@@ -58,7 +57,7 @@ describe('the files of a real member', () => {
   it('have a HardState whose vote is named, and its history', () => {
     const last = {term: 2, voteId: 'infra', commit: 40}
     expect(logOf(FIXTURE).hardState).toMatchObject(last)
-    const history = [...stateHistory([diskOf(FIXTURE)], undefined)]
+    const history = [...logOf(FIXTURE).items].filter(item => item.kind === 'HardState')
     expect([history[0], history.at(-1)]).toMatchObject([{term: 1, vote: 0, commit: 1}, last])
   })
 
@@ -70,7 +69,7 @@ describe('the files of a real member', () => {
   it('are read on after damage, which hardstate reports', async () => {
     const dir = damaged(DAMAGE.find(([name]) => name === 'fsynced sector zeroed')![3])
     expect(entriesOf(dir)).toHaveLength(39)
-    expect((await storedStates([diskOf(dir)], undefined)[0].read()).problem?.verdict).toBe('CORRUPT')
+    expect(await hardState(await inspectionOf([dir]), async () => undefined)).toBe(1)
   })
 
   it('get a warning if the WAL ends before its first entry', () => {
@@ -131,7 +130,7 @@ describe('the WAL of a follower', () => {
     const [a, b] = [follower, leader].map(dir => new DecodedReplica(logOf(dir)))
     expect(entriesOf(follower).flatMap(one => (one.overwritten ? one.index : []))).toEqual(overwritten)
     expect(compareDecoded('entries', a, b).verdict).toBe(verdict)
-    expect(await checkFiles([diskOf(follower)], undefined)).toMatchObject([{verdict: 'OK'}])
+    expect(await filesOf(await inspectionOf([follower]))).toMatchObject([{verdict: 'OK'}])
   })
 
   it.each<[string, WalRecord[]]>([

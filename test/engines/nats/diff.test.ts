@@ -1,7 +1,7 @@
 import {mkdirSync, writeFileSync} from 'node:fs'
 import {basename, join} from 'node:path'
 import {expect, it} from 'vitest'
-import {compareDecoded, DecodedReplica} from '../../../src/cli/wal/engine/compare.ts'
+import {compareDecoded, DecodedReplica} from '../../../src/cli/wal/compare-items.ts'
 import {nats} from '../../../src/engines/built-in.ts'
 import {diskReaderOf} from '../../../src/engines/find-reader.ts'
 import {checksumKey} from '../../../src/engines/nats/disk/checksum.ts'

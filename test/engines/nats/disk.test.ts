@@ -4,7 +4,6 @@ import {appendFileSync, cpSync, readdirSync, readFileSync, rmSync, writeFileSync
 import {join} from 'node:path'
 import {beforeEach, describe, expect, it} from 'vitest'
 import {diff} from '../../../src/cli/wal/diff.ts'
-import {engineInspector} from '../../../src/cli/wal/engine/index.ts'
 import {verify} from '../../../src/cli/wal/verify.ts'
 import {nats} from '../../../src/engines/built-in.ts'
 import {diskReaderOf, formatAt} from '../../../src/engines/find-reader.ts'
@@ -13,6 +12,7 @@ import {CHECKSUM_BYTES, checksumKey} from '../../../src/engines/nats/disk/checks
 import {highwayHash} from '../../../src/engines/nats/disk/highway-hash.ts'
 import {decompressS2} from '../../../src/engines/nats/disk/s2.ts'
 import {Home, projectRoot} from '../../helpers/chronik.ts'
+import {inspectionOf} from '../../helpers/inspection.ts'
 import {tempDir} from '../../helpers/temp-dir.ts'
 
 const FIXTURES = join(projectRoot, 'test/fixtures/nats')
@@ -39,21 +39,9 @@ const remove = ({file, at, bytes}: {file: string; at: number; bytes: number}) =>
   change(file, b => Buffer.concat([b.subarray(0, at), b.subarray(at + bytes)]))
 
 async function wal(command: 'verify' | 'diff', paths = [copy], group?: string, read = reader) {
-  const lines: string[] = []
-  const inspection = {
-    targets: paths,
-    cluster: '',
-    dir: '',
-    group,
-    asJson: false,
-    out: lines.push.bind(lines),
-    json() {},
-  }
-  const inspector = engineInspector(
-    read,
-    paths.map((path, n) => ({name: 'AB'[n], path})),
-  )
-  return {code: await {verify, diff}[command](inspector, inspection), text: lines.join('\n')}
+  const targets = paths.map((path, n) => ({name: 'AB'[n], path}))
+  const inspection = await inspectionOf(paths, {reader: read, targets, group})
+  return {code: await {verify, diff}[command](inspection), text: inspection.lines.join('\n')}
 }
 
 describe('the reader', () => {
@@ -208,7 +196,7 @@ it('wal diff does not compare a stream with an earlier one of its name', async (
 it('wal dump takes a block without --engine', async () => {
   const home = new Home()
   const {stdout} = await home.ok('wal', 'dump', join(copy, BLOCK), '--index', '3')
-  expect(stdout).toMatch(/^\S+ {2}my.orders\/0 {2}1.blk\n {2}@79 {2}Record {2}seq 3 my~orders "xx"\n$/)
+  expect(stdout).toMatch(/^ +79 +41 {2}ok {3}Record +3 {2}seq 3 my~orders "xx"\n38 records/m)
 })
 
 it('wal ls and wal dump number messages as NATS does', async () => {

@@ -1,9 +1,10 @@
 // The steps of `wal verify`, as an operator reads them.
+
 import {execa} from 'execa'
-import {detect, nodesOf} from '../../../src/cli/wal/inspect-command.ts'
 import {verify} from '../../../src/cli/wal/verify.ts'
 import type {Loss, NextStep} from '../../../src/engines/api.ts'
 import {START_LINE} from '../../../src/engines/remedies/script.ts'
+import {inspectionOf} from '../../helpers/inspection.ts'
 
 export interface PrintedStep {
   /** The ids of its remedies, from `--json`, joined by `+`. */
@@ -58,10 +59,7 @@ interface Screen {
 }
 
 async function runVerify(paths: string[], screen: Screen): Promise<number> {
-  const given = paths.map(path => ({name: path, path}))
-  const {targets, absent} = await nodesOf(given, undefined, false)
-  const inspection = {targets: targets.map(({name}) => name), absent, cluster: '', dir: paths[0], group: undefined}
-  return verify(await detect(targets), {...inspection, ...screen})
+  return verify(await inspectionOf(paths, screen))
 }
 
 export async function runScript(script: string, env: Record<string, string>): Promise<string> {

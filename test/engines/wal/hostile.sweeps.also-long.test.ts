@@ -4,8 +4,9 @@ import {beforeEach, describe, expect, it} from 'vitest'
 import {crc32} from '../../../src/base/crc32.ts'
 import {nodeFiles} from '../../../src/base/io/node/read-only-files.ts'
 import type {ReadOnlyFiles} from '../../../src/base/io/ports.ts'
-import {readNode, readNodeAndRecords} from '../../../src/engines/node-logs.ts'
+import {readWalNodeAndRecords} from '../../../src/engines/wal/client-records.ts'
 import {FileWindow, WINDOW_BYTES} from '../../../src/engines/wal/file-window.ts'
+import {readWalNode} from '../../../src/engines/wal/node.ts'
 import {type Seen, walk} from '../../../src/engines/wal/walk.ts'
 import {WalKind, writeWalRecord} from '../../../src/protocol/wal/wal-record.ts'
 import {sized} from '../../helpers/sized.ts'
@@ -52,7 +53,7 @@ describe('hostile files', () => {
     ['a topic longer than the file', Uint8Array.of(0x7e, 0xca, 2, 1, 0xff, 0xff, 0, 0, 0, 0, 0, 0, 0xff, 0xff)],
   ])('a segment of %s is read to its end and counts for nothing', (_, bytes) => {
     folder.write(FILE, bytes)
-    const [reading] = readNode(nodeFiles, folder.dir)
+    const [reading] = readWalNode(nodeFiles, folder.dir)
     expect(reading).toMatchObject({records: 0, entries: 0, lastIndex: 0})
     expect(reading.hardState).toBeUndefined()
     const seen = walked(folder.path(FILE))
@@ -83,7 +84,7 @@ describe('hostile files', () => {
     const path = folder.write(FILE, bytes)
     const files = new Counted()
     for (const _ of walk(new FileWindow(files, path, bytes.length)));
-    readNode(files, folder.dir)
+    readWalNode(files, folder.dir)
     expect(files.bytes).toBeLessThan(64 * bytes.length)
   })
 
@@ -95,9 +96,9 @@ describe('hostile files', () => {
     symlinkSync('/dev/zero', folder.path(`${GROUP}/wal_0_2.log`))
     symlinkSync(outside, folder.path(`${GROUP}/wal_0_3.log`))
     symlinkSync(folder.path('outside'), folder.path('wal/linked'))
-    const readings = readNode(nodeFiles, folder.dir)
+    const readings = readWalNode(nodeFiles, folder.dir)
     expect(readings.flatMap(r => r.files)).toEqual([])
-    expect(readNodeAndRecords(nodeFiles, folder.dir, undefined).records).toEqual([])
+    expect(readWalNodeAndRecords(nodeFiles, folder.dir, undefined).records).toEqual([])
     for (const name of ['wal_0_0.log', 'wal_0_1.log', 'wal_0_2.log', 'wal_0_3.log'])
       expect(() => nodeFiles.readAt(folder.path(`${GROUP}/${name}`), 0, new Uint8Array(8)), name).toThrow()
   })
@@ -142,7 +143,7 @@ describe('hostile files', () => {
     const log = new SegmentBuilder('orders').head().entry(1, {data: big, tag: 1}).entry(1)
     const path = folder.write('wal/orders/0/wal_0_0.log', log.bytes())
     const files = new Counted()
-    const [reading] = readNode(files, folder.dir)
+    const [reading] = readWalNode(files, folder.dir)
     expect(reading).toMatchObject({entries: 2, torn: [], damage: [], undecodable: []})
     expect(files.largest).toBeLessThanOrEqual(WINDOW_BYTES)
     const large = walked(path).find(s => s.bytes > WINDOW_BYTES)
@@ -159,8 +160,8 @@ describe('hostile files', () => {
         .sort()
         .map(p => [p, readFileSync(p, 'hex'), statSync(p).mtimeMs])
     const before = picture()
-    readNode(nodeFiles, folder.dir)
-    readNodeAndRecords(nodeFiles, folder.dir, undefined)
+    readWalNode(nodeFiles, folder.dir)
+    readWalNodeAndRecords(nodeFiles, folder.dir, undefined)
     walked(folder.path(FILE))
     expect(picture()).toEqual(before)
   })

@@ -3,6 +3,7 @@ import {join} from 'node:path'
 import {beforeEach, describe, expect, it} from 'vitest'
 import {utf8} from '../../../src/base/bytes.ts'
 import {type DiskReading, emptyEvidence} from '../../../src/checks/evidence.ts'
+import {walReader} from '../../../src/engines/wal/reader/index.ts'
 import {collectDisk} from '../../../src/lab/evidence/collect.ts'
 import {Copies} from '../../../src/lab/evidence/copies.ts'
 import {decompressedMembers} from '../../../src/lab/evidence/gzip-members.ts'
@@ -48,6 +49,7 @@ class Data {
 function take(dataDir: string, o: {above?: number; before?: DiskReading} = {}): DiskReading {
   const {above = 0, before} = o
   return collectDisk({
+    reader: walReader,
     node: 1,
     dataDir,
     runDir: join(dir, 'run'),

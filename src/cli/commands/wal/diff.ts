@@ -17,7 +17,7 @@ export default class WalDiff extends InspectCommand {
   protected override readonly namesAbsentNodes = true
 
   protected async execute(flags: Interfaces.InferredFlags<typeof WalDiff.flags>): Promise<ExitCode> {
-    const [inspector, inspection] = await this.inspect(flags)
-    return diff(inspector, inspection)
+    const inspection = await this.inspect(flags)
+    return diff(inspection)
   }
 }

@@ -13,7 +13,7 @@ export default class WalLs extends InspectCommand {
 
   protected async execute(flags: Interfaces.InferredFlags<typeof WalLs.flags>): Promise<ExitCode> {
     keepHeapSmall()
-    const [inspector, inspection] = await this.inspect(flags)
-    return ls(inspector, inspection)
+    const inspection = await this.inspect(flags)
+    return ls(inspection)
   }
 }

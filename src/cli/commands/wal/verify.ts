@@ -19,7 +19,7 @@ export default class WalVerify extends InspectCommand {
   protected async execute(flags: Interfaces.InferredFlags<typeof WalVerify.flags>): Promise<ExitCode> {
     keepHeapSmall()
     // Here --all is no selector. All nodes are the default anyway.
-    const [inspector, inspection] = await this.inspect({...flags, all: false})
-    return verify(inspector, inspection, flags)
+    const inspection = await this.inspect({...flags, all: false})
+    return verify(inspection, flags)
   }
 }

@@ -2,21 +2,15 @@ import {relative} from 'node:path'
 import {offers} from '../../../base/contracts/capabilities.ts'
 import type {ClusterSnapshot, NodeView} from '../../../base/contracts/supervisor-protocol.ts'
 import {messageOf} from '../../../base/errors.ts'
-import {type GroupName, type Index, splitGroupName} from '../../../base/ids.ts'
-import {nodeFiles} from '../../../base/io/node/read-only-files.ts'
+import type {GroupName, Index} from '../../../base/ids.ts'
 import {syncedLengths} from '../../../disk/power-loss/synced-length.ts'
 import type {DecodedLog, DiskReader} from '../../../engines/disk-reader.ts'
 import {contractOf} from '../../../engines/index.ts'
-import {logDirOf} from '../../../engines/kafka/disk/node.ts'
-import {groupDirIn} from '../../../engines/wal/node.ts'
 import {unsyncedDirOf} from '../../supervisor/files/spec.ts'
 import type {DecodedEntry, GroupLogs, LogKind, ReplicaLog, StoredLog} from '../model.ts'
 import {holdsReplica, reportedSync, withNodeState} from '../node-state.ts'
-import {engineSource} from './engine-source.ts'
-import {kafkaSource} from './kafka-source.ts'
 import {LogIndex} from './log-index.ts'
-import type {LogSource} from './source.ts'
-import {walSource} from './wal-source.ts'
+import {type LogSource, sourceOf} from './source.ts'
 
 type SourceOf = (group: GroupName) => LogSource | undefined
 
@@ -29,12 +23,12 @@ export function whyNoLogs(snapshot: ClusterSnapshot): string | undefined {
 
 /** Follows logs in the data directories of a cluster, whether or not its nodes run. */
 export class ClusterLogs {
-  readonly #ownReader: DiskReader | undefined
+  readonly #reader: DiskReader | undefined
   readonly #indexes = new Map<string, LogIndex>()
 
-  /** `ownReader`: the engine's, if its format is not built in. */
-  constructor(ownReader: DiskReader | undefined) {
-    this.#ownReader = ownReader
+  /** Without a reader, no node has a log. */
+  constructor(reader: DiskReader | undefined) {
+    this.#reader = reader
   }
 
   /** Omits the groups that it could not finish in about `withinMs`. The next call continues with them. */
@@ -42,14 +36,14 @@ export class ClusterLogs {
     const untilMs = performance.now() + withinMs
     const nodes = snapshot.nodes
       .filter(({id}) => snapshot.attached?.files.includes(id) ?? true)
-      .map(view => ({view, sourceOf: this.#sourcesIn(view.dataDir)}))
+      .map(view => ({view, sourceIn: this.#sourcesIn(view.dataDir, groups)}))
     const found: GroupLogs[] = []
     for (const group of groups) {
       const replicas: ReplicaLog[] = []
       let kind: LogKind = 'raft'
-      for (const {view, sourceOf} of nodes)
+      for (const {view, sourceIn} of nodes)
         try {
-          const source = sourceOf(group)
+          const source = sourceIn(group)
           if (!source && !holdsReplica(view, group)) continue
           kind = source?.kind ?? kind
           const log = source ? this.#update(snapshot, view, group, {source, untilMs}) : {runs: []}
@@ -66,7 +60,7 @@ export class ClusterLogs {
 
   /** An entry that `read` has seen. */
   async entry(view: NodeView, group: GroupName, index: Index): Promise<DecodedEntry | undefined> {
-    const source = this.#sourcesIn(view.dataDir)(group)
+    const source = this.#sourcesIn(view.dataDir, [group])(group)
     const item = source && this.#indexOf(view, group).find(source, index)
     if (!item) return undefined
     const {term, at, bytes} = item
@@ -96,17 +90,13 @@ export class ClusterLogs {
     return index
   }
 
-  #sourcesIn(dataDir: string): SourceOf {
+  /** The node's directory is listed once, when the first of `groups` is asked for. */
+  #sourcesIn(dataDir: string, groups: readonly GroupName[]): SourceOf {
     let logs: DecodedLog[] | undefined
     return group => {
-      if (this.#ownReader) {
-        logs ??= this.#ownReader.logsOfNode(dataDir)
-        const log = logs.find(one => one.group === group)
-        return log && engineSource(dataDir, log)
-      }
-      const logDir = logDirOf(nodeFiles, dataDir)
-      if (logDir) return kafkaSource(logDir, group)
-      return walSource({dir: groupDirIn(`${dataDir}/wal`, group), ...splitGroupName(group)})
+      logs ??= this.#reader?.logsOfNode(dataDir, groups.length === 1 ? group : undefined)
+      const log = logs?.find(one => one.group === group && one.segments?.length !== 0)
+      return log && sourceOf(dataDir, log)
     }
   }
 }

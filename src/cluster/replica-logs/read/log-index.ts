@@ -113,6 +113,8 @@ export class LogIndex {
   }
 
   #add(item: LogItem): void {
+    // The index outlives the reader's buffers, which a decoded item may refer to.
+    if (item.kind === 'entries') item.decoded = undefined
     if (item.kind === 'commit') {
       const extent = this.#parts.findLast(part => part.kind === 'entries')
       if (extent) extent.commit = item.commit

@@ -1,5 +1,9 @@
+// A log on a disk, as the model of the replicas' logs needs it.
+import {relative, resolve} from 'node:path'
 import type {Index, Term} from '../../../base/ids.ts'
 import type {TermRun} from '../../../base/term-runs.ts'
+import {describeAt} from '../../../engines/disk/items.ts'
+import type {DecodedItem, DecodedLog} from '../../../engines/disk-reader.ts'
 import type {LogKind, StoredLog} from '../model.ts'
 
 /** `file` is absolute. */
@@ -13,6 +17,8 @@ export interface EntryItem extends Position, TermRun {
   kind: 'entries'
   bytes: number
   commit?: Index
+  /** The reader's item, for `describe`. */
+  decoded?: DecodedItem
 }
 
 export type LogItem =
@@ -23,7 +29,7 @@ export type LogItem =
   /** An incomplete last write is not a problem: it may be in progress. */
   | {kind: 'problem'; file: string; why: string}
 
-/** The current files of one replica, in any format. */
+/** The current files of one replica. */
 export interface LogSource {
   kind: LogKind
   /** False: `items` ignores `from`. */
@@ -36,8 +42,45 @@ export interface LogSource {
   describe(item: EntryItem, index: Index): Promise<string>
 }
 
-/** Where to begin in each file. Empty if the file of `from` is gone. */
-export function startsIn(files: readonly string[], from: Position | undefined): Position[] {
-  const first = from ? files.indexOf(from.file) : 0
-  return first < 0 ? [] : files.slice(first).map(file => ({file, at: file === from?.file ? from.at : 0}))
+/** Without `entriesFrom`, its items can be iterated once. */
+export function sourceOf(nodeDir: string, log: DecodedLog): LogSource {
+  const decodedFrom = (from?: Position): Iterable<DecodedItem> =>
+    log.entriesFrom?.(from && {file: relative(nodeDir, from.file), at: from.at}) ?? log.items
+  // `entriesFrom` gives the commit indexes of the HardStates among its items.
+  const stored = log.entriesFrom ? log.checkpoint : {commit: log.hardState?.commit}
+  const paths = new Map<string, string>()
+  return {
+    kind: log.hasOffsets ? 'kafka' : 'raft',
+    canResume: log.entriesFrom !== undefined,
+    stored: {...stored, topicId: log.id},
+    *items(from) {
+      for (const decoded of decodedFrom(from)) {
+        // Records follow all entries, and are not part of the Raft log.
+        if (decoded.kind === 'Record') return
+        const path = paths.get(decoded.file) ?? resolve(nodeDir, decoded.file)
+        paths.set(decoded.file, path)
+        const item = itemOf(decoded, path)
+        if (item) yield item
+      }
+    },
+    describe: async ({decoded}, index) => (decoded ? describeAt(decoded, index) : ''),
+  }
+}
+
+function itemOf(item: DecodedItem, file: string): LogItem | undefined {
+  switch (item.kind) {
+    case 'Entry': {
+      const {index: from, lastIndex: to = from, term, commit, at, bytes, overwritten} = item
+      return overwritten ? undefined : {kind: 'entries', file, at, bytes, from, to, term, commit, decoded: item}
+    }
+    case 'Snapshot':
+    case 'SnapshotMarker':
+      return {kind: 'snapshot', file, index: item.index, term: item.term, isInstalled: item.isInstalled}
+    case 'HardState':
+      return item.commit === undefined ? undefined : {kind: 'commit', commit: item.commit}
+    case 'Problem':
+      return item.problem === 'torn' || item.problem === 'warning' ? undefined : {kind: 'problem', file, why: item.why}
+    default:
+      return undefined
+  }
 }

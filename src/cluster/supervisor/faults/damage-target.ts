@@ -7,7 +7,7 @@ import {METADATA_GROUP} from '../../../base/ids.ts'
 import {directoriesIn, filesIn} from '../../../base/io/node/live-files.ts'
 import {oneLine} from '../../../base/one-line.ts'
 import type {DiskReader} from '../../../engines/disk-reader.ts'
-import {type LogFiles, type LogRecord, logFilesOf} from './log-files.ts'
+import {LogFiles, type LogRecord} from './log-files.ts'
 
 const NAMES_SHOWN = 3
 
@@ -16,9 +16,8 @@ export interface ChosenFile {
   records(): Iterable<LogRecord>
 }
 
-/** `reader` is that of the engine, if it has its own. */
 export function chooseFile(dataDir: string, {group, path}: DamageTarget, reader: DiskReader | undefined): ChosenFile {
-  const logs = logFilesOf(dataDir, reader)
+  const logs = reader && new LogFiles(dataDir, reader)
   const file = path === undefined ? newestSegment(dataDir, group, logs) : namedFile(dataDir, path, group, logs)
   const name = oneLine(path ?? file)
   // Neither a path nor a symbolic link may lead out of the data directory.
@@ -35,9 +34,7 @@ export function refuse(message: string): ChronikError {
 
 function newestSegment(dataDir: string, group: string | undefined, logs: LogFiles | undefined): string {
   if (!logs)
-    throw refuse(
-      `chronik finds no log in ${oneLine(dataDir)}, and the engine has no \`disk\` function. Name a file with --path.`,
-    )
+    throw refuse('The engine has no `disk`, so chronik does not know which file is the log. Name a file with --path.')
   const last = segmentsOf(logs, group).at(-1)
   const log = group === undefined || group === METADATA_GROUP ? 'the metadata log' : oneLine(group)
   if (!last) throw refuse(`${oneLine(dataDir)} contains no segment of ${log}. Name a file with --path.`)

@@ -13,8 +13,7 @@ import {syncPath} from '../../../base/io/node/sync-path.ts'
 import {timeoutClock} from '../../../base/io/node/timeout-clock.ts'
 import {oneLine} from '../../../base/one-line.ts'
 import {writeRebuild} from '../../../engines/embedded/rebuild.ts'
-import {readNode} from '../../../engines/node-logs.ts'
-import {groupPlaces} from '../../../engines/wal/node.ts'
+import {groupPlaces, readWalNode} from '../../../engines/wal/node.ts'
 import {withoutDeleted} from '../deleted-topics.ts'
 import {ASIDE} from '../faults/damage-file.ts'
 import type {NodeHandle} from '../processes/node-handle.ts'
@@ -57,7 +56,7 @@ export async function repairNode(
     if (told.length > 0) await w.start(n)
     throw error
   }
-  const damaged = readNode(nodeFiles, dataDir).filter(g => g.damage.length > 0)
+  const damaged = readWalNode(nodeFiles, dataDir).filter(g => g.damage.length > 0)
   const invalid = new Set([...refused, ...damaged.flatMap(g => g.damage)].map(d => d.file))
   const groups = [...new Set([...told, ...damaged.map(g => g.group)])].sort(metadataFirst)
   if (groups.length === 0) {

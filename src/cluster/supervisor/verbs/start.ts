@@ -5,11 +5,9 @@ import type {ActionOutcome} from '../../../base/contracts/fact.ts'
 import {outOfSync} from '../../../base/contracts/node-state.ts'
 import {messageOf, UsageError} from '../../../base/errors.ts'
 import type {Index} from '../../../base/ids.ts'
-import {nodeFiles} from '../../../base/io/node/read-only-files.ts'
-import {ownDiskReader} from '../../../engines/find-reader.ts'
+import {clusterReader} from '../../../engines/find-reader.ts'
 import {hardStateFound} from '../../../engines/hard-state-found.ts'
 import {contractOf, withRelease} from '../../../engines/index.ts'
-import {readNode} from '../../../engines/node-logs.ts'
 import {isCutOff} from '../cluster-snapshot.ts'
 import {showsLeader} from '../leaders.ts'
 import type {NodeHandle} from '../processes/node-handle.ts'
@@ -97,7 +95,7 @@ export async function startOne(
 }
 
 /**
- * The metadata group on a node's disk, before the node can change its files. An engine's own reader may take long, and
+ * The metadata group on a node's disk, before the node can change its files. A `disk` function may take long, and
  * the proxies pause meanwhile, so it is left out if the caller does not wait for the node.
  */
 async function readBeforeStart(
@@ -106,9 +104,9 @@ async function readBeforeStart(
   {isAwaited}: {isAwaited: boolean},
 ): Promise<{stored?: Pick<GroupReading, 'hardState'>; diskError?: string}> {
   if (isTraced) return {}
-  const reader = await ownDiskReader(spec)
-  if (!reader) return {stored: readNode(nodeFiles, dataDir, {only: group}).find(g => g.group === group)}
-  if (!isAwaited) return {}
+  const reader = await clusterReader(spec)
+  if (reader?.evidence) return {stored: reader.evidence.logs(dataDir, group).find(g => g.group === group)}
+  if (!reader || !isAwaited) return {}
   try {
     const [{hardState}] = reader.logsOfNode(dataDir, group)
     return {stored: {hardState: hardState && hardStateFound(hardState)}}

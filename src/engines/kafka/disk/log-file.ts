@@ -36,7 +36,7 @@ export class LogFile {
   }
 
   batches(): Generator<KafkaSeen> {
-    return walkKafka(this.window, 0, this.window.size > SEGMENT_BYTES_MAX ? 0 : SEARCH_BYTES)
+    return walkLog(this.window, 0)
   }
 
   /** Loads the batch's codec. Returns why chronik cannot decode the batch, even though it may be valid. */
@@ -81,6 +81,11 @@ export class LogFile {
     }
     return 'data'
   }
+}
+
+/** Like `walkKafka`, but it gives up on a file that does not look like a Kafka log. */
+export function walkLog(window: FileWindow, from: number): Generator<KafkaSeen> {
+  return walkKafka(window, from, window.size > SEGMENT_BYTES_MAX ? 0 : SEARCH_BYTES)
 }
 
 export function lastOffsetOf(header: BatchHeader): number {

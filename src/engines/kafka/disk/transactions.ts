@@ -3,25 +3,12 @@ import type {ReadOnlyFiles} from '../../../base/io/ports.ts'
 import type {DecodedRecord} from '../../../protocol/kafka/decoded-records.ts'
 import type {TransactionLogValue} from '../../../protocol/kafka/generated/transaction-log-value.ts'
 import type {BatchHeader} from '../../../protocol/kafka/record-batch.ts'
+import type {OpenTransaction} from '../../disk-reader.ts'
 import {ifValid} from './log-dir.ts'
 import {LogFile, lastOffsetOf} from './log-file.ts'
 import {offsetInName} from './names.ts'
 import {readProducerSnapshot} from './side-files.ts'
 import {currentFiles, type Folder, segmentsOf} from './volume.ts'
-
-export interface OpenTransaction {
-  producerId: number
-  producerEpoch: number
-  /** Unknown if retention has deleted the first batch. */
-  startTimestamp?: number
-  /** For a data partition. The lowest `firstOffset` is its last stable offset. */
-  firstOffset?: number
-  lastOffset?: number
-  /** For a partition of `__transaction_state`. */
-  transactionalId?: string
-  state?: string
-  partitions?: string[]
-}
 
 /** Tracks which producers have written transactional records, but no commit or abort marker yet. */
 export class TransactionTracker {

@@ -3,7 +3,7 @@ import {type GroupName, groupName, type NodeId} from '../../../base/ids.ts'
 import type {Verdict} from '../../../checks/verdict.ts'
 import {withNewerReadings} from '../../../cluster/replica-logs/node-state.ts'
 import {ClusterLogs, whyNoLogs} from '../../../cluster/replica-logs/read/cluster-logs.ts'
-import {ownDiskReader} from '../../../engines/find-reader.ts'
+import {clusterReader} from '../../../engines/find-reader.ts'
 import type {EvidenceBook} from '../evidence-book.ts'
 import {appendCapture, type LogCapture} from './file.ts'
 import {groupOf, withMarksOf} from './subject.ts'
@@ -37,7 +37,7 @@ export class LogRecorder {
   async start(): Promise<void> {
     const whyNot = whyNoLogs(this.#snapshot())
     if (whyNot) this.#append({groups: [], whyNot})
-    else this.#logs = new ClusterLogs(await ownDiskReader(this.#snapshot()))
+    else this.#logs = new ClusterLogs(await clusterReader(this.#snapshot()))
   }
 
   /** Returns a function to call with the nodes that were then started. */

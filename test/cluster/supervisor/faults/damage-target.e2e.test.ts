@@ -4,7 +4,7 @@ import {afterAll, expect, it} from 'vitest'
 import type {DamageTarget} from '../../../../src/base/contracts/damage.ts'
 import {damageFile} from '../../../../src/cluster/supervisor/faults/damage-file.ts'
 import {chooseFile} from '../../../../src/cluster/supervisor/faults/damage-target.ts'
-import {ownDiskReader} from '../../../../src/engines/find-reader.ts'
+import {clusterReader} from '../../../../src/engines/find-reader.ts'
 import {Home, projectRoot} from '../../../helpers/chronik.ts'
 import {tempDir} from '../../../helpers/temp-dir.ts'
 
@@ -16,7 +16,7 @@ afterAll(() => home.remove())
 async function node(engine: keyof typeof FIXTURES) {
   const dir = join(tempDir(home.dir), 'node1')
   cpSync(join(projectRoot, 'test/fixtures', FIXTURES[engine]), join(dir, 'data'), {recursive: true})
-  const reader = await ownDiskReader({engine})
+  const reader = await clusterReader({engine})
   return {dir, choose: (target: DamageTarget) => chooseFile(dir, target, reader)}
 }
 
@@ -66,6 +66,6 @@ it('refuses a name of several files, and every way out of the directory', async 
 
 it('asks for --path if the engine has no reader', async () => {
   const {dir} = await node('etcd')
-  expect(() => chooseFile(dir, {}, undefined)).toThrow(/`disk` function.*--path/)
+  expect(() => chooseFile(dir, {}, undefined)).toThrow(/`disk`.*--path/)
   expect(chooseFile(dir, {path: 'snap/db'}, undefined).file).toBe(join(dir, 'data/member/snap/db'))
 })

@@ -8,7 +8,7 @@ import {definitionOf} from '../../../../src/cluster/faults/catalogue.ts'
 import {damageNodes, undoDamages} from '../../../../src/cluster/supervisor/faults/damage.ts'
 import {Journal} from '../../../../src/cluster/supervisor/journal.ts'
 import type {NodeHandle} from '../../../../src/cluster/supervisor/processes/node-handle.ts'
-import {readNode} from '../../../../src/engines/node-logs.ts'
+import {readWalNode} from '../../../../src/engines/wal/node.ts'
 import {Folder, listing, SegmentBuilder} from '../../../engines/wal/fixtures.ts'
 
 const LOG = 'node2/wal/__meta/__raft_metadata/0/wal_0_0.log'
@@ -35,7 +35,7 @@ const hurt = (how: DamageKind, target: DamageTarget = {}) => {
   return {did, lines: facts.flatMap(describeFact), next: definitionOf(action)?.next?.(action, facts) ?? []}
 }
 const log = (): Buffer => readFileSync(folder.path(LOG))
-const reading = () => readNode(nodeFiles, folder.path('node2'))[0]
+const reading = () => readWalNode(nodeFiles, folder.path('node2'))[0]
 const heal = (): string[] => undoDamages([node()], BY, where()).flatMap(describeFact)
 
 describe('damage on purpose', () => {

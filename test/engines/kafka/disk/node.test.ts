@@ -2,11 +2,10 @@ import {cpSync, mkdirSync, readFileSync, rmSync, truncateSync, writeFileSync} fr
 import {join, resolve} from 'node:path'
 import {beforeEach, describe, expect, it} from 'vitest'
 import {utf8} from '../../../../src/base/bytes.ts'
-import {nodeFiles} from '../../../../src/base/io/node/read-only-files.ts'
 import {recordsValid} from '../../../../src/checks/definitions/disk.ts'
 import {logsMatch} from '../../../../src/checks/definitions/logs.ts'
 import {emptyEvidence} from '../../../../src/checks/evidence.ts'
-import {readNode, readNodeAndRecords} from '../../../../src/engines/node-logs.ts'
+import {kafkaEvidence} from '../../../../src/engines/kafka/disk/reader/evidence.ts'
 import {encodeBatch, readBatchHeader, stampAppendTime} from '../../../../src/protocol/kafka/record-batch.ts'
 import {about, disk, evidence} from '../../../checks/evidence.ts'
 import {projectRoot} from '../../../helpers/chronik.ts'
@@ -20,11 +19,11 @@ beforeEach(() => {
   cpSync(join(projectRoot, 'test/fixtures/kafka/static/n1'), join(dir, 'data'), {recursive: true})
 })
 
-const metadata = () => readNode(nodeFiles, dir)[0]
+const metadata = () => kafkaEvidence.logs(dir)[0]
 
 describe('inspect: the directory of a Kafka node, in the words of a Raft group', () => {
   it('the metadata log by offset and epoch, quorum-state as HardState without a commit, topics beside it', () => {
-    const [meta, ...topics] = readNode(nodeFiles, dir)
+    const [meta, ...topics] = kafkaEvidence.logs(dir)
     expect(meta.group).toBe('__cluster_metadata/0')
     expect(meta.firstIndex).toBe(0)
     expect(meta.entries).toBe(meta.lastIndex + 1)
@@ -69,20 +68,16 @@ describe('inspect: the directory of a Kafka node, in the words of a Raft group',
   })
 
   it('records of clients by offset, of topics only', () => {
-    const records = readNodeAndRecords(nodeFiles, dir, undefined).records
+    const records = kafkaEvidence.logsAndRecords(dir, () => 0).records
     expect(records.length).toBeGreaterThan(0)
     expect(new Set(records.map(r => r.group))).toEqual(new Set(['orders/0']))
-    const [first] = records
-    expect(readNodeAndRecords(nodeFiles, dir, new Set([first.value])).records.every(r => r.value === first.value)).toBe(
-      true,
-    )
   })
 
   it('the first record of a log, also when it is alone in its batch', () => {
     const batch = encodeBatch({records: [{value: utf8('first'), timestamp: 0}]})
     mkdirSync(join(dir, 'data/alone-0'))
     writeFileSync(join(dir, 'data/alone-0/00000000000000000000.log'), batch)
-    expect(readNodeAndRecords(nodeFiles, dir, new Set(['first'])).records).toMatchObject([
+    expect(kafkaEvidence.logsAndRecords(dir, () => 0).records.filter(r => r.value === 'first')).toMatchObject([
       {group: 'alone/0', offset: 0},
     ])
   })
@@ -90,7 +85,7 @@ describe('inspect: the directory of a Kafka node, in the words of a Raft group',
 
 it('of a Kafka node, only the group that is asked for is read', () => {
   mkdirSync(join(dir, 'data/asked-0'))
-  expect(readNode(nodeFiles, dir, {only: 'asked/0'}).map(g => g.group)).toEqual(['asked/0'])
+  expect(kafkaEvidence.logs(dir, 'asked/0').map(g => g.group)).toEqual(['asked/0'])
 })
 
 describe('zeros in the middle of a log of Kafka', () => {
@@ -108,7 +103,7 @@ describe('zeros in the middle of a log of Kafka', () => {
     writeFileSync(join(dir, 'data/holed-0/00000000000000000000.log'), Buffer.concat([first, lost.fill(0), last]))
     const others = Array.from({length: 1_000}, (_, partition) => `other ${partition} 0\n`).join('')
     writeFileSync(join(dir, 'data/recovery-point-offset-checkpoint'), `0\n1001\n${others}holed 0 ${recoveryPoint}\n`)
-    const disks = [disk(1, {groups: readNode(nodeFiles, dir)})]
+    const disks = [disk(1, {groups: kafkaEvidence.logs(dir)})]
     expect(recordsValid.judge(evidence({disks}), {...about, losesUnsynced}).result).toBe(result)
   })
 })
@@ -116,7 +111,7 @@ describe('zeros in the middle of a log of Kafka', () => {
 describe('the metadata logs of two Kafka nodes', () => {
   const judged = (...folders: string[]) => {
     const disks = folders.map((folder, n) => {
-      const groups = readNode(nodeFiles, resolve(projectRoot, 'test/fixtures/kafka', folder), {sums: () => 0})
+      const groups = kafkaEvidence.logsAndRecords(resolve(projectRoot, 'test/fixtures/kafka', folder), () => 0).groups
       return {node: n + 1, dir: folder, after: `life ${n}`, copiedAtMs: 1, groups, records: []}
     })
     return logsMatch.judge(

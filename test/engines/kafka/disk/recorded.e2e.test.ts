@@ -1,12 +1,14 @@
 // `wal verify` on a real log directory. test/fixtures/damage/README.md says how it was recorded.
+
 import {mkdirSync, readdirSync} from 'node:fs'
 import {join} from 'node:path'
 import {beforeAll, expect, it} from 'vitest'
 import {diagnose} from '../../../../src/cli/wal/diagnosis.ts'
-import {checkFiles} from '../../../../src/cli/wal/kafka/verify.ts'
+import {filesOf} from '../../../../src/cli/wal/verify.ts'
 import {METADATA_LOG} from '../../../../src/engines/kafka/disk/names.ts'
 import {expectAgreement, recordedTrials, tally} from '../../../helpers/damage-agreement.ts'
 import {unpackRecord} from '../../../helpers/damage-record.ts'
+import {inspectionOf} from '../../../helpers/inspection.ts'
 import {tempDir} from '../../../helpers/temp-dir.ts'
 import {orders, Volume} from './volume.ts'
 
@@ -16,10 +18,7 @@ beforeAll(() => unpackRecord('kafka', root))
 const copy = () => new Volume(join(root, 'intact'), tempDir(root))
 
 async function diagnosed(path: string) {
-  const screen = {asJson: false, out() {}, json() {}}
-  const [node] = diagnose(
-    await checkFiles({targets: [path], cluster: '', dir: root, group: undefined, ...screen}),
-  ).values()
+  const [node] = diagnose(await filesOf(await inspectionOf([path]))).values()
   const unchecked = node.files.filter(({verdict}) => verdict === 'NOT CHECKED').map(({name}) => name)
   return {willStart: node.prediction?.willStart, steps: node.steps.length, unchecked}
 }

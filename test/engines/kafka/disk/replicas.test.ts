@@ -2,10 +2,9 @@ import {cpSync, mkdirSync, writeFileSync} from 'node:fs'
 import {join} from 'node:path'
 import {describe, expect, it} from 'vitest'
 import {utf8} from '../../../../src/base/bytes.ts'
-import {nodeFiles} from '../../../../src/base/io/node/read-only-files.ts'
 import {runCheck} from '../../../../src/checks/check.ts'
 import {CHECKS} from '../../../../src/checks/definitions/index.ts'
-import {readNodeAndRecords} from '../../../../src/engines/node-logs.ts'
+import {kafkaEvidence} from '../../../../src/engines/kafka/disk/reader/evidence.ts'
 import {allCodecs} from '../../../../src/protocol/kafka/codecs.ts'
 import {encodeBatch, stampBatch} from '../../../../src/protocol/kafka/record-batch.ts'
 import {disk, evidence} from '../../../checks/evidence.ts'
@@ -35,7 +34,7 @@ function replica(node: number, log: string, options = {}) {
   })
   return disk(
     node,
-    readNodeAndRecords(nodeFiles, directory(batches, options), undefined, () => 0),
+    kafkaEvidence.logsAndRecords(directory(batches, options), () => 0),
   )
 }
 
@@ -83,12 +82,12 @@ describe("Kafka's topic replicas", () => {
 describe('compressed batches', () => {
   it.each(Object.keys(PACK) as Packer[])('are decoded: %s', async codec => {
     const dir = directory([packedBatch(codec, ['a', 'b'])])
-    const {records} = readNodeAndRecords(nodeFiles, dir, undefined, undefined, await allCodecs())
+    const {records} = kafkaEvidence.logsAndRecords(dir, () => 0, await allCodecs())
     expect(records.filter(r => r.group === 't/0').map(r => r.value)).toEqual(['a', 'b'])
   })
 
   it('are listed as undecoded when their codec is missing', () => {
-    const {undecoded} = readNodeAndRecords(nodeFiles, directory([packedBatch('lz4', ['a', 'b'])]), undefined)
+    const {undecoded} = kafkaEvidence.logsAndRecords(directory([packedBatch('lz4', ['a', 'b'])]), () => 0)
     expect(undecoded).toContainEqual({why: 'no decompressor for lz4', batch: {group: 't/0', from: 0, to: 1}})
   })
 })

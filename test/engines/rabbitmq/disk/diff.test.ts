@@ -1,7 +1,9 @@
 import {describe, expect, it} from 'vitest'
-import {detect} from '../../../../src/cli/wal/inspect-command.ts'
+import {compareLogs} from '../../../../src/cli/wal/compare-logs.ts'
+import {replicasOf} from '../../../../src/cli/wal/inspection.ts'
 import {exitOfComparisons} from '../../../../src/cli/wal/verdicts.ts'
 import {readDataDirectory} from '../../../../src/engines/rabbitmq/disk/index.ts'
+import {inspectionOf} from '../../../helpers/inspection.ts'
 import {tempDir} from '../../../helpers/temp-dir.ts'
 import {type Replica, writeReplica} from './replica.ts'
 
@@ -9,11 +11,8 @@ const root = tempDir()
 const written = (replica: Replica): string => writeReplica(tempDir(root), replica)
 
 async function compared(...replicas: Replica[]): Promise<[verdict: string, at: number | undefined, exit: number]> {
-  const targets = replicas.map(written)
-  const inspector = await detect(targets.map(path => ({name: path, path})))
-  const screen = {asJson: false, out() {}, json() {}}
-  const {sets} = await inspector.replicaSets({targets, cluster: '', dir: root, group: undefined, ...screen})
-  const all = (await Promise.all(sets.map(set => set.read()))).flat()
+  const found = replicasOf(await inspectionOf(replicas.map(written)), 'all')
+  const all = await compareLogs(found.filter(({log}) => log.group === found.at(-1)?.log.group))
   expect(all).toHaveLength(1)
   return [all[0].verdict, all[0].at, exitOfComparisons(all)]
 }

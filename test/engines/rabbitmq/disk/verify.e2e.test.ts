@@ -1,15 +1,16 @@
 // `wal verify` on the directory of a real node. test/fixtures/damage/README.md says how it was recorded.
+
 import {cpSync, readdirSync, readFileSync, renameSync, rmSync, truncateSync, writeFileSync} from 'node:fs'
 import {basename, join, relative} from 'node:path'
 import {beforeAll, describe, expect, it} from 'vitest'
 import {diagnose} from '../../../../src/cli/wal/diagnosis.ts'
-import {detect, nodesOf} from '../../../../src/cli/wal/inspect-command.ts'
 import {exitOfDiagnoses} from '../../../../src/cli/wal/verdicts.ts'
-import {verify} from '../../../../src/cli/wal/verify.ts'
+import {filesOf, verify} from '../../../../src/cli/wal/verify.ts'
 import {readTable} from '../../../../src/engines/rabbitmq/disk/dets.ts'
 import {parseTerms} from '../../../../src/engines/rabbitmq/disk/term-text.ts'
 import {expectAgreement, recordedTrials, tally} from '../../../helpers/damage-agreement.ts'
 import {unpackRecord} from '../../../helpers/damage-record.ts'
+import {inspectionOf} from '../../../helpers/inspection.ts'
 import {tempDir} from '../../../helpers/temp-dir.ts'
 
 const NODE = 'n1@localhost'
@@ -30,10 +31,7 @@ function copy(to = tempDir(root)): string {
 }
 
 async function verified(path: string) {
-  const {targets} = await nodesOf([{name: path, path}], undefined, false)
-  const screen = {asJson: false, out() {}, json() {}}
-  const inspection = {targets: targets.map(({name}) => name), cluster: '', dir: root, group: undefined, ...screen}
-  const files = await (await detect(targets)).checkFiles(inspection)
+  const files = await filesOf(await inspectionOf([path]))
   const nodes = [...diagnose(files).values()]
   const named = (verdict: string): string[] =>
     files.filter(file => file.verdict === verdict).map(({json}) => relative(path, (json as {file: string}).file))
@@ -64,11 +62,9 @@ it('wraps findings and the summary on a terminal, and keeps each on one line in 
   const path = join(copy(), WAL)
   truncateSync(path)
   const linesAt = async (columns?: number): Promise<string[]> => {
-    const {targets} = await nodesOf([{name: 'a', path}], undefined, false)
-    const lines: string[] = []
-    const screen = {asJson: false, out: (line: string) => lines.push(line), json() {}}
-    const inspection = {targets: ['a'], cluster: '', dir: root, group: undefined, ...screen}
-    await verify(await detect(targets), inspection, {width: columns})
+    const inspection = await inspectionOf([path], {targets: [{name: 'a', path}]})
+    await verify(inspection, {width: columns})
+    const {lines} = inspection
     return lines.slice(0, lines.indexOf('Next step:')).filter(line => !line.startsWith('  /'))
   }
   const [narrow, piped] = [await linesAt(40), await linesAt()]

@@ -44,7 +44,7 @@ function removesData(timeline: Timeline, steps: readonly Step[]): boolean {
 /** Undefined: the engine reads no snapshots. */
 function hasSnapshot(reader: DiskReader | undefined, nodeDir: string): boolean | undefined {
   try {
-    const snapshots = reader?.logsOfNode(nodeDir)[0].snapshots
+    const snapshots = reader?.logsOfNode(nodeDir, reader.metadataGroup).at(0)?.snapshots
     return snapshots && [...snapshots].length > 0
   } catch {
     // The suites report a reader that fails.

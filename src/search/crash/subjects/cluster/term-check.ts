@@ -1,7 +1,7 @@
 // Checks the term and vote of the crashed node, before its peers can tell it the term again.
 import type {NodeId} from '../../../../base/ids.ts'
 import {describeForgotten, type HardState} from '../../../../checks/terms.ts'
-import {ownDiskReader} from '../../../../engines/find-reader.ts'
+import {clusterReader} from '../../../../engines/find-reader.ts'
 import {contractOf} from '../../../../engines/index.ts'
 import {permissionsAfter} from './crash-faults.ts'
 import {type Session, Violated} from './session.ts'
@@ -37,10 +37,10 @@ async function reportedAlone(session: Session, node: NodeId): Promise<HardState 
 }
 
 async function storedState({cluster}: Session, node: NodeId): Promise<HardState | undefined> {
-  const read = await ownDiskReader(cluster.lab.snapshot())
+  const read = await clusterReader(cluster.lab.snapshot())
   const [{dataDir}] = cluster.nodes.filter(({id}) => id === node)
   try {
-    const stored = read?.logsOfNode(dataDir)[0].hardState
+    const stored = read?.logsOfNode(dataDir, read.metadataGroup).at(0)?.hardState
     return stored && {term: stored.term, vote: stored.voteId === undefined ? stored.vote : undefined}
   } catch {
     // Whether the program can use a disk that its reader cannot decode shows at its start.

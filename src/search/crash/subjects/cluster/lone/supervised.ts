@@ -28,7 +28,9 @@ export class SupervisedNodes implements LoneNodes {
 
   constructor(cluster: TracedCluster, engine: Engine) {
     this.#cluster = cluster
-    this.#disk = diskReaderOf(engine)
+    const reader = diskReaderOf(engine)
+    // A reader with `evidence` finds the records inside the entries, so `#records` has them already.
+    this.#disk = reader?.evidence ? undefined : reader
     const readsLocally = cluster.hasOwnClient && engine.contract.rules.localReads && cluster.lab.has('repeatable-reads')
     this.#readsLeft = readsLocally ? FIRST_READS : 0
   }
