@@ -2,7 +2,7 @@
 // directory itself. The library leaves the names to the program, so other bolt files are recognised by their buckets.
 import {basename, dirname, join, relative, resolve} from 'node:path'
 import {linkedFiles} from '../../base/io/node/linked-files.ts'
-import {directoriesIn, filesIn} from '../../base/io/node/live-files.ts'
+import {directoriesIn, filesIn, subdirectoriesOf} from '../../base/io/node/live-files.ts'
 import {bucketNames} from './bolt-file.ts'
 import {BOLT_BUCKETS, boltStore} from './bolt-store.ts'
 import type {Program} from './commands.ts'
@@ -79,9 +79,9 @@ function oneSnapshot(folder: string): Layout {
 
 function storesIn(dir: string): LogStore[] {
   const names = filesIn(dir)
-  const others = names.filter(name => name !== RAFT_DB && hasBuckets(join(dir, name), BOLT_BUCKETS))
   // A file of the same format beside raft.db is taken for a copy.
-  const bolt = (names.includes(RAFT_DB) ? [RAFT_DB] : others).map(name => boltStore(join(dir, name)))
+  const found = names.includes(RAFT_DB) ? [RAFT_DB] : names.filter(name => hasBuckets(join(dir, name), BOLT_BUCKETS))
+  const bolt = found.map(name => boltStore(join(dir, name)))
   const wal = WAL_FOLDERS.map(name => join(dir, name)).find(isWalDirectory)
   return wal === undefined ? bolt : [...bolt, walStore(wal)]
 }
@@ -101,7 +101,7 @@ function vaultFileOf(dir: string): string | undefined {
 function snapshotsFor(dir: string, root: string): Pick<Layout, 'snapshots' | 'program'> {
   const vault = vaultFileOf(dir)
   if (vault) return {snapshots: vaultSnapshots(vault), program: 'vault'}
-  const bases = [...new Set([dir, root])].flatMap(base => [base, ...directoriesIn(base).map(name => join(base, name))])
+  const bases = [...new Set([dir, root])].flatMap(base => [base, ...subdirectoriesOf(base)])
   const candidates = [...RQLITE_FOLDERS.map(name => join(dir, name)), ...bases.map(base => join(base, 'snapshots'))]
   const existing = candidates.filter(one => linkedFiles.stat(one)?.kind === 'directory')
   const found = existing.find(hasSnapshots) ?? existing.at(0)

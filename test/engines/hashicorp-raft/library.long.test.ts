@@ -6,9 +6,10 @@ import {beforeAll, describe, expect, it} from 'vitest'
 import {onPath} from '../../../src/base/io/node/on-path.ts'
 import {oneOf, SeededRandom} from '../../../src/base/random.ts'
 import {readRaftStores} from '../../../src/engines/hashicorp-raft/index.ts'
+import {flip, zero} from '../../helpers/disk-files.ts'
 import {sized} from '../../helpers/sized.ts'
 import {tempDir} from '../../helpers/temp-dir.ts'
-import {DAMAGE, entriesOf, flip, problemsOf, StoreFiles, zero} from './stores.ts'
+import {DAMAGE, entriesOf, problemsOf, StoreFiles} from './stores.ts'
 
 const STORES = ['bolt-v1', 'bolt', 'bolt-new-time', 'two-files', 'wal']
 

@@ -8,8 +8,9 @@ import {readRaftStores} from '../../../src/engines/hashicorp-raft/index.ts'
 import {decodeFlatMap, decodeValue} from '../../../src/engines/hashicorp-raft/msgpack.ts'
 import {describe as describeLog} from '../../../src/engines/hashicorp-raft/summaries.ts'
 import {projectRoot} from '../../helpers/chronik.ts'
+import {edit, flip} from '../../helpers/disk-files.ts'
 import {tempDir} from '../../helpers/temp-dir.ts'
-import {DAMAGE, edit, entriesOf, flip, itemsOf, problemsOf, replace, StoreFiles} from './stores.ts'
+import {DAMAGE, entriesOf, problemsOf, replace, StoreFiles} from './stores.ts'
 
 const FIXTURES = join(projectRoot, 'test/fixtures/hashicorp-raft')
 const fixture = (...path: string[]) => join(FIXTURES, ...path)
@@ -202,7 +203,10 @@ describe("rqlite's snapshots", () => {
       'rsnapshots',
       (snapshot, isNewest) => isNewest && writeFileSync(`${snapshot}.db`, SQLITE),
     )
-    expect([problemsOf(dir), itemsOf(dir).at(-1)]).toMatchObject([[], {file: `${newest}.db`, checked: false}])
+    expect([problemsOf(dir), [...readRaftStores(dir).files!].at(-1)]).toMatchObject([
+      [],
+      {file: `${newest}.db`, checked: false},
+    ])
     rmSync(`${newest}.db`)
     expect(problemsOf(dir)).toMatchObject([{file: `${newest}.db`, problem: 'corrupt'}])
     rmSync(newest, {recursive: true})

@@ -3,26 +3,10 @@ import {readdirSync, readFileSync, renameSync, rmSync, statSync, truncateSync, w
 import {join} from 'node:path'
 import type {DiskEntry, DiskProblem, NextStart} from '../../../src/engines/api.ts'
 import {readRaftStores} from '../../../src/engines/hashicorp-raft/index.ts'
+import {edit, entriesIn, flip, problemsIn, zero} from '../../helpers/disk-files.ts'
 
-export function itemsOf(path: string) {
-  const {snapshots = [], entries = [], files = []} = readRaftStores(path)
-  return [...snapshots, ...entries, ...files]
-}
-
-export const problemsOf = (path: string) => itemsOf(path).filter(item => 'problem' in item)
-
-export function entriesOf(path: string): DiskEntry[] {
-  return [...(readRaftStores(path).entries ?? [])].flatMap(item => ('problem' in item || 'marker' in item ? [] : item))
-}
-
-export function edit(file: string, change: (bytes: Buffer) => unknown): void {
-  const bytes = readFileSync(file)
-  change(bytes)
-  writeFileSync(file, bytes)
-}
-
-export const flip = (file: string, at: number, mask = 1) => edit(file, bytes => bytes.writeUInt8(bytes[at] ^ mask, at))
-export const zero = (file: string, from: number, to: number) => edit(file, bytes => bytes.fill(0, from, to))
+export const problemsOf = (path: string) => problemsIn(readRaftStores(path))
+export const entriesOf = (path: string) => entriesIn(readRaftStores(path))
 
 export function replace(file: string, from: string, to: string): void {
   writeFileSync(file, readFileSync(file, 'latin1').replaceAll(from, to), 'latin1')

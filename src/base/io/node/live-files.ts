@@ -12,6 +12,11 @@ export function directoriesIn(dir: string): string[] {
   return namesIn(dir, 'directory')
 }
 
+/** Their paths, for a search. It leaves out `lost+found`, which only root can list. */
+export function subdirectoriesOf(dir: string): string[] {
+  return directoriesIn(dir).flatMap(name => (name === 'lost+found' ? [] : join(dir, name)))
+}
+
 export function contentOf(file: string): Buffer | undefined {
   return unlessGone(() => readFileSync(file))
 }

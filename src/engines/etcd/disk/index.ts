@@ -2,13 +2,13 @@ import {join, resolve} from 'node:path'
 import {once} from '../../../base/once.ts'
 import type {DiskEntry, DiskFile, DiskMarker, DiskProblem, DiskState, FilePosition} from '../../api.ts'
 import {type Database, readDatabase} from './database.ts'
-import {isUnused, layoutOf} from './layout.ts'
-import {type Member, readMember} from './member.ts'
-import {nextStartOf} from './next-start.ts'
+import {isUnused, type Layout, layoutOf} from './layout.ts'
+import {type Member, readMember, readNames} from './member.ts'
+import {nextStartOf, ofOtherProgram} from './next-start.ts'
 import {nextStepsOf} from './next-steps.ts'
-import type {WalState} from './records.ts'
-import {describeEntry} from './requests.ts'
-import {framesFrom, type Scanned, scanSegments} from './segments.ts'
+import type {WalRecord, WalState} from './records.ts'
+import {describeEntry, describeOtherEntry} from './requests.ts'
+import {framesFrom, type Scanned, type SegmentDamage, scanSegments} from './segments.ts'
 import {readSingleFiles} from './single-files.ts'
 import {
   changedValue,
@@ -19,6 +19,7 @@ import {
   snapshotProblems,
 } from './snap-problems.ts'
 import {checkValues} from './stored-values.ts'
+import {Truncations} from './truncations.ts'
 import {
   damageProblem,
   emptyWal,
@@ -30,17 +31,24 @@ import {
 
 type Item = DiskEntry | DiskMarker | DiskProblem
 
-/** Reads only the names of files, or the start of a single one, until a field is used. */
+/** The records in one part of `fromEnd`. */
+const PART_LENGTH = 1_000
+
+/** Reads only the names of files, and the start of the WAL, until a field is used. */
 export function readDataDirectory(path: string): DiskState {
   const layout = layoutOf(path)
   if (!layout) return readSingleFiles(resolve(path)) ?? {}
   const member = once(() => readMember(layout))
-  const inWal = once(() => walProblems(member()))
+  const worded = (found: DiskProblem[]): DiskProblem[] =>
+    layout.isOtherProgram
+      ? found.map(one => ({...one, nextStart: one.nextStart && ofOtherProgram(one.nextStart)}))
+      : found
+  const inWal = once(() => worded(walProblems(member())))
   // The database is read again, because a running member may have made a snapshot since.
   const database = once(
     () => member().database && readDatabase(join(layout.snapDir ?? '', 'db'), 'all', member().wal.memberId),
   )
-  const inSnapDir = once(() => snapDirProblems(member(), database()))
+  const inSnapDir = once(() => worded(snapDirProblems(member(), database())))
   const values = once(() => [...valueItems(member(), database()), ...truncatedEarlier(member())])
   const problems = once(() => [...inWal(), ...inSnapDir(), ...values().filter(item => 'problem' in item)])
   return {
@@ -55,6 +63,8 @@ export function readDataDirectory(path: string): DiskState {
       return nextStartOf(member(), problems())
     },
     get nextSteps() {
+      // The remedies are for etcd's files and tools.
+      if (layout.isOtherProgram) return []
       const isIntact = !database()?.damage && values().some(item => 'checked' in item)
       const intactIndex = isIntact ? member().database?.consistentIndex : undefined
       const problemsWithout = (files: readonly string[]): DiskProblem[] => {
@@ -69,7 +79,11 @@ export function readDataDirectory(path: string): DiskState {
     },
     isUnused: file => isUnused(layout, file),
     snapshots: {[Symbol.iterator]: () => [...snapDirItems(member()), ...inSnapDir()].values()},
-    entries: {[Symbol.iterator]: () => walItems(member(), inWal())},
+    entries: {
+      [Symbol.iterator]: () => walItems(member(), inWal()),
+      fromEnd: () => walItemsFromEnd(layout, () => walItems(member(), inWal())),
+    },
+    hasChecksums: true,
     entriesFrom: position => walItemsFrom(layout.segments, position),
     files: {[Symbol.iterator]: () => values().values()},
   }
@@ -118,9 +132,36 @@ function* walItems(member: Member, problems: readonly DiskProblem[]): Generator<
         yield problem
       }
     const isReported = scanned.content.kind === 'damage' && pending.size < before
-    if (!isReported) yield itemOf(member, scanned)
+    if (isReported) continue
+    if (isRecord(scanned)) yield itemOf(member, scanned, member.wal.truncations)
+    else yield damageProblem(member, scanned as Scanned<SegmentDamage>)
   }
   yield* pending
+}
+
+/** Only the whole WAL shows what the damage in a segment means, so such a segment is taken from `all`. */
+function* walItemsFromEnd(layout: Layout, all: () => Iterable<Item>): Generator<Item[]> {
+  const reader = {nameOf: readNames(layout), isOtherProgram: layout.isOtherProgram}
+  let replacedFrom = Infinity
+  for (const segment of layout.segments.toReversed()) {
+    const records = [...scanSegments([segment])]
+    const own = new Truncations(Infinity)
+    for (const [i, scanned] of records.entries()) own.observe(scanned, records[i - 1]?.content)
+    const replaces: Truncations['replaces'] = (index, scanned) => index >= replacedFrom || own.replaces(index, scanned)
+    if (records.every(isRecord))
+      for (let end = records.length; end > 0; end -= PART_LENGTH)
+        yield records.slice(Math.max(0, end - PART_LENGTH), end).map(scanned => itemOf(reader, scanned, {replaces}))
+    else yield [...itemsIn(segment, all())]
+    replacedFrom = Math.min(replacedFrom, own.lowest)
+  }
+}
+
+function isRecord(scanned: Scanned): scanned is Scanned<WalRecord> {
+  return scanned.content.kind !== 'damage'
+}
+
+function* itemsIn(file: string, items: Iterable<Item>): Generator<Item> {
+  for (const item of items) if (item.file === file) yield item
 }
 
 /** Votes are member ids here, because the names are known only from the whole log. */
@@ -135,13 +176,18 @@ function* walItemsFrom(segments: readonly string[], from: FilePosition | undefin
       yield {...position, problem: content.seenAs === 'torn' ? 'torn' : 'corrupt', why: content.why}
 }
 
-function itemOf(member: Member, scanned: Scanned): Item {
+function itemOf(
+  member: Pick<Member, 'nameOf' | 'isOtherProgram'>,
+  scanned: Scanned<WalRecord>,
+  truncations: Pick<Truncations, 'replaces'>,
+): Item {
   const {file, at, bytes, content} = scanned
   switch (content.kind) {
     case 'entry': {
       const {index, term, data} = content
-      const overwritten = member.wal.truncations.replaces(index, scanned) || undefined
-      return {file, at, bytes, index, term, overwritten, summary: describeEntry(content), content: data}
+      const overwritten = truncations.replaces(index, scanned) || undefined
+      const summary = member.isOtherProgram ? describeOtherEntry(content) : describeEntry(content)
+      return {file, at, bytes, index, term, overwritten, summary, content: data}
     }
     case 'state':
       return hardStateOf(member, {file, at, bytes, content})
@@ -149,12 +195,14 @@ function itemOf(member: Member, scanned: Scanned): Item {
       const {index, term, voters} = content
       return {file, at, bytes, marker: 'SnapshotMarker', index, term, summary: votersText(member, voters)}
     }
-    case 'metadata':
-      return {file, at, bytes, marker: 'Metadata', summary: `member ${content.member} of cluster ${content.cluster}`}
+    case 'metadata': {
+      const summary = member.isOtherProgram
+        ? "the program's own"
+        : `member ${content.member} of cluster ${content.cluster}`
+      return {file, at, bytes, marker: 'Metadata', summary}
+    }
     case 'crc':
       return {file, at, bytes, marker: 'Metadata', summary: `previous CRC ${content.crc.toString(16).padStart(8, '0')}`}
-    case 'damage':
-      return damageProblem(member, {file, at, bytes, content})
   }
 }
 
@@ -166,6 +214,6 @@ function hardStateOf(
   return {file, at, bytes, marker: 'HardState', term, vote: vote === '0' ? null : nameOf(vote), commit}
 }
 
-function votersText({nameOf}: Member, voters: readonly string[]): string | undefined {
+function votersText({nameOf}: Pick<Member, 'nameOf'>, voters: readonly string[]): string | undefined {
   return voters.length > 0 ? `voters ${voters.map(nameOf).sort().join(' ')}` : undefined
 }

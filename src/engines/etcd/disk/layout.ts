@@ -1,9 +1,14 @@
-// A data directory has `member/wal/SEQUENCE-INDEX.wal`, `member/snap/TERM-INDEX.snap` and `member/snap/db`.
+// A data directory has `member/wal/SEQUENCE-INDEX.wal`, `member/snap/TERM-INDEX.snap` and `member/snap/db`. Other
+// programs choose the names of the two directories, such as `raftexample-1` and `raftexample-1-snap`.
 import {basename, dirname, join, resolve} from 'node:path'
 import {isWithin, linkedFiles} from '../../../base/io/node/linked-files.ts'
-import {startsLikeSegment} from './segments.ts'
+import {subdirectoriesOf} from '../../../base/io/node/live-files.ts'
+import {isEtcdEntry} from './requests.ts'
+import {framesFrom, startsLikeSegment} from './segments.ts'
 
 const NUMBERED = /^([\da-f]{16})-([\da-f]{16})\.(wal|snap)$/
+/** The entries that are read in order to tell who has written a WAL. */
+const SAMPLE = 20
 
 export interface Layout {
   /** The segments to read, in order. */
@@ -14,12 +19,23 @@ export interface Layout {
   isWholeWal: boolean
   /** Absent if only the WAL is read. */
   snapDir?: string
+  /** Another program has written the files, with etcd's packages `wal` and `snap`. It has no database. */
+  isOtherProgram?: boolean
 }
 
 /** `given`: a data directory, its `member` or `wal` directory, or one segment. Undefined: it is none of these. */
 export function layoutOf(given: string): Layout | undefined {
   const path = resolve(given)
-  if (isFile(path)) return layoutOfFile(path)
+  const layout = isFile(path) ? layoutOfFile(path) : layoutOfMember(path)
+  if (layout?.snapDir !== undefined && isFile(join(layout.snapDir, 'db'))) return layout
+  const segments = layout?.segments ?? onlyWalIn(path)
+  const writer = writerOf(segments)
+  if (writer === 'etcd' || segments.length === 0 || (writer === undefined && layout)) return layout
+  if (isFile(path)) return layout && {...layout, isOtherProgram: true}
+  return {segments, tail: segments.at(-1), isWholeWal: true, snapDir: snapDirOf(segments, path), isOtherProgram: true}
+}
+
+function layoutOfMember(path: string): Layout | undefined {
   for (const member of [join(path, 'member'), path]) {
     const segments = numberedFiles(join(member, 'wal'), 'wal')
     const snapDir = join(member, 'snap')
@@ -29,6 +45,42 @@ export function layoutOf(given: string): Layout | undefined {
   }
   const segments = numberedFiles(path, 'wal')
   return segments.length > 0 ? {segments, tail: segments.at(-1), isWholeWal: true} : undefined
+}
+
+/** A directory with several WALs holds several nodes. */
+function onlyWalIn(path: string): string[] {
+  const dirs = [path, join(path, 'raft')].flatMap(subdirectoriesOf)
+  // `wal.Create` fills a temporary directory, and then renames it.
+  const wals = dirs.filter(dir => !dir.endsWith('.tmp')).map(dir => numberedFiles(dir, 'wal'))
+  const found = wals.filter(segments => segments.length > 0)
+  return found.length === 1 ? found[0] : []
+}
+
+/** Undefined if no segment has a valid metadata record. */
+function writerOf(segments: readonly string[]): 'etcd' | 'other' | undefined {
+  let writer: 'etcd' | 'other' | undefined
+  let entries = 0
+  for (const {content} of framesFrom(segments))
+    if (content.kind === 'metadata') {
+      if (content.member === '0' || content.cluster === '0') return 'other'
+      writer ??= 'etcd'
+    } else if (content.kind === 'entry' && content.data.length > 0) {
+      if (isEtcdEntry(content)) return 'etcd'
+      writer = 'other'
+      if (++entries === SAMPLE) break
+    }
+  return writer
+}
+
+/** Undefined if there is none, or it has files of another format. The WAL's own records then name the snapshots. */
+function snapDirOf(segments: readonly string[], given: string): string | undefined {
+  const wal = dirname(segments[0])
+  const parent = dirname(wal)
+  const siblings = wal === given ? [`${wal}-snap`] : subdirectoriesOf(parent)
+  const hasSnapshots = (dir: string): boolean => linkedFiles.list(dir).some(name => /\.snap(\.broken)?$/.test(name))
+  const isEmpty = (dir: string): boolean => linkedFiles.stat(dir) !== undefined && linkedFiles.list(dir).length === 0
+  const candidates = wal === given ? [wal, ...siblings] : [parent, ...siblings]
+  return candidates.find(hasSnapshots) ?? siblings.find(dir => basename(dir).endsWith('snap') && isEmpty(dir))
 }
 
 function layoutOfFile(path: string): Layout | undefined {
@@ -64,6 +116,7 @@ export function isFile(path: string): boolean {
 }
 
 /** etcd reads only its member directory. It preallocates its next segment, and moves aside what it could not read. */
-export function isUnused({snapDir}: Layout, file: string): boolean {
-  return /\.(tmp|broken)$/.test(file) || (snapDir !== undefined && !isWithin(file, dirname(snapDir)))
+export function isUnused({snapDir, isOtherProgram}: Layout, file: string): boolean {
+  if (/\.(tmp|broken)$/.test(file)) return true
+  return !isOtherProgram && snapDir !== undefined && !isWithin(file, dirname(snapDir))
 }

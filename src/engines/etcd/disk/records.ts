@@ -53,5 +53,8 @@ export function decodeEnvelope(bytes: Buffer): Envelope | undefined {
   if (!envelope) return undefined
   const crc = envelope.number(2)
   const data = envelope.bytes(3)
-  return {crc, data, record: unlessMalformed(() => DECODERS[envelope.number(1)]?.(new Message(data), crc))}
+  const type = envelope.number(1)
+  const record = unlessMalformed(() => DECODERS[type]?.(new Message(data), crc))
+  // Another program may store any bytes as its metadata.
+  return {crc, data, record: record ?? (type === 1 ? {kind: 'metadata', member: '0', cluster: '0'} : undefined)}
 }

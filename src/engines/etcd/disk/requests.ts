@@ -1,5 +1,6 @@
 // Describes the data of an entry. The field numbers are those of etcd's raft_internal.proto and rpc.proto.
 import {isUtf8} from 'node:buffer'
+import {countWithCommas} from '../../../base/plural.ts'
 import {Message, unlessMalformed} from '../../../protocol/protobuf-message.ts'
 import type {WalEntry} from './records.ts'
 
@@ -9,6 +10,7 @@ const TXN_DEPTH = 8
 /** etcd's default limit of operations also limits the nesting of transactions. */
 const NESTING_MAX = 128
 const CONF_CHANGE = 1
+const HEADER = 100
 const CHANGES = ['add member', 'remove member', 'update member', 'add learner']
 const TARGETS = ['version', 'create', 'mod', 'value', 'lease']
 
@@ -51,6 +53,21 @@ export function describeEntry({type, data}: WalEntry): string {
   if (data.length === 0) return 'empty'
   const describe = [describeRequest, describeChange].at(type)
   return unlessMalformed(() => describe?.(new Message(data))) ?? `unknown request of ${data.length} bytes`
+}
+
+/** For the WAL of another program, of whose entries only Raft's own changes of the configuration are known. */
+export function describeOtherEntry(entry: WalEntry): string {
+  if (entry.data.length === 0 || entry.type === CONF_CHANGE) return describeEntry(entry)
+  return `${entry.type === 0 ? 'command' : 'configuration change'} of ${countWithCommas(entry.data.length, 'byte')}`
+}
+
+/** etcd gives each request a header, apart from those of its v2 API, and describes each new member in JSON. */
+export function isEtcdEntry({type, data}: WalEntry): boolean {
+  const message = unlessMalformed(() => new Message(data))
+  if (!message) return false
+  return type === CONF_CHANGE
+    ? message.bytes(4).includes('"peerURLs"')
+    : message.fields.includes(HEADER) || !!v2(message)
 }
 
 /** The id and name of the member that an entry adds. Only the first members have a name at that point. */

@@ -5,7 +5,17 @@ export class Truncations {
   /** Each replaces the entries before its position, from an index on. */
   readonly #all: Array<{file: string; at: number; from: number}> = []
   #commit = 0
-  #lastIndex = 0
+  #lastIndex: number
+
+  /** For one segment by itself, pass `Infinity`: its first entry then replaces whatever the earlier ones have there. */
+  constructor(lastIndex = 0) {
+    this.#lastIndex = lastIndex
+  }
+
+  /** From this index on, the entries of earlier segments are replaced. */
+  get lowest(): number {
+    return this.#all.reduce((lowest, {from}) => Math.min(lowest, from), Infinity)
+  }
 
   observe({content, file, at}: Scanned, previous: Scanned['content'] | undefined): void {
     if (content.kind !== 'entry' && content.kind !== 'state') return

@@ -60,8 +60,8 @@ export function truncatedEarlier({segments, database}: Member): DiskProblem[] {
 }
 
 /** This is normal for a member that has just been added. */
-export function emptyWal({tail = '', lastIndex}: Member): DiskProblem | undefined {
-  if (lastIndex > 0) return undefined
+export function emptyWal({tail = '', lastIndex, isOtherProgram}: Member): DiskProblem | undefined {
+  if (lastIndex > 0 || isOtherProgram) return undefined
   const nextStart = etcdWill('none', 'serve nothing until a leader contacts it')
   return {file: tail, problem: 'warning', why: 'the WAL has no entries, and so no members', nextStart}
 }
