@@ -40,7 +40,11 @@ export default lab(
       await step({title: 'repeated leader crashes', titleIfGuessed: 'repeated crashes'}, () => killEachNewLeader(run))
       await step('rolling restart', () => restartInTurn(run))
       await step({title: 'crash during an election', needs: ['failover', 'raft-state']}, () => killCandidate(run))
-      await step({title: 'crash during a snapshot', needs: ['failover', 'crash-points']}, () => crashInSnapshot(run))
+      const filePoint = snapshotFilePoint(run)
+      await step(
+        {title: 'crash during a snapshot', needs: filePoint ? ['failover'] : ['failover', 'crash-points']},
+        () => crashInSnapshot(run, filePoint),
+      )
     }
     await step({id: 'kill-all', title: 'all killed, all restarted', needsLeader: false}, () => killAll(run))
     if (!isBrief) await step({title: 'all killed during recovery', needs: ['acks-all']}, () => killAllInRecovery(run))
@@ -59,6 +63,8 @@ interface Run extends LabContext {
   hasLeader: boolean
   /** How long the slowest node took for that restart. */
   startMs: number
+  /** The disk of the last leader that was killed. */
+  leaderDisk?: DiskReading
 }
 
 const TERMS: CheckName[] = ['one-leader-per-term', 'term-monotonic', 'vote-kept', 'commit-monotonic']
@@ -66,6 +72,9 @@ const LOGS: CheckName[] = ['records-valid', 'log-without-holes', 'hard-state-fit
 const RECOVERED: CheckName[] = ['hard-state-recovered', 'entries-recovered']
 /** For the final read, if a wait for a leader has just timed out. */
 const LAST_TRY = {withinMs: 2_000}
+const SNAPSHOT_POINT = 'snapshot.rename.before'
+/** For a snapshot that the load causes. */
+const SNAPSHOT_SOON = {withinMs: 5_000}
 
 async function killFollower(run: Run): Promise<void> {
   const {check, cluster, load, note, time, within} = run
@@ -115,7 +124,7 @@ async function killEachNewLeader(run: Run): Promise<void> {
       await writes(run, `after crash ${killed.length}`)
     const leader = await cluster.leader(group)
     await leader.kill()
-    await leader.disk()
+    run.leaderDisk = await leader.disk()
     await leader.start()
     killed.push(leader.id)
   }
@@ -155,27 +164,51 @@ async function killCandidate(run: Run): Promise<void> {
   await check('one-vote-per-term', ...RECOVERED)
 }
 
-async function crashInSnapshot(run: Run): Promise<void> {
-  const {check, cluster, note, seed, topics, within} = run
+/**
+ * For an engine without named crash points: the moment before a snapshot's file is fsynced or renamed. Undefined unless
+ * its file operations are intercepted, and its disk shows that the load causes frequent snapshots.
+ */
+function snapshotFilePoint({cluster, leaderDisk}: Run): string | undefined {
+  const {disk, group, settings} = cluster.snapshot()
+  const log = leaderDisk?.groups.find(one => one.group === group)
+  if (cluster.has('crash-points') || disk !== 'lossy' || !log?.snapshotFile) return undefined
+  const interval = settings['snapshot.interval.entries']
+  const isFrequent = log.snapshot.index >= 5 * interval && log.lastIndex - log.snapshot.index <= 3 * interval
+  if (!isFrequent || log.snapshotFile === log.hardState?.file) return undefined
+  // The numbers in its name, which may be hexadecimal, differ for each snapshot.
+  const name = log.snapshotFile.slice(log.snapshotFile.lastIndexOf('/') + 1)
+  return `before:fsync,rename:${name.replace(/[\da-f]*\d[\da-f]*/g, '*')}`
+}
+
+async function crashInSnapshot(run: Run, filePoint: string | undefined): Promise<void> {
+  const {check, cluster, missed, note, seed, topics} = run
   const title = 'a node crashed while writing a snapshot'
   const every = cluster.snapshot().settings['snapshot.interval.entries']
   if (every > 100) {
     const why = `a snapshot is made every ${every} entries here; cluster up --set snapshot.interval.entries=20`
     return void check.notApplicable(title, why)
   }
-  const point = 'snapshot.rename.before'
+  const point = filePoint ?? cluster.crashPoints.find(({name}) => name === SNAPSHOT_POINT)?.name
+  if (!point) return void check.notApplicable(title, `the engine's \`crashPoints\` have no point ${SNAPSHOT_POINT}`)
+  const within = filePoint ? SNAPSHOT_SOON : run.within
   const victim = await cluster.follower()
   const [other] = cluster.nodes.filter(node => node !== victim)
   let isOver = false
   const crashing = victim.crashAt(point, within).finally(() => {
     isOver = true
   })
-  // Topic changes fill the metadata log.
-  for (let n = 0; !isOver; n++) {
+  // Topic changes fill the metadata log, where the load does not.
+  for (let n = 0; !isOver && !filePoint; n++) {
     await topics.create(`recovery-${seed.toString(36)}-${n}`, other, {partitions: 1})
     await topics.remove(`recovery-${seed.toString(36)}-${n}`, other)
   }
   const crash = await crashing
+  if (!crash && filePoint) {
+    // The point was inferred from one disk, so the engine need not reach it.
+    const why = `n${victim.id} did not reach ${point} within ${within.withinMs / 1_000} s`
+    missed(why)
+    return void check.notApplicable(title, why)
+  }
   check.that(title, crash ? true : undefined, {
     expected: `n${victim.id} crashes at ${point}`,
     seen: crash ? (crash.lines[0] ?? 'it did') : `not reached within ${within.withinMs / 1_000} s`,
@@ -183,7 +216,7 @@ async function crashInSnapshot(run: Run): Promise<void> {
   if (!crash) return
   await victim.disk()
   await victim.start()
-  await cluster.seen(victim.caughtUp, within)
+  await cluster.seen(victim.caughtUp, run.within)
   await writes(run, 'after the snapshot')
   await check('fault-happened', ...LOGS, ...RECOVERED, 'writes-resume', 'rejoined-and-caught-up')
   note(`n${victim.id} at ${point}`)

@@ -62,6 +62,8 @@ export interface GroupReading {
   votes: HardStateFound[]
   /** The snapshot after which the log begins; with the hash of its state (SHA-256, hex) if its file is valid. */
   snapshot: {index: Index; term: Term; stateHash?: string}
+  /** The file of the newest snapshot that an engine's `disk` function lists. */
+  snapshotFile?: string
   firstIndex: Index
   lastIndex: Index
   entries: number

@@ -5,7 +5,7 @@ import {emptyLog, type GroupReading, type HardStateFound} from '../../base/contr
 import {crc32} from '../../base/crc32.ts'
 import type {GroupName, Index, Offset} from '../../base/ids.ts'
 import {appendRun, includes, lengthOf, type TermRun} from '../../base/term-runs.ts'
-import type {DiskReading, RecordFound} from '../../checks/evidence.ts'
+import type {DiskReading} from '../../checks/evidence.ts'
 import type {DecodedItem, DecodedLog} from '../../engines/disk-reader.ts'
 import {hardStateFound} from '../../engines/hard-state-found.ts'
 import {EntrySums} from '../../engines/wal/entry-sums.ts'
@@ -35,9 +35,7 @@ export function diskContentsOf(logs: readonly DecodedLog[], options: ReadingOpti
     contents.groups.push(scan.reading(log, earlier))
     for (const [offset, {value, file, at, bytes}] of scan.records) {
       // A record outside the Raft log has no index.
-      const found: RecordFound | undefined =
-        value === undefined ? undefined : {value, group, offset, index: -1, file, at, bytes}
-      if (found) contents.records.push(found)
+      if (value !== undefined) contents.records.push({value, group, offset, index: -1, file, at, bytes})
       else contents.undecoded.push({why: 'the disk reader gives no `value`', batch: {group, from: offset, to: offset}})
     }
   }
@@ -51,7 +49,7 @@ class LogScan {
   readonly #sums: EntrySums
   readonly #runs: TermRun[] = []
   readonly #withoutContent: TermRun[] = []
-  readonly #snapshots: Snapshot[] = []
+  readonly #snapshots: Array<Snapshot & {file: string}> = []
   readonly #snapshotMarkers: Snapshot[] = []
   readonly #votes: HardStateFound[] = []
   readonly #torn: GroupReading['torn'] = []
@@ -76,7 +74,7 @@ class LogScan {
     this.#validItems++
     if (this.#atEnd.length > 0) this.#atEnd = []
     if (item.kind === 'Entry') this.#addEntry(item as Item<'Entry'>)
-    else if (item.kind === 'Snapshot') this.#snapshots.push({index: item.index, term: item.term})
+    else if (item.kind === 'Snapshot') this.#snapshots.push({index: item.index, term: item.term, file: item.file})
     else if (item.kind === 'SnapshotMarker') this.#snapshotMarkers.push({index: item.index, term: item.term})
     else if (item.kind === 'HardState') addVote(this.#votes, hardStateFound(item))
     else if (item.kind === 'Record') this.#addRecord(item)
@@ -101,11 +99,11 @@ class LogScan {
   }
 
   /** The result is that of `wal verify`: a known loss is corruption, and a possible one is undecided. */
-  #addProblem({problem, loss, why, file, at, bytes}: Item<'Problem'>): void {
+  #addProblem({problem, loss, why, nextStart, file, at, bytes}: Item<'Problem'>): void {
     const place = {why, file, at, bytes}
     if (problem === 'corrupt' || loss === 'known') {
       this.#damage.push(place)
-      if (loss !== 'known') this.#atEnd.push(place)
+      if (loss !== 'known' && nextStart?.action !== 'refuses-to-start') this.#atEnd.push(place)
     } else if (problem === 'undecoded' || loss === 'possible') this.#damage.push({...place, undecided: true})
     else if (problem === 'torn') this.#torn.push(place)
   }
@@ -138,10 +136,8 @@ class LogScan {
   #entries(commit: Index | undefined): Partial<GroupReading> {
     // A marker above the commit index belongs to a snapshot whose installation was interrupted.
     const installed = this.#snapshotMarkers.filter(({index}) => index <= (commit ?? Infinity))
-    const snapshot = [...this.#snapshots, ...installed].reduce(
-      (a, b) => (b.index > a.index ? b : a),
-      emptyLog().snapshot,
-    )
+    const {index, term} = newest([...this.#snapshots, ...installed]) ?? emptyLog().snapshot
+    const snapshot = {index, term}
     const runs = snapshot.index > 0 ? runsWith(snapshot, this.#runs) : this.#runs
     const firstIndex = Math.min(
       runs[0]?.from ?? Infinity,
@@ -155,6 +151,7 @@ class LogScan {
     const lacksContent = this.#withoutContent.some(({from, to}) => to >= firstIndex && from <= lastIndex)
     return {
       snapshot,
+      snapshotFile: newest(this.#snapshots)?.file,
       firstIndex,
       lastIndex,
       entries: runs.reduce((sum, run) => sum + lengthOf(run), 0),
@@ -179,6 +176,10 @@ function runsWith({index, term}: Snapshot, runs: readonly TermRun[]): TermRun[] 
     if (run.to <= index || (conflicts && run.term < term)) return []
     return {...run, from: Math.max(run.from, index + 1)}
   })
+}
+
+function newest<T extends Snapshot>(snapshots: readonly T[]): T | undefined {
+  return snapshots.toSorted((a, b) => a.index - b.index).at(-1)
 }
 
 function isSameVote(a: HardStateFound, b: HardStateFound | undefined): boolean {

@@ -1,6 +1,7 @@
 // A short run of etcd. test/engines/etcd/suites.brokers.long.test.ts has more.
 import {afterEach, beforeEach, expect, it} from 'vitest'
 import {ETCD} from '../../../src/engines/etcd/program.ts'
+import {type Report, verdictsOf} from '../../../src/report/report.ts'
 import {BrokerHome} from '../../helpers/broker-home.ts'
 import {expectIntact} from '../../helpers/intact-files.ts'
 
@@ -16,7 +17,7 @@ it('serves the commands through a failover and membership changes', async () => 
   await home.typed(`cluster up --new-ports ${ENGINE}`)
   expect(await home.rows('load --rate 50/s --for 2s')).toMatchObject([{missing: 0}])
   await home.typed('kill --leader')
-  await home.typed('start')
+  expect(await home.typed('start')).toMatch(/recovered term \d+ .*commit \d+, matches its disk/)
   for (const change of ['add', 'remove 1', 'replace 2 --yes']) await home.typed(`cluster ${change}`)
   expect((await home.typed('hardstate')).match(/^n\d(?=.* (same|ahead))/gm)).toEqual(['n2', 'n3', 'n4'])
   expectIntact(await home.rows('wal verify'))
@@ -27,5 +28,13 @@ it('serves the commands through a failover and membership changes', async () => 
 })
 
 it('passes recovery', async () => {
-  await home.typed(`verify recovery ${ENGINE}`)
+  const [report] = await home.rows<Report>(`verify recovery ${ENGINE}`)
+  const passed = verdictsOf(report).flatMap(({check, result}) => (result === 'pass' ? check : []))
+  expect(passed).toEqual(
+    expect.arrayContaining(['records-valid', 'logs-match', 'entries-recovered', 'acknowledged-on-quorum']),
+  )
+  expect(report.steps.filter(({missed, result}) => missed || result !== 'pass')).toEqual([])
+  // A member that had not voted before the kill may have done so since.
+  const voters = report.table.filter(({before}) => before?.vote)
+  expect(new Set(voters.map(({group, match}) => `${group} ${match?.result}`))).toEqual(new Set(['etcd/0 same']))
 })
