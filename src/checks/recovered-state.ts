@@ -1,6 +1,6 @@
 // Compares what a restarted node has recovered with its disk, for `start`, the checks and the BEFORE/AFTER table.
 import {type HardStateFound, votesDiffer} from '../base/contracts/disk-reading.ts'
-import type {RecoveryMatch} from '../base/contracts/fact.ts'
+import type {RecoveryMatch} from '../base/contracts/node-recovery.ts'
 import type {GroupState, LoggedState, RecoveryReport} from '../base/contracts/node-state.ts'
 import type {NodeId} from '../base/ids.ts'
 import type {Permissions} from './promise/permissions.ts'

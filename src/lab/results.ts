@@ -1,5 +1,5 @@
 import type {CrashCommand} from '../base/contracts/crash-search.ts'
-import type {RecoveryMatch} from '../base/contracts/fact.ts'
+import type {RecoveryMatch} from '../base/contracts/node-recovery.ts'
 import type {Removed} from '../base/contracts/power-loss.ts'
 import type {HardStateFound} from '../checks/evidence.ts'
 import type {DataLoss, Result, Verdict} from '../checks/verdict.ts'

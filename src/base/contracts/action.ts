@@ -1,4 +1,5 @@
 import type {NodeId} from '../ids.ts'
+import type {NodeRecovery} from './node-recovery.ts'
 import type {Removed} from './power-loss.ts'
 
 export const SELECTOR_ROLES = [
@@ -65,6 +66,8 @@ export interface NodeEffect {
   was?: string
   /** What its power loss removed. */
   removed?: Removed
+  /** What it has recovered at its start, if its engine shows that. */
+  recovery?: NodeRecovery
   note?: string
   /** What was observed instead of the effect of an unconfirmed fault. */
   why?: string

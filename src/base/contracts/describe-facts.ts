@@ -4,7 +4,8 @@ import {nodeNames} from '../node-names.ts'
 import {oneLine} from '../one-line.ts'
 import {formatCount, formatDuration} from '../units.ts'
 import type {Damaged} from './damage.ts'
-import type {Fact, HardStateSeen, Loss, MembersFact, PowerLost, RepairFact, Started} from './fact.ts'
+import type {Fact, Loss, MembersFact, PowerLost, RepairFact, Started} from './fact.ts'
+import type {HardStateSeen, NodeRecovery} from './node-recovery.ts'
 import {describePossibility} from './power-loss.ts'
 
 /** A node may lead hundreds of partitions. */
@@ -213,7 +214,7 @@ function started(node: NodeId, fact: Started): string[] {
 }
 
 /** `recovered term 3 vote 1 commit 31, matches its disk (wal_0_0.log@3496)` */
-export function describeRecovery({recovered = {}, onDisk, match, diskError}: Started): string {
+export function describeRecovery({recovered = {}, onDisk, match, diskError}: NodeRecovery): string {
   const state = `recovered ${hardState(recovered)}`
   if (!onDisk || !match) return diskError ? `${state}; its disk could not be read: ${oneLine(diskError)}` : state
   const place = `${oneLine(basename(onDisk.file))}@${onDisk.at}`

@@ -2,28 +2,13 @@ import type {GroupName, Index, NodeId, Term} from '../ids.ts'
 import type {NodeEffect} from './action.ts'
 import type {Damaged} from './damage.ts'
 import type {FaultKind} from './faults.ts'
+import type {NodeRecovery} from './node-recovery.ts'
 import type {Possibility} from './power-loss.ts'
 
 /** How many nodes a group needs to commit. */
 interface Quorum {
   quorum: number
   nodes: number
-}
-
-/** The known fields of a HardState, and where it was read. */
-export interface HardStateSeen {
-  term?: Term
-  vote?: NodeId
-  /** For a vote that chronik cannot map to a node. */
-  voteId?: string
-  commit?: Index
-}
-
-/** How the state of a restarted node compares with its disk. `not exact`: it may have changed since the recovery. */
-export interface RecoveryMatch {
-  result: 'same' | 'not exact' | 'differs'
-  /** The difference, or what was not compared. */
-  why?: string
 }
 
 /**
@@ -112,7 +97,7 @@ export interface PowerLost extends Possibility {
 }
 
 /** The progress of a started node, and its recovered state next to the one on its disk before the start. */
-export interface Started {
+export interface Started extends NodeRecovery {
   upMs: number
   /** `follower at term 4`, or the reason why it is not one. */
   is:
@@ -120,12 +105,6 @@ export interface Started {
     | {now: 'gone'; state: string; why?: string}
     | {now: 'refused'; why?: string}
     | {now: 'another disk'}
-  recovered?: HardStateSeen
-  onDisk?: HardStateSeen & {file: string; at: number}
-  /** Present with `recovered` and `onDisk`. */
-  match?: RecoveryMatch
-  /** The error of the engine's disk reader. */
-  diskError?: string
 }
 
 /** State of the metadata group that a node had when it died, and did not recover. */

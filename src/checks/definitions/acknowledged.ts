@@ -34,7 +34,7 @@ export const acknowledgedOnQuorum = defineCheck({
     const ofEntries = committedOnQuorum(e, about)
     if (ofEntries?.result === 'fail') return ofEntries
     const noRecords = unmetNeed(about.lacks, ['disk-records'])
-    if (!noRecords) return onDisks(e, about, -1)
+    if (!noRecords) return onDisks(e, about, -1, ofEntries !== undefined)
     return ofEntries ?? notOffered(unmetNeed(about.lacks, ['commit-index']) ?? noRecords)
   },
 })
@@ -182,14 +182,19 @@ function entriesWith(copies: readonly DiskReading[]): Map<string, Map<string, Se
 }
 
 /**
- * The replicas that store records apart from their Raft log, and have not applied the log as far as this one. Whether
- * they hold its entry is part of the check of committed entries.
+ * The replicas whose records are a state machine, which has not been applied as far as this one. Their Raft log may
+ * hold it: the partition's own, or the only one of an engine without partition leaders.
  */
-function stillToApply(copies: readonly DiskReading[], {topic, partition, offset = 0}: Operation): NodeId[] {
-  const group = `${topic}/${partition}`
-  const isBehind = (log: GroupReading): boolean =>
-    log.group === group && log.lastIndex > 0 && log.recordsEnd !== undefined && log.recordsEnd <= offset
-  return copies.flatMap(({node, groups}) => (groups.some(isBehind) ? node : []))
+function stillToApply(copies: readonly DiskReading[], o: Operation, about: About): NodeId[] {
+  if (!readsItemsOnly(about)) return []
+  const hasOneLog = about.lacks?.['partition-leaders'] !== undefined
+  const isRaft = (log?: GroupReading): boolean =>
+    log !== undefined && (log.lastIndex > 0 || log.hardState !== undefined)
+  return copies.flatMap(({node, groups}) => {
+    const log = groups.find(({group}) => group === `${o.topic}/${o.partition}`)
+    const isApplied = isRaft(log) || (hasOneLog && isRaft(groups[0]))
+    return isApplied && (log?.recordsEnd ?? 0) <= (o.offset ?? 0) ? node : []
+  })
 }
 
 /** Why this copy cannot show whether its node has the record; undefined: it can. */
@@ -217,7 +222,7 @@ function hasChangedLeader(group: GroupName, {disks, readings}: Evidence): boolea
   return leaders.size > 1 || disks.some(disk => disk.groups.some(g => g.group === group && g.terms.length > 1))
 }
 
-function onDisks(evidence: Evidence, about: About, acks: -1 | 1): Judgement {
+function onDisks(evidence: Evidence, about: About, acks: -1 | 1, areEntriesOnQuorum = false): Judgement {
   const {disks, history, readings, topicOrders} = evidence
   const permissions = new Permissions(evidence, about)
   const quorumOf = (replicas: number): number => (acks === 1 ? 1 : permissions.requiredCopies(replicas))
@@ -246,13 +251,12 @@ function onDisks(evidence: Evidence, about: About, acks: -1 | 1): Judgement {
       because: 'no workload had run yet',
     })
   const found = entriesWith(copies)
-  const holdersOf = (o: Operation): ReadonlySet<NodeId> => {
-    const stored = [...(found.get(`${o.topic}/${o.partition} ${o.offset} ${o.value}`)?.values() ?? [])].reduce(
+  const storedOn = (o: Operation): ReadonlySet<NodeId> =>
+    [...(found.get(`${o.topic}/${o.partition} ${o.offset} ${o.value}`)?.values() ?? [])].reduce(
       (a, b) => (b.size > a.size ? b : a),
       new Set<NodeId>(),
     )
-    return readsItemsOnly(about) ? new Set([...stored, ...stillToApply(copies, o)]) : stored
-  }
+  const holdersOf = (o: Operation): ReadonlySet<NodeId> => new Set([...storedOn(o), ...stillToApply(copies, o, about)])
   const partitions = new Map<GroupName, Holders>()
   const partitionOf = ({topic, partition}: Operation): Holders => {
     const group = `${topic}/${partition}`
@@ -268,7 +272,8 @@ function onDisks(evidence: Evidence, about: About, acks: -1 | 1): Judgement {
     partitions.set(group, of)
     return of
   }
-  const short = sends.filter(o => holdersOf(o).size < partitionOf(o).wanted)
+  const unapplied = sends.filter(o => storedOn(o).size < partitionOf(o).wanted)
+  const short = unapplied.filter(o => holdersOf(o).size < partitionOf(o).wanted)
   const copyOf = new Map(copies.map(c => [c.node, c]))
   const lacking: Operation[] = []
   const gonePermitted: Operation[] = []
@@ -295,8 +300,10 @@ function onDisks(evidence: Evidence, about: About, acks: -1 | 1): Judgement {
     }
   }
   const limit = about.losesUnsynced ? '' : ' (the page cache survives a kill, so this does not test fsync)'
-  const unapplied = readsItemsOnly(about) ? sends.filter(o => stillToApply(copies, o).length > 0).length : 0
-  const inLogs = unapplied > 0 ? `; for the newest ${unapplied}, a replica's committed Raft entries count instead` : ''
+  if (short.length === 0 && unapplied.length > 0 && !areEntriesOnQuorum)
+    return notApplicable('too few replicas have applied the newest records, and their Raft logs could not be checked')
+  const inLogs =
+    unapplied.length > 0 ? `; for the newest ${unapplied.length}, committed Raft entries count instead` : ''
   if (short.length === 0)
     return pass({expected, seen: `all ${sends.length} on ${usual} or more of ${copies.length} disks${inLogs}${limit}`})
   const seen = (few: readonly Operation[]): string =>

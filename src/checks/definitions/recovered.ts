@@ -1,4 +1,4 @@
-import type {RecoveryMatch} from '../../base/contracts/fact.ts'
+import type {RecoveryMatch} from '../../base/contracts/node-recovery.ts'
 import type {LoggedState, RefusedGroup} from '../../base/contracts/node-state.ts'
 import type {NodeReading} from '../../base/contracts/supervisor-protocol.ts'
 import type {GroupName, Index, NodeId} from '../../base/ids.ts'
@@ -372,11 +372,10 @@ function cause({onDisk}: Pair, report: RecoveredState): string | undefined {
 
 /** The last entry that a node must have in its first polled state. A leader may have replaced uncommitted ones. */
 function requiredIndex({onDisk, report}: Pair): Index {
-  if (report?.polled !== 'after peers') return onDisk.lastIndex
-  return Math.min(
-    onDisk.lastIndex,
-    Math.max(onDisk.hardState?.commit ?? 0, onDisk.committed ?? 0, onDisk.snapshot.index),
-  )
+  const committed = Math.max(onDisk.hardState?.commit ?? 0, onDisk.committed ?? 0)
+  const index = report?.polled === 'after peers' ? Math.min(onDisk.lastIndex, committed) : onDisk.lastIndex
+  // A library's last index need not count its snapshot, as `last_log_index` of hashicorp/raft does not.
+  return index > onDisk.snapshot.index ? index : 0
 }
 
 /** A polled node may have appended entries since its recovery. */
@@ -465,7 +464,7 @@ export const entriesRecovered = defineCheck({
       all => {
         if (all.some(comparesEntries)) return undefined
         return all.some(p => p.report?.lastIndex !== undefined)
-          ? 'no node reported its state before it had heard from a peer'
+          ? 'the nodes had heard from a peer before they reported their state, or had no entry after their snapshot'
           : "the engine's `state` returns no `lastIndex`"
       },
     ),

@@ -62,3 +62,11 @@ it('partitions nodes that connect to the bound ports of their peers, and names t
   await home.ok('heal')
   await expect.poll(log, {timeout: 30_000}).toContain('closed')
 })
+
+it('restart says in its result and in an event that a node has lost its term', async () => {
+  await home.run(['cluster', 'up', '--new-ports', '--engine', './full.ts'], {env: {FORGETS_TERM: '1'}})
+  const mismatch = {recovered: {term: 1}, onDisk: {term: 5}, match: {result: 'differs'}}
+  expect(await json('restart', '1')).toMatchObject({did: [{node: 1, recovery: mismatch}]})
+  const events = (await home.ok('events', '--json')).stdout.trim().split('\n')
+  expect(events.map(line => JSON.parse(line).data).filter(data => data?.match)).toMatchObject([mismatch])
+})

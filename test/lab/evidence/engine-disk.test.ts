@@ -78,6 +78,7 @@ describe('the log of a reader', () => {
     [[problem('corrupt')], true, 'pass'],
     [[problem('corrupt'), ...items('2:1')], true, 'fail'],
     [[problem('torn', 'known')], true, 'fail'],
+    [[{...problem('corrupt'), nextStart: {action: 'refuses-to-start', text: ''}} as DecodedItem], true, 'fail'],
   ])('records-valid: %j, with power losses %s: %s', (rest, losesUnsynced, expected) => {
     const disks = [copy(1, log(TERM_3, [...items('1:1'), ...rest]))]
     expect(result('records-valid', {disks}, {...ENGINE, losesUnsynced})).toBe(expected)
@@ -153,9 +154,13 @@ describe('acknowledged-on-quorum', () => {
       const records = [...values].map((value, offset): DecodedItem => ({...PLACE, kind: 'Record', offset, value}))
       const entries = hasRaftLog ? items('1:1') : undefined
       const name = `${history[0].topic}/0`
-      return copy(i + 1, log(TERM_3), {group: name, entries, records, items: [...(entries ?? []), ...records]})
+      return copy(i + 1, log(TERM_3, '1:1'), {group: name, entries, records, items: [...(entries ?? []), ...records]})
     })
-    expect(result('acknowledged-on-quorum', {disks, history})).toBe(expected)
+    const changes = [change(1, {commit: 1, applied: 1, atMs: 10})]
+    expect(result('acknowledged-on-quorum', {disks, history, changes, readings})).toBe(expected)
+    // Without a reported commit, nothing shows that the Raft logs hold what the replicas have not applied.
+    const reliesOnLogs = hasRaftLog && expected === 'pass'
+    expect(result('acknowledged-on-quorum', {disks, history})).toBe(reliesOnLogs ? 'not applicable' : expected)
   })
 })
 
@@ -199,6 +204,11 @@ describe('a restart', () => {
     const parts = restart(log({...TERM_3, commit: 2}, '1:1 2:1 3:1'), {...TERM_3, ...first})
     expect(result('entries-recovered', parts)).toBe(expected)
     expect(rowOf(parts).match?.result === 'differs').toBe(expected === 'fail')
+  })
+
+  it('from a snapshot alone may show a last index below it', () => {
+    const parts = restart(log(TERM_3, 's9:2 1:1'), {...TERM_3, lastIndex: 1, isBeforePeers: true})
+    expect(result('entries-recovered', parts)).toBe('not applicable')
   })
 
   it('that has failed in a partition is the row of its node', () => {

@@ -77,10 +77,9 @@ export async function startOne(
   const afterMs = Math.round(performance.now() - begunMs)
   losses.push(...cluster.losses.forGood.slice(known).filter(loss => loss.node === node))
   const started = startedFact(n, contractOf(cluster.spec), {end, upMs, afterMs, onDisk: stored?.hardState, diskError})
-  if (started.match?.result === 'differs') {
-    const {recovered, onDisk, match} = started
-    journal.add('node', `n${node} ${describeRecovery(started)}`, {node, data: {recovered, onDisk, match}})
-  }
+  const {recovered, onDisk, match} = started
+  const recovery = {recovered, onDisk, match, diskError}
+  if (match?.result === 'differs') journal.add('node', `n${node} ${describeRecovery(recovery)}`, {node, data: recovery})
   return {
     effect: {
       node,
@@ -89,6 +88,7 @@ export async function startOne(
       ...(n.id ? {pid: n.id.pid} : {}),
       afterMs,
       event: event.number,
+      ...(recovered && {recovery}),
     },
     facts: [started, ...losses.map(loss => ({fact: 'loss' as const, ...loss}))],
   }

@@ -1,7 +1,7 @@
 import {randomBytes} from 'node:crypto'
 import net from 'node:net'
 import {join} from 'node:path'
-import {afterEach, beforeEach, describe, expect, it} from 'vitest'
+import {afterEach, beforeEach, describe, expect, it, vi} from 'vitest'
 import {SeededRandom} from '../../../../src/base/random.ts'
 import {type Entrance, OwnAddress, type Place} from '../../../../src/cluster/supervisor/links/listener.ts'
 import {Relay} from '../../../../src/cluster/supervisor/links/relay.ts'
@@ -75,6 +75,21 @@ const soon = (what: string, holds: () => unknown): Promise<unknown> =>
   until(async () => (holds() ? true : undefined), {what, withinMs: 5_000, everyMs: 1})
 
 describe('a relay', () => {
+  it('keeps the bytes of a delayed direction in order, and lets the other direction pass', async () => {
+    await running()
+    const delayed = vi.fn()
+    relay.delay('forth', delayed)
+    const near = dial()
+    near.socket.write('one ')
+    await soon('bytes wait', () => delayed.mock.calls.length > 0 && accepted.length > 0)
+    near.socket.write('two')
+    accepted[0].socket.write('back')
+    await soon('the response has passed', () => near.heard === 'back')
+    expect(accepted[0].heard).toBe('')
+    relay.delay('forth', undefined)
+    await soon('the bytes are delivered', () => accepted[0].heard === 'one two')
+  })
+
   it('lets in again whoever comes when the target is back, also after its address could not be opened at once', async () => {
     const own = new OwnAddress({path: join(dir, 'r.sock')})
     let failures = 0
