@@ -77,7 +77,7 @@ function committedOnQuorum(evidence: Evidence, about: About): Judgement | undefi
       (log?.damage.length ?? 0) > 0 ||
       log?.rebuilding === true ||
       wasDamaged(evidence, node, {fromMs: change.atMs}) ||
-      permissions.mayLackPages(node, group, Infinity) ||
+      permissions.mayHaveBrokenLog(node, group, Infinity) ||
       (isPolled && mayHaveMoved(evidence, {fromMs: change.atMs, toMs: Infinity}))
     const lacking = logs.filter(l => voters.includes(l.node) && !has(l) && !isBroken(l))
     // If a user deleted the topic, a node that was down at the time still has its log.
@@ -139,7 +139,8 @@ export const acknowledgedByLeaderOnDisk = defineCheck({
   description:
     'Every record acknowledged with `acks=1` is on at least one disk. After a leader change, a missing one is unknown.',
   source: 'disk contents',
-  needs: ['disk-reader', 'disk-records'],
+  // Only a client of Kafka's protocol can ask for acks=1.
+  needs: ['disk-reader', 'disk-records', 'kafka-protocol'],
   evidence: ['disks', 'history'],
   judge: (e, about) => onDisks(e, about, 1),
 })

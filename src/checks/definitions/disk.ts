@@ -94,11 +94,11 @@ export function withEntries(disks: readonly DiskReading[]): DiskReading[] {
 
 type Look = (disk: DiskReading, group: GroupReading) => Found[]
 
-/** Leaves out what a power loss may do to a log without fsync. What undecoded bytes may explain is undecided. */
+/** Leaves out the logs that injected faults may have broken. What undecoded bytes may explain is undecided. */
 function unlessExplained(evidence: Evidence, about: About, look: Look): Look {
   const permissions = new Permissions(evidence, about)
   return (disk, group) => {
-    if (permissions.mayLackPages(disk.node, group.group, disk.copiedAtMs)) return []
+    if (permissions.mayHaveBrokenLog(disk.node, group.group, disk.copiedAtMs)) return []
     const isUndecided = group.damage.length > 0 && group.damage.every(d => d.undecided)
     return look(disk, group).map(found => (isUndecided ? {...found, unsupported: true} : found))
   }

@@ -112,12 +112,14 @@ export const logsMatch = defineCheck({
     const expected =
       'if two nodes have an entry with the same index and term, or both have committed it, all earlier entries are byte-identical'
     const logs = new Map<GroupName, OneLog[]>()
+    let hasBrokenLogs = false
     for (const copy of newestCopies(readsItemsOnly(about) ? lastingRaftLogs(e, about) : disks)) {
       const {node, dir, groups} = copy
       const reported = reportedCommitted(changes, copy)
       for (const reading of groups) {
-        if (!reading.sums || !isWhole(reading) || permissions.mayLackPages(node, reading.group, copy.copiedAtMs))
-          continue
+        const mayHaveBrokenLog = permissions.mayHaveBrokenLog(node, reading.group, copy.copiedAtMs)
+        hasBrokenLogs ||= mayHaveBrokenLog
+        if (!reading.sums || !isWhole(reading) || mayHaveBrokenLog) continue
         // After a permitted loss, a replica that was down still has the old records below its high watermark.
         const {group, highWatermark = 0} = reading
         const isVoid =
@@ -147,6 +149,8 @@ export const logsMatch = defineCheck({
     const compared = [...logs.values()].flat()
     if (pairs > 0 && entries === 0 && readsItemsOnly(about) && compared.some(log => log.reading.snapshot.index > 0))
       return notApplicable('snapshots have replaced all entries that two logs had in common')
+    if (entries === 0 && hasBrokenLogs)
+      return notApplicable('the injected faults may have removed any part of these logs')
     if (pairs === 0 || entries === 0)
       return unknown({
         expected,

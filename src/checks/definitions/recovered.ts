@@ -395,7 +395,7 @@ function entriesDifference(p: Pair, e: Needed): Difference | undefined {
   const {about} = e
   // A node may refuse or truncate a damaged log, and a reader of items does not show where.
   const mayBeDamaged =
-    onDisk.damage.length > 0 || new Permissions(e, about).mayLackPages(p.disk.node, onDisk.group, p.disk.copiedAtMs)
+    onDisk.damage.length > 0 || new Permissions(e, about).mayHaveBrokenLog(p.disk.node, onDisk.group, p.disk.copiedAtMs)
   if (readsItemsOnly(about) && mayBeDamaged) return undefined
   // For such an engine, `damage-refused` reports what it did about damage.
   if (about.engine?.rules.cutsAndFetchesAgain && onDisk.damage.length > 0) return undefined

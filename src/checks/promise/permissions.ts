@@ -177,12 +177,15 @@ export class Permissions {
   }
 
   /**
-   * The engine does not fsync this log, and the node had lost power by this time. Any page or file may then be missing.
-   * Kafka's reader knows which bytes were fsynced, so it needs no such permission.
+   * By this time, the lab has damaged the node's files, or the node has lost power and the engine does not fsync this
+   * log. Any page or file may then be missing. A reader with details knows which bytes that can affect, and the labs
+   * check those, so it gets no such permission.
    */
-  mayLackPages(node: NodeId, group: GroupName, atMs: number): boolean {
+  mayHaveBrokenLog(node: NodeId, group: GroupName, atMs: number): boolean {
+    if (!readsItemsOnly(this.#about)) return false
+    if (lastingDamage(this.#evidence, node, atMs).length > 0) return true
     const isSynced = group === metadataGroupOf(this.#about) && !this.#about.engine?.rules.createsBeforeFsync
-    if (!this.#promise.unsynced || isSynced || !readsItemsOnly(this.#about)) return false
+    if (!this.#promise.unsynced || isSynced) return false
     const {faults, runFaults = faults} = this.#evidence
     return runFaults.some(f => f.atMs <= atMs && f.removed?.some(r => r.node === node && removedAnything(r)))
   }

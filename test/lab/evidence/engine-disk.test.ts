@@ -2,7 +2,7 @@ import {describe, expect, it} from 'vitest'
 import type {FirstObserved} from '../../../src/base/contracts/node-state.ts'
 import {runCheck} from '../../../src/checks/check.ts'
 import {type CheckName, findCheck} from '../../../src/checks/definitions/index.ts'
-import type {About, DiskReading, EvidenceSet, GroupReading} from '../../../src/checks/evidence.ts'
+import type {About, DiskReading, EvidenceSet, FaultRecord, GroupReading} from '../../../src/checks/evidence.ts'
 import {nats} from '../../../src/engines/built-in.ts'
 import type {DecodedItem, DecodedLog} from '../../../src/engines/disk-reader.ts'
 import {beforeAndAfter} from '../../../src/lab/before-after.ts'
@@ -84,6 +84,16 @@ describe('the log of a reader', () => {
     expect(result('records-valid', {disks}, {...ENGINE, losesUnsynced})).toBe(expected)
   })
 
+  it.each([
+    [{}, 'pass'],
+    [{restored: true}, 'fail'],
+    [{nodes: [2]}, 'fail'],
+  ] as Array<[Partial<FaultRecord>, string]>)('may be corrupt after the damage %j: %s', (damage, expected) => {
+    const disks = [copy(1, log(TERM_3, [problem('corrupt'), ...items('2:1')]))]
+    const faults = [fault({what: 'flip', nodes: [1], atMs: 10, ...damage})]
+    expect(result('records-valid', {disks, faults})).toBe(expected)
+  })
+
   it('may have a gap after a power loss only if the engine does not fsync it', () => {
     const parts = {
       disks: [copy(1, log(TERM_3, '1:1 5:1'))],
@@ -95,6 +105,7 @@ describe('the log of a reader', () => {
     expect(result('log-without-holes', parts, unsynced)).toBe('pass')
     expect(result('log-without-holes', {disks: parts.disks}, unsynced)).toBe('fail')
     expect(result('log-without-holes', parts)).toBe('fail')
+    expect(result('logs-match', parts, unsynced)).toBe('not applicable')
   })
 })
 
