@@ -36,7 +36,7 @@ export default lab(
       Math.max(0, ...cluster.nodes.map(n => s.of(n.id, load.compactedGroup())?.firstIndex ?? 0))
     /** Waits until the log starts after this position: a Raft index if the nodes report one, otherwise an offset. */
     const cleaned = async (after: number): Promise<number | undefined> => {
-      const first = cluster.has('internals')
+      const first = cluster.has('partition-raft')
         ? await cluster.seen(s => firstIndex(s) > after && firstIndex(s), within)
         : await logs.compacted(load.compactedGroup(), {...within, after})
       check.that('the log is compacted', first === undefined ? undefined : true, {

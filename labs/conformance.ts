@@ -42,7 +42,7 @@ export default lab(
       })
     }
 
-    await step({title: 'idle groups quiesce', needs: ['internals']}, async () => {
+    await step({title: 'idle groups quiesce', needs: ['quiescence']}, async () => {
       await load.stopTopicClients()
       await checkAsleep('groups without clients quiesce', group => !BACKGROUND_GROUPS.test(group))
       const leader = await cluster.leader(load.group())
@@ -73,7 +73,7 @@ export default lab(
     await step({title: 'background workload history', isFinalRead: true}, async () => {
       await begun
       await checkClients(t)
-      if (cluster.has('internals')) await checkAsleep('a cluster without clients quiesces', () => true)
+      if (cluster.has('quiescence')) await checkAsleep('a cluster without clients quiesces', () => true)
     })
   },
 )

@@ -1,4 +1,4 @@
-// Crashes a broker or a command at each of its file operations, and the embedded broker also at its named points.
+// Crashes a broker or a command at each of its file operations, and one with chronik's WAL also at its named points.
 import {lab} from 'chronik/lab'
 import {crashAtNamedPoints, NAMED_POINT_SETTINGS} from './parts/named-points.ts'
 
@@ -16,7 +16,8 @@ export default lab(
   async t => {
     const {cluster, crashStates, step} = t
     if (!crashStates.command) {
-      if (cluster.has('internals') && cluster.has('failover')) await crashAtNamedPoints(t)
+      if (cluster.has('crash-points') && cluster.has('wal-format') && cluster.has('failover'))
+        await crashAtNamedPoints(t)
       // `crashStates` has clusters of its own, which need the CPUs.
       await cluster.act({do: 'kill', who: {role: 'all'}, timeoutMs: 0})
     }

@@ -75,7 +75,7 @@ type Outcome = 'unchanged' | 'truncated' | 'refused' | 'wrong' | 'not observed'
 export default lab(
   {
     name: 'cut-points',
-    needs: ['internals'],
+    needs: ['wal-format'],
     typicalMs: 50_000,
     withinMs: 600_000,
     proves:

@@ -229,8 +229,7 @@ class Incident {
     await this.#start(cluster.nodes)
     if (!this.#wiped || this.#hasRefused) return
     // Such an engine does not trust an empty disk until an operator has replaced the node.
-    if (cluster.has('members') && cluster.has('internals'))
-      await cluster.act({do: 'replace', node: this.#wiped.node.id})
+    if (cluster.has('reconfiguration')) await cluster.act({do: 'replace', node: this.#wiped.node.id})
     else if (cluster.minInSyncReplicas !== undefined) await this.#restartIfLeaderless(this.#wiped.node)
   }
 

@@ -18,8 +18,6 @@ const LATE_MS = 60
 const LATE_TRIES = 4
 /** An absence of this share of the failover timeout is shorter than a broker's election and session timeouts. */
 const SHORT_ABSENCE = 0.05
-/** The embedded broker's timers are far shorter than its failover timeout. */
-const EMBEDDED_ABSENCE_MS = 1_000
 const RAFT_CHECKS = ['fault-happened', 'one-leader-per-term', 'term-monotonic', 'commit-monotonic'] as const
 
 export default lab(
@@ -34,15 +32,14 @@ export default lab(
   },
   async ({cluster, load, logs, topics, check, step, note, now, seed}) => {
     const within = {withinMs: cluster.failoverTimeoutMs}
-    const isEmbedded = cluster.has('internals')
     /** In wall time, as the broker's timers are. */
     const wait = (ms: number) => {
       const untilMs = Date.now() + ms
       return cluster.seen(() => Date.now() >= untilMs, {withinMs: 2 * ms})
     }
     const slowly = {withinMs: 2 * cluster.failoverTimeoutMs}
-    /** On other brokers, the members of partitions change instead of the nodes, which `replication` changes. */
-    const movesReplicas = !(isEmbedded && cluster.has('members')) && cluster.has('membership')
+    /** Without `reconfiguration`, the members of partitions change instead of the nodes, which `replication` changes. */
+    const movesReplicas = !cluster.has('reconfiguration') && cluster.has('membership')
     let made = 0
     const fresh = (): string => `verify-${seed.toString(36)}-${++made}`
     const living = new Set<string>()
@@ -68,7 +65,7 @@ export default lab(
     }
     /** Where a recreated partition ends: on each replica if they report it, otherwise with `stale` as its leader. */
     const endsOf = async (name: string, stale: NodeHandle): Promise<number[] | undefined> => {
-      if (cluster.has('internals')) {
+      if (cluster.has('partition-raft')) {
         const ends = ({readings}: ClusterState) =>
           readings.flatMap(r => r.live?.partitions.filter(p => p.topic === name && p.leader > 0) ?? [])
         const served = await cluster.seen(s => ends(s).length === ends(s)[0]?.replicas.length && ends(s), within)
@@ -114,8 +111,7 @@ export default lab(
         }
         await faults()
         await allCaughtUp()
-        // The embedded broker's suites must be quick, so its workloads are checked only at the end.
-        if (!isEmbedded) await load.readWorkloads()
+        await load.readWorkloads()
         check.workloads()
         await check(...RAFT_CHECKS)
       })
@@ -221,8 +217,9 @@ export default lab(
       }
       for (const link of slow) await link.undo()
       const stale = responses.filter(a => !a.fresh).map(a => a.name)
-      // Other brokers promise only that the node catches up, which is checked below.
-      if (!cluster.has('internals')) note(`${stale.length} of ${responses.length} listings stale at first (permitted)`)
+      // Otherwise a broker promises only that the node catches up, which is checked below.
+      if (!cluster.differsFromKafka.includes('linearizable-metadata'))
+        note(`${stale.length} of ${responses.length} listings stale at first (permitted)`)
       else
         check.that(
           'a lagging node lists every acknowledged change',
@@ -344,7 +341,7 @@ export default lab(
     }
     if (movesReplicas)
       await workloadStep('replicas added, moved and removed, leader killed', 'membership', changeReplicas)
-    else await step({title: 'node added, leader removed, node replaced', needs: ['members', 'internals']}, changeNodes)
+    else await step({title: 'node added, leader removed, node replaced', needs: ['reconfiguration']}, changeNodes)
 
     await workloadStep('changes during a short and a long absence', 'administration', async () => {
       const away = await cluster.follower()
@@ -354,7 +351,7 @@ export default lab(
       await cluster.seen(away.caughtUp, within)
       await acknowledgement('append')
       await away.kill()
-      const absenceMs = isEmbedded ? EMBEDDED_ABSENCE_MS : cluster.failoverTimeoutMs
+      const absenceMs = cluster.sessionTimeoutMs
       await Promise.all([changes('configure', 'putConsumer', 'delete'), wait(absenceMs)])
       await away.start()
     })
@@ -377,7 +374,7 @@ export default lab(
     })
 
     await workloadStep('leader killed right after a change', 'administration', async () => {
-      for (const method of isEmbedded ? ['configure'] : ['configure', 'putConsumer', 'delete']) {
+      for (const method of ['configure', 'putConsumer', 'delete']) {
         const leader = await cluster.leader()
         const killed = await acknowledgement(method, () =>
           cluster.act({do: 'kill', who: {nodes: [leader.id]}, timeoutMs: 0}),

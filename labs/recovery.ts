@@ -224,7 +224,7 @@ async function crashInSnapshot(run: Run, filePoint: string | undefined): Promise
 
 async function killAll(run: Run): Promise<void> {
   const {check, cluster, note, time, within} = run
-  if (cluster.losesPower && cluster.has('internals') && cluster.has('peers')) await losePowerWithSlowFollowers(run)
+  if (cluster.losesPower && cluster.has('partition-raft') && cluster.has('peers')) await losePowerWithSlowFollowers(run)
   await cluster.kill({role: 'all'})
   const disks = await cluster.disks()
   const started = await startAll(run)
@@ -359,9 +359,9 @@ async function commitsTransaction({load, noTransactions, within}: Run): Promise<
 
 function replicaChecks(cluster: Cluster): CheckName[] {
   const checks = [...TERMS]
-  // Only the embedded broker reports its state's hash, and elects a leader after each restart even if it is alone.
-  if (cluster.has('internals')) checks.push('same-state')
-  if (cluster.has('internals') || cluster.has('failover')) checks.push('leader-has-committed')
+  if (cluster.has('state-hash')) checks.push('same-state')
+  // A poll does not see the election of a node that is alone.
+  if (cluster.has('pushed-changes') || cluster.has('failover')) checks.push('leader-has-committed')
   // Where the others cannot elect a leader without it, a restarted node need not come back as a follower.
   if (cluster.has('failover')) checks.push('rejoined-and-caught-up')
   return checks

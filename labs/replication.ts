@@ -2,8 +2,6 @@
 // down, nodes that are killed right after an acknowledgement, and faults while nodes and replicas change.
 import {type Action, type Call, type ClusterState, HISTORY_CHECKS, lab, type Need} from 'chronik/lab'
 
-/** The embedded broker's timers are far shorter than its failover timeout. */
-const EMBEDDED_ABSENCE_MS = 1_000
 /** As a share of the failover timeout: long enough to observe each phase of a copy, and too short for an election. */
 const LATENCY = 0.01
 /** The workload draws its changes at random, so a particular one may be long in coming. */
@@ -22,7 +20,6 @@ export default lab(
   },
   async ({cluster, load, check, step, note}) => {
     const within = {withinMs: cluster.failoverTimeoutMs}
-    const isEmbedded = cluster.has('internals')
     /** In wall time, as the broker's timers are. */
     const wait = (ms: number) => {
       const untilMs = Date.now() + ms
@@ -32,7 +29,7 @@ export default lab(
     const isCombined = !cluster.snapshot().controllers
     const leaderOfRecords = () => cluster.leader(isCombined ? undefined : load.group())
     const hasAcks = cluster.has('kafka-protocol')
-    const absence = () => wait(isEmbedded ? EMBEDDED_ABSENCE_MS : cluster.failoverTimeoutMs)
+    const absence = () => wait(cluster.sessionTimeoutMs)
     /** Calls `run` as soon as the broker reports that a topic has changed to this many complete replicas. */
     const whenComplete = (replicas: number, run: (group: string) => Promise<unknown>): Promise<boolean> => {
       const groupOf = (call: Call): string => `${(call.request as {topic: string}).topic}/0`
@@ -58,8 +55,7 @@ export default lab(
         await cluster.heal()
         await cluster.start()
         await Promise.all(cluster.nodes.map(n => cluster.seen(n.caughtUp, within)))
-        // The embedded broker's suites must be quick, so its workloads are checked only at the end.
-        if (!isEmbedded) await load.readWorkloads()
+        await load.readWorkloads()
         check.workloads()
         await check('fault-happened', 'one-leader-per-term', 'term-monotonic', 'commit-monotonic')
       })
@@ -213,8 +209,8 @@ export default lab(
       await check('fault-happened', 'hard-state-recovered', 'entries-recovered', 'one-leader-per-term', 'same-state')
     })
 
-    // The metadata suite changes the nodes of the embedded broker.
-    if (!isEmbedded) {
+    // With `reconfiguration`, the metadata suite changes the nodes.
+    if (!cluster.has('reconfiguration')) {
       await nodesStep('node added and killed while it catches up, another removed', async () => {
         const old = cluster.nodes.map(n => n.id)
         const isReceiving = (s: ClusterState) =>

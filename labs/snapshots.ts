@@ -99,8 +99,8 @@ export default lab(
       } else check.notApplicable('every node truncates its metadata log after a snapshot', whyUnobserved)
       await look()
       await check('same-state', 'same-topics')
-      // Other brokers may report no change until the first election.
-      if (cluster.has('internals')) await check('commit-monotonic')
+      // A node that is polled may report no change until the first election.
+      if (cluster.has('pushed-changes')) await check('commit-monotonic')
     })
 
     await step('all nodes restarted from snapshots', async () => {

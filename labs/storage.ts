@@ -213,7 +213,7 @@ export default lab(
       return `${kind}: ${outcome}`
     }
 
-    if (cluster.has('internals'))
+    if (cluster.has('wal-format'))
       for (const [title, how] of [
         ['bit flip in each kind of file', 'flip'],
         ['range of zeros in each kind of file', 'zero'],

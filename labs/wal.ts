@@ -86,7 +86,7 @@ export default lab(
         })
         note(`${segments} segments`)
       }
-      if (cluster.has('internals')) checkGroupCommit()
+      if (cluster.has('wal-format')) checkGroupCommit()
       await cluster.start({role: 'all'})
       await Promise.all(cluster.nodes.map(n => cluster.seen(n.caughtUp, within)))
       await load.acknowledged(40, {...within, what: 'after the full restart'})
@@ -102,7 +102,7 @@ export default lab(
     })
 
     await step({id: 'torn-write', title: 'torn write at the end of a log', needs}, async () => {
-      if (!cluster.has('internals')) return damage.run({how: 'truncate', where: 'last record', after: 'kill'})
+      if (!cluster.has('wal-format')) return damage.run({how: 'truncate', where: 'last record', after: 'kill'})
       const follower = await victim()
       await follower.kill()
       const groups = new Set(follower.files.records().flatMap(r => (isOfTheLoad(r) ? [r.group] : [])))
@@ -132,7 +132,7 @@ export default lab(
     })
 
     await step({title: 'bit flip in a log', needs}, async () => {
-      if (!cluster.has('internals') || !cluster.has('peers'))
+      if (!cluster.has('wal-format') || !cluster.has('peers'))
         return damage.run({how: 'flip', where: 'last record', after: 'kill'})
       const follower = await cluster.follower(load.group())
       await follower.kill()

@@ -1,4 +1,4 @@
-// The embedded broker has named points in its code, at which one node is crashed while the others keep running.
+// Crashes one node at each named point in the code of chronik's WAL and network, while the others keep running.
 import {type CompletedAction, DISK_CHECKS, HISTORY_CHECKS, type LabContext, type NodeHandle} from 'chronik/lab'
 
 /** Some points are reached only after many writes. */

@@ -1,4 +1,4 @@
-import type {Lacks} from '../base/contracts/capabilities.ts'
+import {hasPartitionGroups, type Lacks} from '../base/contracts/capabilities.ts'
 import type {GroupReading, HardStateFound, Place, RecordFound, Undecoded} from '../base/contracts/disk-reading.ts'
 import type {EngineContract} from '../base/contracts/engine.ts'
 import type {JournalEvent} from '../base/contracts/journal.ts'
@@ -6,7 +6,7 @@ import type {Layout} from '../base/contracts/layout.ts'
 import type {GroupChange} from '../base/contracts/node-state.ts'
 import type {Removed} from '../base/contracts/power-loss.ts'
 import type {NodeReading} from '../base/contracts/supervisor-protocol.ts'
-import {type GroupName, METADATA_GROUP, type NodeId, type Offset} from '../base/ids.ts'
+import type {GroupName, NodeId, Offset} from '../base/ids.ts'
 
 export type {GroupReading, HardStateFound, Place, RecordFound}
 
@@ -372,8 +372,8 @@ export interface About extends Layout {
   topic?: string
   /** The first copies of all disks are from the same moment, when every node was dead. */
   oneMoment?: true
-  /** The group with topics and brokers, and how the engine's state may change; undefined: the embedded broker. */
-  engine?: Pick<EngineContract, 'metadataGroup' | 'rules'>
+  /** The group with topics and brokers, how the engine's state may change, and what its nodes report. */
+  engine: Pick<EngineContract, 'metadataGroup' | 'rules' | 'offers'>
   /** What this cluster does not offer. A check that needs one of these is not applicable. */
   lacks?: Lacks
   /**
@@ -383,9 +383,9 @@ export interface About extends Layout {
   lacking?: Partial<Record<string, string>>
 }
 
-/** Only the embedded broker has a Raft group for each partition. Of other logs, only the frames are known. */
+/** The partitions are no Raft groups that the nodes report, so only the frames of their logs are known. */
 export function hasOpaqueTopics(about: About): boolean {
-  return about.engine !== undefined
+  return !hasPartitionGroups(about.engine)
 }
 
 /** Are the disks read only through the items of a `disk` function, which say nothing about batches and fsyncs? */
@@ -394,5 +394,5 @@ export function readsItemsOnly({lacks}: About): boolean {
 }
 
 export function metadataGroupOf(about: About): GroupName {
-  return about.engine?.metadataGroup ?? METADATA_GROUP
+  return about.engine.metadataGroup
 }

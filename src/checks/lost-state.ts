@@ -1,4 +1,5 @@
 // When a replica may start again without its term, its vote and its log, because of what the lab did to it.
+import {offers} from '../base/contracts/capabilities.ts'
 import type {GroupName, NodeId} from '../base/ids.ts'
 import {wasDamaged} from './damage.ts'
 import {type About, type Evidence, metadataGroupOf} from './evidence.ts'
@@ -13,9 +14,9 @@ export interface ReplicaReport {
   atMs: number
 }
 
-/** A replica that has moved away and back starts from term 0. The embedded broker keeps the state of a former one. */
+/** A replica that has moved away and back starts from term 0. With `raft-members`, a former one is kept. */
 export function mayBeNewReplica(group: GroupName, between: Period, e: Evidence, about: About): boolean {
-  return about.lacks?.internals !== undefined && group !== metadataGroupOf(about) && mayHaveMoved(e, between)
+  return !offers(about.engine, 'raft-members') && group !== metadataGroupOf(about) && mayHaveMoved(e, between)
 }
 
 /**

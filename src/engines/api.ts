@@ -265,6 +265,16 @@ export interface SimulatedDisk<Port extends string = never> {
   losePower(node: EngineNode<Port>, options: {seed: string; all: boolean}): PowerLoss
 }
 
+/** The file operations of `chronik repair`. chronik stops the node, asks the other replicas, and starts it again. */
+export interface Repair<Port extends string = never> {
+  /** The damage in the files of a stopped node, by Raft group. Paths are relative to `node.dir`. */
+  findDamage(node: EngineNode<Port>): ReadonlyArray<{group: string; file: string; at: number; why: string}>
+  /** The size of a group's files. They are kept, so the rebuilt replica needs as much room again. */
+  bytesOf(node: EngineNode<Port>, group: string): number
+  /** Moves a group's files to `backupDir`, and leaves a replica that votes only once it has been rebuilt. */
+  reset(node: EngineNode<Port>, replica: Rebuild, options: {backupDir: string; damagedFiles: readonly string[]}): void
+}
+
 /** A deliberate change of the program, which shows whether the checks can fail. */
 export interface Plant {
   name: string
@@ -405,8 +415,10 @@ export interface EngineDefinition<Port extends string = never> {
   crashPoints?: CrashPoints<NoInfer<Port>>
   /** Injects disk faults and power losses in place of chronik's tracer. */
   simulatedDisk?: SimulatedDisk<NoInfer<Port>>
-  /** Enables `fault clock`: sets the offset of a running node's wall clock, and returns the time that it reads then. */
+  /** Enables `chronik clock`: sets the offset of a running node's wall clock, and returns the time that it reads then. */
   setClock?(node: EngineNode<Port>, offsetMs: number, options: {signal: AbortSignal}): Awaitable<{wallMs: number}>
+  /** Enables `chronik repair`, which rebuilds damaged replicas. It needs the report `raft-members`. */
+  repair?: Repair<NoInfer<Port>>
   /** Enables `--plant`, which sets `node.plant`. */
   plants?(): Awaitable<readonly Plant[]>
 

@@ -8,9 +8,9 @@ import type {Rebuild} from '../base/contracts/rebuild.ts'
 import type {NodeReading} from '../base/contracts/supervisor-protocol.ts'
 import type {GroupName, NodeId} from '../base/ids.ts'
 import type {Mechanism} from '../disk/power-loss/undo/mechanism.ts'
-import type {EngineNode, PowerLoss} from './api.ts'
+import type {EngineNode, PowerLoss, Repair} from './api.ts'
 import type {CommandResult} from './attached/command.ts'
-import type {Definition} from './defined/definition.ts'
+import type {Definition, ListingRepair, Relisted} from './defined/definition.ts'
 
 /**
  * The supervisor's interface to a broker; a new engine is written against api.ts instead. An engine keeps no state
@@ -51,6 +51,15 @@ export interface Engine {
   /** An engine has at most one of these two. With neither, its nodes cannot be changed. */
   membership?(cluster: EngineCluster): EngineMembership
   reconfiguration?(cluster: EngineCluster): EngineReconfiguration
+  repair?(cluster: EngineCluster): EngineRepair
+}
+
+/** `Repair` of api.ts, for a node's configuration. */
+export interface EngineRepair {
+  listing(node: NodeConfig, context: ListingRepair): Promise<Relisted | undefined>
+  findDamage(node: NodeConfig): ReturnType<Repair['findDamage']>
+  bytesOf(node: NodeConfig, group: GroupName): number
+  reset(node: NodeConfig, replica: Rebuild, options: Parameters<Repair['reset']>[2]): void
 }
 
 /** What a node measures after it has injected a fault. */

@@ -6,7 +6,7 @@
 import type {App} from '../app/api.ts'
 import type {ActionResult, LinkShape, Selector} from '../base/contracts/action.ts'
 import type {Need} from '../base/contracts/capabilities.ts'
-import type {EngineContract} from '../base/contracts/engine.ts'
+import type {EngineContract, KafkaDifference} from '../base/contracts/engine.ts'
 import type {LinkView} from '../base/contracts/faults.ts'
 import type {GroupState, NodeLive} from '../base/contracts/node-state.ts'
 import type {ClusterSnapshot, NodeReading} from '../base/contracts/supervisor-protocol.ts'
@@ -231,6 +231,10 @@ export interface Cluster {
   readonly isTemporary: boolean
   /** How long to allow for an operation that needs an election. Depends on the engine: 5 s for the embedded broker. */
   readonly failoverTimeoutMs: number
+  /** After this long, the others have given up on a node that is absent. */
+  readonly sessionTimeoutMs: number
+  /** The responses in which the broker differs from Apache Kafka, by its engine's `rules`. */
+  readonly differsFromKafka: readonly KafkaDifference[]
   /**
    * True if an isolated node keeps advertising the last leaders it knew, as Kafka brokers do. Clients that use its
    * metadata may be unable to write until the partition heals.
@@ -253,7 +257,7 @@ export interface Cluster {
   readonly syncsOnlyWith: string | undefined
   /** The `min.insync.replicas` in force. Undefined if the engine acknowledges with a majority instead of an ISR. */
   readonly minInSyncReplicas: number | undefined
-  /** The named crash points of the embedded broker. Empty for external engines. */
+  /** The named points of the engine's `crashPoints`. Empty if it has none. */
   readonly crashPoints: readonly CrashPoint[]
   /** Whether this cluster offers a capability or supports a fault. Do not wait for something that it does not offer. */
   has(need: Need): boolean

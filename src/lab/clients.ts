@@ -30,6 +30,8 @@ const MISSING_MS = 10_000
 
 /** How a lab's workloads reach the cluster, and what they can do there. */
 export interface LabClients extends Support, WorkloadAccess {
+  /** The broker takes a `segment.bytes` of a few KiB. */
+  hasSmallSegments: boolean
   isUp(node: NodeId): boolean
   /** A new set of clients. It is a `KafkaDriver` if `kafkajs` is true. */
   driver(): LogDriver
@@ -93,6 +95,7 @@ export async function labClients(cluster: LabCluster): Promise<LabClients> {
       ...Object.fromEntries(workloads),
     },
     access,
+    hasSmallSegments: cluster.differsFromKafka.includes('small-segments'),
     bootstrap,
     addressOf,
     isUp: node => cluster.snapshot().nodes.some(({id, state}) => id === node && state === 'up'),
@@ -137,7 +140,7 @@ function declaredUnsupported(snapshot: ClusterSnapshot): Support['unsupported'] 
 
 /** If no node responds, everything is attempted, and the workloads report the errors. */
 async function probe(snapshot: ClusterSnapshot, access: Access, malformed: MalformedResponses): Promise<Support> {
-  for (const node of access.foreign ? brokersOf(snapshot).filter(n => n.state === 'up') : []) {
+  for (const node of brokersOf(snapshot).filter(n => n.state === 'up')) {
     const support = await malformed.tryApiVersions(clientPorts(access), node.kafka)
     if (support) return support
   }

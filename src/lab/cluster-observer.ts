@@ -48,7 +48,7 @@ export class ClusterObserver {
   readonly #waits: WaitLimits
   readonly #catchesUpByIsr: boolean
   readonly #waiting = new Set<() => void>()
-  /** The embedded broker pushes its changes. Those of others come from the queries, so they must not cause more. */
+  /** Unless the nodes push their changes, those come from the queries, so they must not cause more. */
   readonly #isPushed: boolean
   #queryMs = 0
   #snapshot: ClusterSnapshot

@@ -11,6 +11,7 @@ import {
   unmetNeed,
   withDisksOf,
 } from '../base/contracts/capabilities.ts'
+import type {KafkaDifference} from '../base/contracts/engine.ts'
 import type {LinkTraffic, LinkView} from '../base/contracts/faults.ts'
 import {brokersOf, controllersOf} from '../base/contracts/layout.ts'
 import type {NodeLive} from '../base/contracts/node-state.ts'
@@ -69,6 +70,8 @@ export class LabCluster implements Cluster {
   readonly acks: '1' | 'all'
   readonly isTemporary: boolean
   readonly failoverTimeoutMs: number
+  readonly sessionTimeoutMs: number
+  readonly differsFromKafka: readonly KafkaDifference[]
   readonly servesStaleMetadata: boolean
   readonly checksQuorum: boolean
   readonly cannot: Cluster['cannot']
@@ -136,6 +139,8 @@ export class LabCluster implements Cluster {
     this.crashPoints = contract.crashPoints ?? []
     this.cannot = withDisksOf(o.snapshot, cannot)
     this.failoverTimeoutMs = rules.leaderWithinMs
+    this.sessionTimeoutMs = rules.sessionTimeoutMs ?? rules.leaderWithinMs
+    this.differsFromKafka = rules.differsFromKafka ?? []
     this.servesStaleMetadata = rules.servesStaleMetadata ?? true
     this.checksQuorum = !rules.leadsWithoutQuorum
     this.waits = new WaitLimits(rules.leaderWithinMs, () => this.#whyNoQuorumReturns())
@@ -151,7 +156,7 @@ export class LabCluster implements Cluster {
     this.#observer = observer
     this.#catchUp = new CatchUp({observer, book: o.book, has: need => this.has(need), catchesUpByIsr})
     // No lab damages the files of a named cluster, but a power loss may truncate them.
-    const linksSealed = !o.isTemporary && !this.#brokerLacks.internals && o.snapshot.disk !== 'lossy'
+    const linksSealed = !o.isTemporary && offers(contract, 'wal-format') && o.snapshot.disk !== 'lossy'
     this.logRecorder = new LogRecorder({...o, snapshot: () => this.#snapshot})
     this.nodeDisks = new NodeDisks({...o, observer, opaqueTopics, linksSealed, whyNot: need => this.whyNot(need)})
   }
@@ -333,8 +338,8 @@ export class LabCluster implements Cluster {
   }
 
   kill(who: Selector, how: {losesAll?: boolean} = {}): Promise<CompletedAction> {
-    // An external engine may never elect a leader again, so the wait is limited by its contract.
-    const waitLimit = this.has('internals') ? {} : {timeoutMs: this.has('raft-state') ? this.failoverTimeoutMs : 0}
+    // A broker may never elect a leader again, so the wait is limited by its contract.
+    const waitLimit = {timeoutMs: this.has('raft-state') ? this.failoverTimeoutMs : 0}
     if (!this.losesPower) return this.act({do: 'kill', who, ...waitLimit})
     return this.act({
       do: 'kill',
@@ -443,7 +448,7 @@ export class LabCluster implements Cluster {
   async #observeBeforeExit(action: Action): Promise<void> {
     const [node, ...others] = this.#snapshot.nodes
     const mayEnd = ['kill', 'stop', 'restart', 'pause'].includes(action.do)
-    if (mayEnd && others.length === 0 && node.state === 'up' && this.has('internals')) await this.ask(node.id)
+    if (mayEnd && others.length === 0 && node.state === 'up' && this.has('state-hash')) await this.ask(node.id)
   }
 
   async act(requested: Action): Promise<CompletedAction> {

@@ -24,7 +24,9 @@ const REPLICAS = 3
 const ASSUMED = ['retention.ms', 'retention.bytes', 'message.max.bytes', 'min.insync.replicas'] as const
 
 /** A JVM that has just started can take seconds over a request, and sessions must outlast that. */
-const FOREIGN_TIMEOUT_FACTOR = 3
+const SLOW_TIMEOUT_FACTOR = 3
+/** A broker whose own sessions are as short as this responds quickly enough for those of the simulator. */
+const SHORT_SESSION_MS = 1_000
 const REPORTED_MS = 300
 
 /** Limits exclude the time spent waiting for a CPU. */
@@ -98,8 +100,7 @@ export class LabConformanceClient implements ConformanceClient {
     const nodes = cluster.brokers.map(({id}) => id)
     const ports = {...clientPorts(access), clock: givenClock}
     const clients = ['visitor', 'visitor-waits'].map(id => new KafkaCluster(ports, nodes.map(addressOf), id))
-    const foreign = !cluster.has('internals')
-    const factor = timeoutFactor * (foreign ? FOREIGN_TIMEOUT_FACTOR : 1)
+    const factor = timeoutFactor * (cluster.sessionTimeoutMs > SHORT_SESSION_MS ? SLOW_TIMEOUT_FACTOR : 1)
     const leeway = {graceMs: (factor * cluster.failoverTimeoutMs) / 2, timeoutFactor: factor}
     const sessions = new Sessions()
     const asker = new CheckingClient(clients, {
@@ -108,7 +109,7 @@ export class LabConformanceClient implements ConformanceClient {
       address: addressOf,
       leeway,
       sessions,
-      foreign,
+      differences: cluster.differsFromKafka,
     })
     const topic = `visited-${++this.#runs}`
     const beganMs = timeoutClock.now()
@@ -116,7 +117,7 @@ export class LabConformanceClient implements ConformanceClient {
       const wrong = await runTestCase(asker, testCase, {
         topic,
         nodes: nodesOf(cluster),
-        keepsAcls: foreign || cluster.snapshot().settings.acls === 'kept',
+        keepsAcls: !asker.differs('optional-acls') || cluster.snapshot().settings.acls === 'kept',
         clocksAgree: true,
         // A repeated run makes the same random choices.
         random: new SeededRandom(`${seed} ${testCase.name}`),

@@ -1,5 +1,7 @@
+import {DEFAULT_METADATA_GROUP} from '../base/contracts/engine.ts'
 import {runCheck} from '../checks/check.ts'
 import {type About, emptyEvidence} from '../checks/evidence.ts'
+import {DEFAULT_RULES} from '../engines/defined/contract.ts'
 import type {Check} from './api.ts'
 import type {HostContext} from './api-guard.ts'
 import type {CrashStates} from './crash-states-api.ts'
@@ -20,7 +22,14 @@ export interface LabWithoutClusterOptions extends StepRecorderOptions {
 }
 
 /** A lab may ask for a built-in check even without a cluster. The check then finds no nodes and no evidence. */
-const NO_NODES: About = {nodes: [], quorum: 0, replicas: 1, leaderWithinMs: 0, losesUnsynced: true}
+const NO_NODES: About = {
+  nodes: [],
+  quorum: 0,
+  replicas: 1,
+  leaderWithinMs: 0,
+  losesUnsynced: true,
+  engine: {metadataGroup: DEFAULT_METADATA_GROUP, rules: DEFAULT_RULES},
+}
 
 /** The context of a lab that tests a command, or that starts servers of its own. */
 export class LabWithoutCluster extends StepRecorder implements HostContext {

@@ -12,7 +12,7 @@ const TRUNCATED: ReadonlySet<unknown> = new Set(['ERR_OUT_OF_RANGE', 'ERR_BUFFER
 const KEPT_MAX = 20
 
 /**
- * Responses of an external broker that violate Kafka's protocol. The lab's clients work around them, but other clients
+ * Responses that violate Kafka's protocol. The lab's clients work around them, but other clients
  * may not, so the report lists them. They are not verdicts, because they lose no data.
  */
 export class MalformedResponses {
@@ -37,7 +37,7 @@ export class MalformedResponses {
    * ApiVersions, so all versions that the broker offers must agree.
    */
   async tryApiVersions(ports: ClientPorts, broker: Address): Promise<Support | undefined> {
-    const connection = new KafkaConnection({...ports, foreign: {malformed: this.add}}, broker, 'chronik-verify')
+    const connection = new KafkaConnection({...ports, negotiation: {malformed: this.add}}, broker, 'chronik-verify')
     const known = await connection.versions(RESPONSE_TIMEOUT_MS).catch(ignoreNoResponse)
     const last = Math.min(VERSION_MAX, known?.get(API_VERSIONS.key)?.[1] ?? 0)
     const trusted = connection.needsFlexibleHandshake ? 3 : 0

@@ -2,6 +2,7 @@
 // A step recognizes old data by its shape, and adds only what the report implies: it never makes a run look better.
 import {parseArgs} from 'node:util'
 import {split} from 'shlex'
+import type {Need} from '../base/contracts/capabilities.ts'
 import type {CrashCoverage, CrashFinding} from '../base/contracts/crash-search.ts'
 import {DEFAULT_FILE_SYSTEM} from '../base/contracts/power-loss.ts'
 import type {WorkItem} from '../base/contracts/work.ts'
@@ -23,6 +24,7 @@ export function migrateReport(stored: Report): Report {
     request,
     steps: stored.steps.map(step => ({...step, checks: step.checks.map(migrateVerdict)})),
     table: stored.table.map(migrateRow),
+    ...(stored.basis && {basis: {...stored.basis, lacks: stored.basis.lacks?.map(need => migrateNeed(need))}}),
     coverage: stored.coverage && migrateCoverage(stored.coverage, request),
   })
 }
@@ -106,8 +108,16 @@ function migrateRow(row: BeforeAfter): BeforeAfter {
 
 function migrateVerdict(stored: NumberedVerdict): NumberedVerdict {
   const again = stored.again && migrateCommand(stored.again)
-  const verdict = {...stored, check: nameOfStoredCheck(stored.check), again}
+  const check = nameOfStoredCheck(stored.check)
+  const verdict = {...stored, check, again, ...(stored.lacks && {lacks: migrateNeed(stored.lacks, check)})}
   return verdict.crash ? {...verdict, crash: migrateFinding(verdict.crash, verdict)} : verdict
+}
+
+/** `internals` stood for all capabilities that only the embedded broker had. */
+function migrateNeed(stored: Need | 'internals', check = ''): Need {
+  if (stored !== 'internals') return stored
+  if (check === 'same-members') return 'raft-members'
+  return check === 'same-state' || check === 'snapshots-valid' ? 'state-hash' : 'wal-format'
 }
 
 /** A finding of 0.3.0 has its details only in the lines of its verdict. Up to 0.5.0, it lists no cells. */

@@ -1,9 +1,8 @@
 import {copyFileSync, readdirSync, readFileSync, statSync, writeFileSync} from 'node:fs'
 import {basename, join, resolve} from 'node:path'
 import {performance} from 'node:perf_hooks'
-import {offers} from '../base/contracts/capabilities.ts'
 import {UsageError} from '../base/errors.ts'
-import {type GroupName, METADATA_GROUP, type NodeId} from '../base/ids.ts'
+import type {GroupName, NodeId} from '../base/ids.ts'
 import {nodeFiles} from '../base/io/node/read-only-files.ts'
 import {majorityOf} from '../base/majority.ts'
 import {oneLine} from '../base/one-line.ts'
@@ -135,8 +134,7 @@ class DirectoryRun {
     const {evidence} = this.#book
     for (const [node, path] of before) this.#disk(dir, node, path, 'before')
     const {engine, readLog, leaderWithinMs} = engineOf(evidence, [...before.values()])
-    const own = offers(engine.contract, 'wal-format') ? undefined : engine.contract
-    const metadata = own?.metadataGroup ?? METADATA_GROUP
+    const {metadataGroup: metadata, offers, rules} = engine.contract
     const cluster: ClusterReport = {
       scratch: false,
       name: basename(resolve(o.before)),
@@ -152,7 +150,7 @@ class DirectoryRun {
       leaderWithinMs: leaderWithinMs,
       losesUnsynced: false,
       oneMoment: true,
-      ...(own ? {engine: {metadataGroup: metadata, rules: own.rules}} : {}),
+      engine: {metadataGroup: metadata, rules, offers},
     }
     const again = againWords(o)
     const step = (title: string, from: Partial<Record<'disks', number>>, ids: string[], note: string): void => {

@@ -73,7 +73,7 @@ function readSuites(): Suite[] {
     {
       name: SCENARIOS,
       proves: 'A fault at the worst moment loses nothing. Each of these short labs waits for one such moment.',
-      requires: ['internals'],
+      requires: ['wal-format'],
     },
   ]
 }

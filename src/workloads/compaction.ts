@@ -1,6 +1,5 @@
 import type {Producer} from 'kafkajs'
 import type {GroupName} from '../base/ids.ts'
-import type {Access} from '../base/io/node/client-ports.ts'
 import type {Random} from '../base/random.ts'
 import {classifyFailure} from './clients/classify.ts'
 import type {KafkaDriver} from './clients/kafka-driver.ts'
@@ -15,10 +14,10 @@ const REMOVES_EVERY = 10
 /** Makes the log cleaner run as early as possible. */
 const CONFIGS = {'cleanup.policy': 'compact', 'min.cleanable.dirty.ratio': '0.01'}
 /** Only closed segments are cleaned. Apache Kafka rejects a segment size below 1 MiB. */
-const SEGMENTS = {embedded: {'segment.bytes': '4096'}, foreign: {'segment.ms': '500'}}
+const SEGMENTS = {bySize: {'segment.bytes': '4096'}, byAge: {'segment.ms': '500'}}
 
 interface CompactionContext extends DrainContext<KafkaDriver> {
-  access: Access
+  hasSmallSegments: boolean
   keys: number
   random: Random
   tag: string
@@ -40,8 +39,8 @@ export class CompactionWorkload implements Workload {
   }
 
   async setup(): Promise<void> {
-    const {access, clients, replicas, topic} = this.#context
-    const configs = {...CONFIGS, ...SEGMENTS[access.foreign ? 'foreign' : 'embedded']}
+    const {clients, hasSmallSegments, replicas, topic} = this.#context
+    const configs = {...CONFIGS, ...(hasSmallSegments ? SEGMENTS.bySize : SEGMENTS.byAge)}
     await connectWithRetry(() => clients.createTopic(topic, 1, replicas, configs))
     this.#producer = await connectWithRetry(() => clients.producer('table', true))
   }

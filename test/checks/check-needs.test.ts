@@ -11,7 +11,7 @@ import {workOf} from '../../src/checks/work-of-verdicts.ts'
 import {contractOf} from '../../src/engines/index.ts'
 import {about, Book, change, evidence, fault, METADATA, reading, start, window} from './evidence.ts'
 
-function judged(id: string, lacks: Lacks, parts: Partial<EvidenceSet> = {}, engine?: About['engine']) {
+function judged(id: string, lacks: Lacks, parts: Partial<EvidenceSet> = {}, engine: About['engine'] = about.engine) {
   const check = findCheck(id)
   if (!check) throw new Error(`no check ${id}`)
   return runCheck(check, evidence(parts), {...about, lacks, engine}, '')

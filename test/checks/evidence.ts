@@ -14,10 +14,18 @@ import {
   type StartRecord,
   type WindowRecord,
 } from '../../src/checks/evidence.ts'
+import {embedded} from '../../src/engines/built-in.ts'
 
 export const METADATA = '__raft_metadata/0'
 
-export const about: About = {nodes: [1, 2, 3], quorum: 2, replicas: 3, leaderWithinMs: 5_000, losesUnsynced: false}
+export const about: About = {
+  nodes: [1, 2, 3],
+  quorum: 2,
+  replicas: 3,
+  leaderWithinMs: 5_000,
+  losesUnsynced: false,
+  engine: embedded.contract,
+}
 
 export function evidence(parts: Partial<EvidenceSet>): EvidenceSet {
   return {...emptyEvidence(), ...parts}

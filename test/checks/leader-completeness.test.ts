@@ -9,7 +9,7 @@ import {about, change, evidence, fault, METADATA} from './evidence.ts'
 const POLLED = {
   ...about,
   engine: {...contractOf({engine: 'etcd'}), metadataGroup: METADATA},
-  lacks: {internals: 'none'},
+  lacks: {},
 }
 const leader = {role: 'leader', serving: true} as const
 const first = change(1, {...leader, term: 3, commit: 31, lastIndex: 31, atMs: 1_000})

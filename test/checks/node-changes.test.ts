@@ -6,7 +6,7 @@ import {about, change, evidence, fault, METADATA} from './evidence.ts'
 import {Incident} from './incident.ts'
 
 describe.each(['term-monotonic', 'commit-monotonic'])('%s', name => {
-  const EXTERNAL = {...about, lacks: {internals: 'an external broker'}}
+  const EXTERNAL = {...about, engine: {...about.engine, offers: []}}
   it.each([
     ['permits a replica that returns during a removal', 't/0', 1_500, EXTERNAL, 'pass'],
     ['fails after the removal', 't/0', 950, EXTERNAL, 'fail'],

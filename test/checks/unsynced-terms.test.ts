@@ -28,7 +28,7 @@ describe.each([
   ])('%s', (_, {atMs = 2_000, ageMs = 1_500, promise = {unsynced: UNSYNCED}}, result) => {
     const removed = [{node: 1, bytes: 16, preallocated: 0, changes: 1, files: ['tav.idx'], ageMs}]
     const faults = [fault({what: 'power loss', nodes: [1], atMs, doneAtMs: atMs + 100, removed})]
-    const of = {...about, engine: ENGINE, lacks: {internals: 'none'}, promise}
+    const of = {...about, engine: ENGINE, lacks: {}, promise}
     expect(runCheck(check, evidence({changes: [led, after], faults}), of, '').result).toBe(result)
   })
 })

@@ -6,7 +6,7 @@ import {contractOf} from '../../src/engines/index.ts'
 import {about, change, evidence, fault, METADATA} from './evidence.ts'
 
 const engineWith = (rules = {}) => ({metadataGroup: METADATA, rules: {...contractOf({engine: 'etcd'}).rules, ...rules}})
-const POLLED = {...about, engine: engineWith(), lacks: {internals: 'none'}}
+const POLLED = {...about, engine: engineWith(), lacks: {}}
 
 /** Reports of n1 in term 4, a second apart. */
 function reports(...all: object[]) {

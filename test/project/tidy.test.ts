@@ -57,7 +57,7 @@ describe('tidy', () => {
     const branch = new RegExp(
       `\\b${engine}\\)? ([!=]==|\\?\\?|=) ${name}|\\bengine: ${name}|[!=]== '(embedded|chronik-server)'`,
     )
-    const particular = /^src\/engines\/(embedded\/index|built-in\.ts|kafka\/|chronik-server\/|nats\/|etcd\/|rabbitmq\/)/
+    const particular = /^src\/engines\/(embedded\/|built-in\.ts|kafka\/|chronik-server\/|nats\/|etcd\/|rabbitmq\/)/
     const outside = [...files, ...sourceFiles(join(root, 'labs'))].filter(file => folderOf(file) !== 'engines')
     const readsKafkaFiles = (file: string, target: string) =>
       target.startsWith('src/engines/kafka/disk/') && READERS_OF_KAFKA_FILES.some(path => file.startsWith(path))

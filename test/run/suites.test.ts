@@ -24,7 +24,7 @@ describe('a suite', () => {
 it('verify ls has each suite once in 80 columns, and those of the embedded broker last', () => {
   const listed = PURPOSES.map(purpose => Object.keys(purpose.suites))
   expect(listed.flat().sort()).toEqual(SUITES.map(suite => suite.name).sort())
-  expect(listed.at(-1)).toEqual(SUITES.filter(suite => suite.requires?.includes('internals')).map(suite => suite.name))
+  expect(listed.at(-1)).toEqual(SUITES.filter(suite => suite.requires?.includes('wal-format')).map(suite => suite.name))
   expect(suiteList(SUITES).filter(line => line.length > 80)).toEqual([])
 })
 

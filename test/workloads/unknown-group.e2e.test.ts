@@ -13,7 +13,7 @@ it.each([
     FindCoordinator: at => ({nodeId: 1, ...at}),
     OffsetFetch: () => ({errorCode: KafkaError[error]}),
   })
-  const cluster = new KafkaCluster(clientPorts({foreign: {}}), [broker.at], 'test')
+  const cluster = new KafkaCluster(clientPorts({}), [broker.at], 'test')
   onTestFinished(() => {
     cluster.close()
     broker.close()

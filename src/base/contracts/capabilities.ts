@@ -44,7 +44,6 @@ export const NEEDS: Readonly<Record<Need, {absent: string; requires?: readonly N
   'topic-deletion': {absent: 'no topic deletion', anyOf: ['delete-topics', 'administration']},
   'create-partitions': {absent: 'no CreatePartitions', requires: ['kafka-protocol']},
   'delete-records': {absent: 'no DeleteRecords', requires: ['kafka-protocol']},
-  internals: {absent: 'no broker internals'},
   'raft-members': {absent: 'no reported voters', requires: ['raft-state']},
   'state-hash': {absent: 'no state hash', requires: ['raft-state']},
   'pushed-changes': {absent: 'polled state', requires: ['raft-state']},
@@ -65,6 +64,7 @@ export const NEEDS: Readonly<Record<Need, {absent: string; requires?: readonly N
   'crash-points': {absent: 'no crash points'},
   plants: {absent: 'no planted bugs'},
   members: {absent: 'no membership changes'},
+  repair: {absent: 'no repair'},
   queue: {absent: 'no queues', requires: ['acks-all']},
   removal: {absent: 'no removal of records', requires: ['acks-all']},
   'record-removal': {absent: 'no compaction or removal of records', anyOf: ['removal', 'compaction']},
@@ -99,7 +99,7 @@ export const UNDECLARED: Readonly<Record<DeclaredCapability, string>> = {
   quiescence: "the engine's `reports` does not list quiescence",
   'simulated-disk': 'the engine has no `simulatedDisk`',
   reconfiguration: 'the engine has no `reconfiguration`',
-  'wal-format': "the logs are not in chronik's WAL format",
+  'wal-format': "the engine needs `disk: 'chronik-wal'` and `repair`",
 }
 
 export function offers(contract: Pick<EngineContract, 'offers'>, capability: DeclaredCapability): boolean {
@@ -115,15 +115,13 @@ export function hasPartitionGroups(contract: Pick<EngineContract, 'offers'>): bo
 export function lacksOfEngine(contract: EngineContract): Lacks {
   const {cannot, hasGeneratedCalls, lacks: listed, rules} = contract
   const lacks: Lacks = {...cannot, ...listed}
-  if (!hasGeneratedCalls) lacks['generated-calls'] ??= 'the engine has no generatedCalls'
+  if (!hasGeneratedCalls) lacks['generated-calls'] ??= 'the engine has no `generatedCalls`'
   for (const capability of Object.keys(UNDECLARED) as DeclaredCapability[])
     if (!offers(contract, capability)) lacks[capability] ??= UNDECLARED[capability]
-  if (rules.loadAcks !== 'all') lacks['acks-all'] ??= 'this engine is tested with acks=1 only'
+  if (rules.loadAcks !== 'all') lacks['acks-all'] ??= "the engine's `rules.loadAcks` is 1"
   if (lacks['kafka-protocol'] === undefined)
     for (const name of ['kv', 'watch'] as const) lacks[name] ??= "Kafka's protocol has no key-value store"
-  if (lacks['wal-format']) lacks.internals ??= 'needs the internals of the embedded broker'
-  if (lacks.internals && !rules.conformsWith)
-    lacks.conformance ??= "this engine does not promise Kafka's exact responses"
+  if (!rules.conformsWith) lacks.conformance ??= 'the engine has no `rules.conformsWith`'
   const showsIsr = rules.catchesUpByIsr && lacks['partition-leaders'] === undefined
   const noProgress = lacks['raft-state'] ?? lacks['commit-index']
   if (noProgress !== undefined && !showsIsr) lacks['replica-state'] ??= noProgress

@@ -19,6 +19,7 @@ export type EngineFault =
   | 'crash-points'
   | 'plants'
   | 'members'
+  | 'repair'
 
 /** What an engine or a cluster may offer besides faults. */
 export type Capability =
@@ -66,8 +67,6 @@ export type Capability =
   | 'delete-topics'
   | 'create-partitions'
   | 'delete-records'
-  /** The nodes run chronik's own broker, so its settings, limits, file layout and state hashes are known. */
-  | 'internals'
   /** The nodes report the voters and learners of each group from their own logs, also after a replica has left it. */
   | 'raft-members'
   /** The nodes report a hash of their applied state, and their snapshots hold it too. */
@@ -80,7 +79,7 @@ export type Capability =
   | 'simulated-disk'
   /** The broker moves replicas by itself when a node joins or leaves. A wiped node is refused until it is replaced. */
   | 'reconfiguration'
-  /** The logs are in chronik's WAL format, so a lab can find and damage each record and each kind of file. */
+  /** The logs are in chronik's WAL format and can be repaired, so a lab can damage each record and kind of file. */
   | 'wal-format'
   /** The exact response to every request is known: that of Apache Kafka. */
   | 'conformance'
@@ -138,10 +137,39 @@ export interface EngineContract {
 /** The flat form that clusters and reports store. */
 export interface EngineRules extends BrokerRules, DurabilityRules {}
 
+/** A response in which a broker with Kafka's protocol differs from Apache Kafka. The suites then require it. */
+export type KafkaDifference =
+  /** A follower refuses a consumer's Fetch. */
+  | 'leader-only-reads'
+  /** Every broker knows a change of the metadata as soon as that is acknowledged. */
+  | 'linearizable-metadata'
+  /** The start of a log and its high watermark are correct immediately after a restart. */
+  | 'durable-log-bounds'
+  /** It rejects invalid requests that Kafka accepts, or fails on with an internal error. */
+  | 'strict-validation'
+  /** A topic has at most 5,000 partitions. */
+  | 'partition-limit'
+  /** `segment.bytes` may be as low as 4,096. */
+  | 'small-segments'
+  /** DeleteRecords removes files without waiting for a retention check. */
+  | 'prompt-deletion'
+  /** The log of a partition without records has a size. */
+  | 'nonempty-logs'
+  /** All brokers name the same controller. */
+  | 'one-controller'
+  /** The leaders of added partitions continue the rotation of the existing ones. */
+  | 'rotating-leaders'
+  /** ACLs are stored only with chronik's setting `acls`. */
+  | 'optional-acls'
+
 /** Limits and permitted behaviour that any broker may declare. */
 export interface BrokerRules {
   /** The time limit (ms) for an election after a kill, or after the start of all nodes, even on a busy machine. */
   leaderWithinMs: number
+  /** After this long (ms), the others have given up on a node that is absent. Default: `leaderWithinMs`. */
+  sessionTimeoutMs?: number
+  /** A node exits as soon as a write or an fsync fails with EIO. Otherwise chronik restarts it after such a fault. */
+  exitsOnDiskError?: boolean
   /** A leader that is cut off from the majority does not step down until it sees a higher term (no CheckQuorum). */
   leadsWithoutQuorum?: boolean
   /** An isolated node keeps naming the leaders that it last knew, so its clients may not be served. Default: true. */
@@ -201,6 +229,8 @@ export interface BrokerRules {
    * these properties, which must allow short sessions and store ACLs.
    */
   conformsWith?: Record<string, string>
+  /** The exceptions from that promise. */
+  differsFromKafka?: readonly KafkaDifference[]
 }
 
 /** Derived from the `durability` of an engine definition. */

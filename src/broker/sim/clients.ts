@@ -4,6 +4,7 @@ import type {Cancellable} from '../../base/io/ports.ts'
 import type {Operation as Recorded} from '../../checks/evidence.ts'
 import type {Put, SeenTables} from '../../checks/tables.ts'
 import {type SeenTransactions, valueIn, type WrittenTransaction} from '../../checks/transactions.ts'
+import {RULES} from '../../engines/embedded/contract.ts'
 import {addPartitions, createTopic, deleteTopic, type NewTopic, reassign} from '../../protocol/client/admin.ts'
 import {type ClientPorts, NoResponse} from '../../protocol/client/connection.ts'
 import {endOf, fetchFrom} from '../../protocol/client/consumer.ts'
@@ -71,7 +72,7 @@ export class Clients {
   checkingClient(nodes: readonly NodeId[], replicas: number): CheckingClient {
     const address = (node: NodeId) => ({host: this.#cluster.machine(node).name, port: KAFKA_PORT})
     const [one, other] = ['visitor', 'visitor-waits'].map(name => this.client(name).kafka)
-    return new CheckingClient([one, other], {nodes, replicas, address})
+    return new CheckingClient([one, other], {nodes, replicas, address, differences: RULES.differsFromKafka})
   }
 
   client(name: string): Client {

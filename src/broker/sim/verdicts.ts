@@ -1,7 +1,9 @@
+import {METADATA_GROUP} from '../../base/ids.ts'
 import {majorityOf} from '../../base/majority.ts'
 import {runCheck} from '../../checks/check.ts'
 import {CHECKS} from '../../checks/definitions/index.ts'
 import type {About, EvidenceSet} from '../../checks/evidence.ts'
+import {REPORTED, RULES} from '../../engines/embedded/contract.ts'
 import type {EventLoop} from './event-loop.ts'
 import type {Violation} from './invariants/truth.ts'
 import type {Schedule} from './schedule.ts'
@@ -54,6 +56,7 @@ export class Verdicts {
       leaderWithinMs: HEALED_WITHIN / 1_000,
       losesUnsynced: true,
       faultsUnrecorded: true,
+      engine: {metadataGroup: METADATA_GROUP, rules: RULES, offers: REPORTED},
     }
     const verdict = runCheck(check, evidence, about, '')
     this.#host.count(`judged ${id} ${verdict.result}`)

@@ -243,7 +243,7 @@ function onDisks(evidence: Evidence, about: About, acks: -1 | 1, areEntriesOnQuo
       (o.offset ?? 0) >= (gone.get(`${o.topic}/${o.partition}`) ?? 0) &&
       !wasDeleted(`${o.topic}/${o.partition}`, topicOrders),
   )
-  if (sends.length === 0 && acks === -1 && about.engine?.rules.loadAcks === '1')
+  if (sends.length === 0 && acks === -1 && about.engine.rules.loadAcks === '1')
     return notApplicable("this engine's workload uses acks=1, which does not guarantee a quorum")
   if (sends.length === 0)
     return unknown({

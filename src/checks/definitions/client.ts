@@ -40,7 +40,7 @@ function rule<const Name extends string>(r: Rule<Name>): Check<Name> {
 function judge(r: Rule, evidence: Evidence, about: About): Judgement {
   const {expected} = r
   const reading = readHistory(evidence.history)
-  const kinds = about.engine?.rules.linearizableReads ? [...r.kinds, ...(r.ifLinearizable ?? [])] : r.kinds
+  const kinds = about.engine.rules.linearizableReads ? [...r.kinds, ...(r.ifLinearizable ?? [])] : r.kinds
   const {violation, undecided, documented, 'permitted loss': permitted} = assess(evidence, about, kinds)
   const isAffected = violation.count + undecided.count + permitted.count > 0
   const loss = r.loses === 'records' && isAffected ? lostRecords(evidence, about) : undefined

@@ -41,7 +41,7 @@ export const damageRefused = defineCheck({
       const opened = incarnation.flatMap(r => r.live?.groups.find(g => g.group === group.group) ?? [])[0]
       const [{file, at}] = group.damage
       const cut = incarnation.flatMap(r => r.told?.cuts ?? []).find(c => c.place === placeWords(group.damage[0]))
-      if (cut && about.engine?.rules.cutsAndFetchesAgain) {
+      if (cut && about.engine.rules.cutsAndFetchesAgain) {
         recut.push(`n${disk.node} truncated its log at ${cut.place} and fetched the rest again`)
         continue
       }

@@ -1,3 +1,4 @@
+import {offers} from '../../base/contracts/capabilities.ts'
 import {reportedIndexes} from '../../base/contracts/reported-indexes.ts'
 import type {GroupName, Index, Term} from '../../base/ids.ts'
 import {distinct, some} from '../../base/lists.ts'
@@ -95,10 +96,11 @@ function termsByGroup(changes: readonly PushedChange[]): Map<GroupName, Map<Term
 }
 
 /**
- * The embedded broker pushes each change, so its log as a candidate is known. The last index of another broker is
+ * If a node pushes each change, its log as a candidate is known. The last index of a node that is polled is
  * current only once it serves as the leader. Its log has grown since the election, so that index is an upper bound.
  */
 function electionsIn(changes: readonly PushedChange[], {engine}: About): Elected[] {
+  const isPolled = !offers(engine, 'pushed-changes')
   const elections = new Map<string, Elected>()
   const lastReports = new Map<string, PushedChange>()
   for (const change of changes) {
@@ -107,9 +109,9 @@ function electionsIn(changes: readonly PushedChange[], {engine}: About): Elected
     const before = lastReports.get(replica)
     lastReports.set(replica, change)
     const {lastIndex} = reportedIndexes(change)
-    if (role !== 'leader' || lastIndex === undefined || (engine && !serving) || elections.has(`${group} ${term}`))
+    if (role !== 'leader' || lastIndex === undefined || (isPolled && !serving) || elections.has(`${group} ${term}`))
       continue
-    const candidate = !engine && before?.role === 'candidate' && before.term === term ? before : undefined
+    const candidate = !isPolled && before?.role === 'candidate' && before.term === term ? before : undefined
     // A log that is compacted to its end may report no last index but 0.
     const index = candidate?.lastIndex ?? Math.max(lastIndex, change.commit)
     elections.set(`${group} ${term}`, {leader: change, end: {index, term: candidate?.lastTerm}})

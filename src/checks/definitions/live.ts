@@ -1,3 +1,4 @@
+import {offers} from '../../base/contracts/capabilities.ts'
 import {brokersOf, controllersOf} from '../../base/contracts/layout.ts'
 import {outOfSync} from '../../base/contracts/node-state.ts'
 import {hasCommitIndex, NO_COMMIT_INDEX} from '../../base/contracts/reported-indexes.ts'
@@ -378,7 +379,7 @@ function judgeRejoin(start: StartRecord, {readings, changes, exits}: Evidence, a
   const last = own[own.length - 1]
   const state = group(last)
   const ofNode = {expected, nodes: [start.node], cites: [readingCite(last)]}
-  if (start.caughtUpAtMs === undefined && last.live && about.engine?.rules.catchesUpByIsr) {
+  if (start.caughtUpAtMs === undefined && last.live && about.engine.rules.catchesUpByIsr) {
     const behind = outOfSync(last.live).map(p => `${p.topic}/${p.partition}`)
     if (behind.length > 0) return fail({...ofNode, seen: `n${start.node} is outside the ISR of ${some(behind)}`})
   }
@@ -399,7 +400,7 @@ function judgeRejoin(start: StartRecord, {readings, changes, exits}: Evidence, a
   const elected = led && (led.votes?.length ?? 0) >= about.quorum ? led : undefined
   // An engine need not report who voted. A term above every earlier leader's then stands for the election.
   const wonNewTerm =
-    about.engine &&
+    !offers(about.engine, 'pushed-changes') &&
     about.lacks &&
     led &&
     !led.votes &&

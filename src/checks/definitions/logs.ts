@@ -198,7 +198,7 @@ export const sameState = defineCheck({
   title: 'nodes that applied the same entries have the same state',
   description: 'Nodes with the same applied index have the same state. So has a node before and after its restart.',
   source: 'Raft state',
-  needs: ['raft-state', 'internals'],
+  needs: ['state-hash'],
   evidence: ['readings'],
   judge: (evidence, about) => {
     const expected = 'nodes with the same applied index have the same state hash'

@@ -20,8 +20,8 @@ export const sameMembers = defineCheck({
   description:
     'Nodes with the same applied index have the same voters and learners, and the leader is a voter. A single node keeps them across a restart.',
   source: 'Raft state',
-  // The voters of other engines are those that chronik has configured, so comparing them would test nothing.
-  needs: ['raft-state', 'internals'],
+  // Otherwise the voters are those that chronik has configured, so comparing them would test nothing.
+  needs: ['raft-members'],
   evidence: ['readings'],
   judge: (evidence, about) => {
     const {changes, readings} = evidence

@@ -398,7 +398,7 @@ function entriesDifference(p: Pair, e: Needed): Difference | undefined {
     onDisk.damage.length > 0 || new Permissions(e, about).mayHaveBrokenLog(p.disk.node, onDisk.group, p.disk.copiedAtMs)
   if (readsItemsOnly(about) && mayBeDamaged) return undefined
   // For such an engine, `damage-refused` reports what it did about damage.
-  if (about.engine?.rules.cutsAndFetchesAgain && onDisk.damage.length > 0) return undefined
+  if (about.engine.rules.cutsAndFetchesAgain && onDisk.damage.length > 0) return undefined
   const cutBytes = report.cuts?.reduce((sum, c) => sum + c.bytes, 0)
   const tornBytes = onDisk.torn.reduce((sum, t) => sum + t.bytes, 0)
   const facts: Array<[string, number, number | undefined]> = [

@@ -18,7 +18,7 @@ export const snapshotsValid = defineCheck({
   description:
     'The snapshot that a log starts from has the right CRC, index, term and hash. No replica has a different state at that index.',
   source: 'disk contents',
-  needs: ['disk-reader', 'disk-entries', 'internals'],
+  needs: ['disk-reader', 'disk-entries', 'state-hash'],
   evidence: ['disks'],
   judge: ({disks}) => {
     const expected = 'the CRC, index and term match the snapshot marker; each group has one state hash per index'

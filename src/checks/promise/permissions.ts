@@ -62,11 +62,6 @@ const LOG_START_CHECKPOINT_MS = 60_000
  * (UnifiedLog.maybeUpdateHighWatermark). That may take one `replica.fetch.backoff.ms`, 1 s by default.
  */
 const FIRST_FETCH_MS = 2_000
-/**
- * The embedded broker's `retention.bytes` counts whole WAL segments, in which every batch and every HardState is padded
- * to a sector (docs/embedded-broker.md).
- */
-const EMBEDDED_RECORD_OVERHEAD_BYTES = 4_096
 
 /** Sources are those of Apache Kafka 4.3.1; docs/internals/permitted-losses.md explains each. */
 const DOCUMENTED = {
@@ -138,7 +133,7 @@ export class Permissions {
    * whose refusals its client throws, which cannot be told from nodes that are broken.
    */
   decideReadsOnOneNode(): Decision {
-    if (this.#about.engine?.rules.localReads) return VIOLATION
+    if (this.#about.engine.rules.localReads) return VIOLATION
     return {is: 'undecided', why: 'only one node serves reads. If followers refuse them, return {rejected} from get()'}
   }
 
@@ -167,7 +162,7 @@ export class Permissions {
    */
   mayForgetVote(node: NodeId, actedAtMs: number, forgottenByMs = Infinity): boolean {
     const {unsynced} = this.#promise
-    if (!unsynced || unsynced.exceptVotes || !this.#about.engine?.rules.createsBeforeFsync) return false
+    if (!unsynced || unsynced.exceptVotes || !this.#about.engine.rules.createsBeforeFsync) return false
     return this.#evidence.faults.some(
       ({atMs, doneAtMs = atMs, removed = []}) =>
         doneAtMs >= actedAtMs &&
@@ -184,7 +179,7 @@ export class Permissions {
   mayHaveBrokenLog(node: NodeId, group: GroupName, atMs: number): boolean {
     if (!readsItemsOnly(this.#about)) return false
     if (lastingDamage(this.#evidence, node, atMs).length > 0) return true
-    const isSynced = group === metadataGroupOf(this.#about) && !this.#about.engine?.rules.createsBeforeFsync
+    const isSynced = group === metadataGroupOf(this.#about) && !this.#about.engine.rules.createsBeforeFsync
     if (!this.#promise.unsynced || isSynced) return false
     const {faults, runFaults = faults} = this.#evidence
     return runFaults.some(f => f.atMs <= atMs && f.removed?.some(r => r.node === node && removedAnything(r)))
@@ -198,7 +193,7 @@ export class Permissions {
 
   /** A node's vote for itself may come from a pre-vote, and is then no second vote, unless it has led in that term. */
   isPreVote(node: NodeId, vote: NodeId | undefined, hasLed: boolean): boolean {
-    return this.#about.engine?.rules.preVoteStoresOwnVote === true && vote === node && !hasLed
+    return this.#about.engine.rules.preVoteStoresOwnVote === true && vote === node && !hasLed
   }
 
   /**
@@ -206,7 +201,7 @@ export class Permissions {
    * `isDecided`: the node knows the leader, or has voted for itself and may have won.
    */
   mayClearVote(isDecided: boolean): boolean {
-    return this.#about.engine?.rules.winnerForgetsItsVote === true && isDecided
+    return this.#about.engine.rules.winnerForgetsItsVote === true && isDecided
   }
 
   /** A node restarts in the term in which it had voted, with another vote or none. It is not known who has led. */
@@ -216,7 +211,7 @@ export class Permissions {
 
   /** A running replica reports a lower commit index. `hasFallenInTerm`: it has already done so in this term. */
   mayLowerCommit({role}: PushedChange, hasFallenInTerm: boolean): boolean {
-    return this.#about.engine?.rules.followerCommitMayFall === true && role === 'follower' && !hasFallenInTerm
+    return this.#about.engine.rules.followerCommitMayFall === true && role === 'follower' && !hasFallenInTerm
   }
 
   /** Can faults in this period have destroyed every required copy of a Raft entry that was committed by this time? */
@@ -236,8 +231,7 @@ export class Permissions {
 
   /** What a limit on a topic's size may count for each record beside its value, if the engine declares that. */
   get recordOverheadBytes(): number | undefined {
-    const {engine} = this.#about
-    return engine ? engine.rules.recordOverheadBytes : EMBEDDED_RECORD_OVERHEAD_BYTES
+    return this.#about.engine.rules.recordOverheadBytes
   }
 
   /** The faults that permit the loss of a workload's write. */
@@ -257,7 +251,7 @@ export class Permissions {
 
   #metadataCopies(): Copies {
     const {unsynced, survivesOneNode} = this.#promise
-    const promise = {survivesOneNode, unsynced: this.#about.engine?.rules.createsBeforeFsync ? unsynced : undefined}
+    const promise = {survivesOneNode, unsynced: this.#about.engine.rules.createsBeforeFsync ? unsynced : undefined}
     return this.#copies(metadataGroupOf(this.#about), promise)
   }
 
@@ -343,7 +337,7 @@ export class Permissions {
       this.#causes(partition, period, Math.min(...operations.map(confirmedAt))),
       lost.lastSeenMs,
     )
-    if (lost.topicMissing && !this.#about.engine?.rules.createsBeforeFsync)
+    if (lost.topicMissing && !this.#about.engine.rules.createsBeforeFsync)
       return this.#decideBy([...causes].filter(cause => cause.by === 'damage'))
     // A broker has to recover from a power loss, whatever that has removed.
     if (lost.isUnreadable) return this.#decideBy([...causes].filter(cause => cause.by !== 'power loss'))
@@ -375,12 +369,12 @@ export class Permissions {
   }
 
   #documented({kind, key, offset = 0}: Anomaly, operations: readonly Operation[]): string | undefined {
-    const rules = this.#about.engine?.rules
+    const rules = this.#about.engine.rules
     const [earlier, later = earlier] = operations
     if (kind === 'deleted-read')
       return this.mayForgetLogStart(key, endedAt(earlier), endedAt(later)) ? DOCUMENTED.logStart : undefined
     const ofAnyNode = kind === 'stale-high-watermark' ? this.#whyNodeMayLag(key, earlier, later) : undefined
-    if (ofAnyNode !== undefined || !rules?.highWatermarkMayLag) return ofAnyNode
+    if (ofAnyNode !== undefined || !rules.highWatermarkMayLag) return ofAnyNode
     if (kind === 'stale-high-watermark' && this.#mayLag(key, earlier, later, FIRST_FETCH_MS))
       return this.#about.lacks?.['kafka-protocol'] ? OWN_CLIENT_LAG : DOCUMENTED.highWatermark
     // Each response contradicts the operation before it. The history does not always show which one is stale.
@@ -399,7 +393,8 @@ export class Permissions {
   #whyNodeMayLag(partition: GroupName, earlier: Operation, stale: Operation): string | undefined {
     const {engine, lacks, leaderWithinMs} = this.#about
     const isSentToAnyNode = earlier.node !== undefined || stale.node !== undefined
-    if (!engine || !isSentToAnyNode || engine.rules.linearizableReads) return undefined
+    const {differsFromKafka, linearizableReads} = engine.rules
+    if (!isSentToAnyNode || linearizableReads || differsFromKafka?.includes('leader-only-reads')) return undefined
     // A follower may apply an entry before its leader does.
     if (engine.rules.localReads) return LOCAL_READ
     const period = {fromMs: earlier.invokedAtMs - leaderWithinMs, toMs: endedAt(stale)}
@@ -449,7 +444,7 @@ export class Permissions {
 
   /** Did all copies crash between a deletion and a read, and before the new log start offset was checkpointed? */
   mayForgetLogStart(partition: GroupName, fromMs: number, readAtMs: number): boolean {
-    if (!this.#about.engine?.rules.logStartMayFall) return false
+    if (!this.#about.engine.rules.logStartMayFall) return false
     if (this.#about.faultsUnrecorded) return true
     const {everyMs, firstAfterMs} = this.#promise.logStartCheckpoint ?? {
       everyMs: LOG_START_CHECKPOINT_MS,
@@ -468,7 +463,7 @@ export class Permissions {
    * between a read and that append?
    */
   mayUndoDeletion(partition: GroupName, period: Period): boolean {
-    if (!this.#about.engine?.rules.logStartMayFall) return false
+    if (!this.#about.engine.rules.logStartMayFall) return false
     return this.#about.faultsUnrecorded === true || this.#timeline(partition).leaderDisturbed(period)
   }
 

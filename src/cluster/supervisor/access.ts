@@ -1,9 +1,8 @@
-import {offers} from '../../base/contracts/capabilities.ts'
 import {type ClusterSecurity, ownCredentials} from '../../base/contracts/security.ts'
 import type {ClusterSnapshot} from '../../base/contracts/supervisor-protocol.ts'
 import {ChronikError, EXIT} from '../../base/errors.ts'
 import type {Access} from '../../base/io/node/client-ports.ts'
-import {ATTACHED, contractOf, type EngineRef} from '../../engines/index.ts'
+import {ATTACHED, type EngineRef} from '../../engines/index.ts'
 import {readSpec} from './files/spec.ts'
 
 type Secured = Pick<ClusterSnapshot, 'dir' | 'security'>
@@ -12,11 +11,11 @@ type Secured = Pick<ClusterSnapshot, 'dir' | 'security'>
  * The credentials of chronik's own clients. They are read from the cluster's directory and are never part of a
  * snapshot, because snapshots go into reports.
  */
-export function accessTo(snapshot: Secured & EngineRef, foreign: Access['foreign'] = {}): Access {
-  if (snapshot.engine === ATTACHED) return {...readSpec(snapshot.dir)?.engineOptions?.attached?.credentials, foreign}
+export function accessTo(snapshot: Secured & EngineRef, reporting: Pick<Access, 'malformed'> = {}): Access {
+  if (snapshot.engine === ATTACHED)
+    return {...readSpec(snapshot.dir)?.engineOptions?.attached?.credentials, ...reporting}
   const kept = keptSecurity(snapshot)
-  const negotiates = !offers(contractOf(snapshot), 'wal-format')
-  return {...(kept && ownCredentials(kept, kept.secret)), ...(negotiates && {foreign})}
+  return {...(kept && ownCredentials(kept, kept.secret)), ...reporting}
 }
 
 /** The keys and initial users of a cluster. Undefined: it has no security. */

@@ -20,6 +20,7 @@ import type {
   EngineCluster,
   EngineMembership,
   EngineReconfiguration,
+  EngineRepair,
 } from '../../engines/engine.ts'
 import {contractOf, lossyClusterCommand} from '../../engines/index.ts'
 import type {Action} from '../faults/catalogue.ts'
@@ -71,6 +72,7 @@ export class Controller implements Cluster {
   /** The faults that the engine cannot inject. */
   readonly #cannot: Lacks
   readonly membership: EngineMembership | undefined
+  readonly repair: EngineRepair | undefined
   readonly reconfiguration: EngineReconfiguration | undefined
   readonly #waits = new Waits()
   readonly metadataGroup: GroupName
@@ -116,6 +118,7 @@ export class Controller implements Cluster {
     this.#cannot = withDisksOf({...spec, attached: spec.engineOptions?.attached}, cannot)
     const managed = 'launch' in engine.engine ? engine.engine : undefined
     this.membership = managed?.membership?.(engine.cluster)
+    this.repair = managed?.repair?.(engine.cluster)
     this.reconfiguration = managed?.reconfiguration?.(engine.cluster)
     this.#links = links
     const {state, recovered, monitor} = ('launch' in engine.engine && engine.engine.definition) || {}

@@ -20,6 +20,7 @@ export function attachedContract(runs: EngineName | undefined): EngineContract {
       ...(known?.rules ?? DEFAULT_RULES),
       catchesUpByIsr: true,
       leaderWithinMs: LEADER_WITHIN_MS,
+      sessionTimeoutMs: undefined,
     },
     cannot: {
       links: NOT_MANAGED,
@@ -28,6 +29,7 @@ export function attachedContract(runs: EngineName | undefined): EngineContract {
       'crash-points': NOT_MANAGED,
       plants: NOT_MANAGED,
       members: NOT_MANAGED,
+      repair: NOT_MANAGED,
     },
   }
 }

@@ -37,7 +37,7 @@ export async function discover(
   withinMs: number,
   credentials: Credentials = {},
 ): Promise<Discovered> {
-  const ports = clientPorts({...credentials, foreign: {}})
+  const ports = clientPorts({...credentials})
   const cluster = new KafkaCluster(ports, bootstrap, 'chronik')
   const silent: string[] = []
   try {

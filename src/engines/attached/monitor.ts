@@ -75,7 +75,7 @@ export class AttachedNodeMonitor implements AttachedMonitor {
     this.#shift = shift ?? 0
     this.#group = attachedContract(runs).metadataGroup
     this.#reporter = new IncarnationReporter(node, incarnation)
-    const ports = clientPorts({...credentials, foreign: {}})
+    const ports = clientPorts({...credentials})
     const peers = (): Address[] => node.peers.map(p => p.kafka).filter(({port}) => port !== 0)
     if (quorumDenied) this.#hasQuorum = false
     this.#cluster = new KafkaCluster(ports, peers, 'chronik')

@@ -19,12 +19,12 @@ export const DEFAULT_RULES: EngineRules = {
   leaderWithinMs: 30_000,
 }
 
-const NO_MEMBERSHIP = 'chronik cannot change the nodes of this broker, because its engine has no `membership`'
+const NO_MEMBERSHIP = 'the engine has no `membership`'
 
 /** Derives the contract from the fields that a definition has. */
 export function contractFor(definition: Definition): EngineContract {
   const {durability, damage, maxNodes} = definition
-  const {hasWalFormat: _, cannot, ...quirks} = definition.quirks ?? {}
+  const {cannot, ...quirks} = definition.quirks ?? {}
   return {
     metadataGroup: definition.metadataGroup ?? DEFAULT_METADATA_GROUP,
     acknowledged: describeDurability(durability),
@@ -52,21 +52,22 @@ export function contractFor(definition: Definition): EngineContract {
 }
 
 function unsupportedFaults(definition: Definition): EngineContract['cannot'] {
-  const {crashPoints, membership, plants, reconfiguration, setClock, simulatedDisk} = definition
+  const {crashPoints, membership, plants, reconfiguration, repair, setClock, simulatedDisk} = definition
   return {
     ...(!simulatedDisk && {disk: 'the file operations of this broker are intercepted only with --disk lossy'}),
     ...(!setClock && {clock: 'the engine has no `setClock`'}),
     ...(!crashPoints && {'crash-points': 'the engine has no `crashPoints`'}),
     ...(!plants && {plants: 'the engine has no `plants`'}),
+    ...(!repair && {repair: 'the engine has no `repair`'}),
     ...(!membership && !reconfiguration && {members: NO_MEMBERSHIP}),
   }
 }
 
-function declaredBy({quirks, reconfiguration, reports = [], simulatedDisk}: Definition): DeclaredCapability[] {
+function declaredBy({disk, reconfiguration, repair, reports = [], simulatedDisk}: Definition): DeclaredCapability[] {
   const declared: DeclaredCapability[] = [...reports]
   if (simulatedDisk) declared.push('simulated-disk')
   if (reconfiguration) declared.push('reconfiguration')
-  if (quirks?.hasWalFormat) declared.push('wal-format')
+  if (disk === 'chronik-wal' && repair) declared.push('wal-format')
   return declared
 }
 
@@ -93,27 +94,30 @@ function lackedBy(definition: Definition): EngineContract['lacks'] {
   const isOwn = hasOwnClient(definition)
   const hasLog = !isOwn || client !== undefined
   const withoutClient = isOwn ? WORKLOAD_NAMES.filter(name => !workloads?.[name]) : []
-  const noState = state || monitor ? undefined : 'no live Raft state'
-  const noDisk = disk ? undefined : 'no disk reader'
+  const noState = state || monitor ? undefined : 'the engine has no `state`'
+  const noDisk = disk ? undefined : 'the engine has no `disk`'
   const all: EngineContract['lacks'] = {
     ...unsupported,
     removal: workloads?.removal ? undefined : unsupported?.['delete-records'],
     administration: isOwn ? undefined : (unsupported?.['delete-topics'] ?? unsupported?.groups),
-    ...Object.fromEntries(withoutClient.map(name => [name, `the engine has no client for the ${name} workload`])),
+    ...Object.fromEntries(withoutClient.map(name => [name, `the engine has no \`workloads.${name}\``])),
     'raft-state': noState,
     // The traffic shows a leader only if there is one Raft group.
-    leader: isLeader || (isOwn && !partitions) ? undefined : noState,
-    'partition-leaders': isOwn && !partitions ? 'no partition leaders' : undefined,
+    leader: isLeader || (isOwn && !partitions) ? undefined : noState && 'the engine has no `state` or `isLeader`',
+    'partition-leaders': isOwn && !partitions ? 'the engine has no `partitions`' : undefined,
     'recovered-state': noState,
     'disk-reader': noDisk,
     // Whether a reader gives these is known only once it has run.
     'disk-entries': noDisk,
     'disk-records': noDisk ?? (hasLog ? undefined : 'the engine has no log with offsets'),
     'disk-details': noDisk ?? 'the disk reader does not show segments and encoded payloads',
-    damage: damage ? undefined : 'no files to damage',
-    'kafka-protocol': isOwn ? "the engine's client only writes and reads" : undefined,
-    offsets: hasLog ? undefined : 'the engine has no log with offsets',
-    'repeatable-reads': hasLog || workloads?.kv ? undefined : 'a read consumes the messages of a queue',
+    damage: damage ? undefined : 'the engine has no `damage`',
+    'kafka-protocol': isOwn ? "the engine has a client of its own, in place of Kafka's protocol" : undefined,
+    offsets: hasLog ? undefined : 'the engine has no `client` for a log with offsets',
+    'repeatable-reads':
+      hasLog || workloads?.kv
+        ? undefined
+        : 'a read consumes the messages of a queue, and the engine has no `client` or `workloads.kv`',
   }
   return Object.fromEntries(Object.entries(all).filter(([, reason]) => reason !== undefined))
 }

@@ -19,8 +19,27 @@ export interface Definition<Port extends string = string> extends EngineDefiniti
   sharedSettings?(node: EngineNode<Port>): Record<string, string>
   /** In place of `alone`, for a broker whose lone nodes share a process. Undefined: this machine cannot run that. */
   loneRunner?(node: EngineNode<Port>): Promise<LoneRunner<EngineNode<Port>> | undefined>
+  /** Before `repair`, for a broker that lists its groups in a file. Undefined: that file needs no repair. */
+  repairListing?(node: EngineNode<Port>, context: ListingRepair): Promise<Relisted | undefined>
   /** What else an existing cluster needs for a change to take effect, a sentence each. */
   furtherSteps?(change: Change): string[]
+}
+
+export interface ListingRepair {
+  /** The path of a backup, without the name of the file. */
+  backupPrefix: string
+  /** All topics, and the groups that other nodes hold with this one as a voter; or why those are not known. */
+  askOthers(): Promise<{topics: ReadonlySet<string>; shared: ReadonlySet<string>} | {why: string}>
+}
+
+export interface Relisted {
+  /** Absent: the file was intact, but listed the `deleted` groups. */
+  damage?: {at: number; why: string}
+  deleted: string[]
+  /** How many groups it lists now, and how many of those have no log. */
+  groups: number
+  lost: number
+  backup: string
 }
 
 /** The names of changed settings, and the releases before and after an upgrade. */
@@ -33,7 +52,7 @@ export interface Change {
 /** What one broker needs beyond the public fields. Each value replaces the one that chronik derives. */
 export type Quirks = Partial<
   Pick<EngineContract, 'acknowledged' | 'cannot' | 'lacks' | 'damage' | 'maintenanceAddsFsyncs' | 'isCpuBound'>
-> & {hasWalFormat?: boolean}
+>
 
 /** False: its brokers speak Kafka's protocol. */
 export function hasOwnClient({client, workloads}: Definition): boolean {

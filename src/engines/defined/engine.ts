@@ -1,11 +1,12 @@
 // Implements the supervisor's `Engine` for a definition of `chronik/engine`.
 import {closeSync, existsSync, mkdirSync, openSync, readSync, rmSync, statSync, writeFileSync} from 'node:fs'
 import {dirname, join, resolve} from 'node:path'
+import type {NodeConfig} from '../../base/contracts/node-config.ts'
 import {ChronikError, EXIT, messageOf, UsageError} from '../../base/errors.ts'
 import {isProgram, onPath} from '../../base/io/node/on-path.ts'
 import {shellWord} from '../../base/shell-word.ts'
-import type {EngineNode} from '../api.ts'
-import type {Engine, NodeLaunch} from '../engine.ts'
+import type {EngineNode, Repair} from '../api.ts'
+import type {Engine, EngineCluster, EngineRepair, NodeLaunch} from '../engine.ts'
 import {contractFor} from './contract.ts'
 import type {Definition} from './definition.ts'
 import {injectionOf} from './injection.ts'
@@ -21,7 +22,7 @@ export function engineFrom<Port extends string>(name: string, typed: Definition<
   // Built-in engines give their nodes only advertised addresses, so they run without a tracer.
   const intercept = file === undefined ? undefined : (definition.intercept ?? true)
   const contract = contractFor(definition)
-  const {membership, reconfiguration, simulatedDisk} = definition
+  const {membership, reconfiguration, repair, simulatedDisk} = definition
   const monitoring = {definition, metadataGroup: contract.metadataGroup, leaders: new LeaderReports()}
   return {
     name,
@@ -61,6 +62,17 @@ export function engineFrom<Port extends string>(name: string, typed: Definition<
       ((config, options, cluster) => simulatedDisk.losePower(nodeOf(definition, config, cluster), options)),
     membership: membership && (cluster => membershipOf(definition, membership, cluster)),
     reconfiguration: reconfiguration && (cluster => reconfigurationOf(definition, reconfiguration, cluster)),
+    repair: repair && (cluster => repairOf(definition, repair, cluster)),
+  }
+}
+
+function repairOf(definition: Definition, repair: Repair<string>, cluster: EngineCluster): EngineRepair {
+  const node = (config: NodeConfig): EngineNode<string> => nodeOf(definition, config, cluster)
+  return {
+    listing: async (config, context) => definition.repairListing?.(node(config), context),
+    findDamage: config => repair.findDamage(node(config)),
+    bytesOf: (config, group) => repair.bytesOf(node(config), group),
+    reset: (config, replica, options) => repair.reset(node(config), replica, options),
   }
 }
 

@@ -31,7 +31,7 @@ export class MonitoredProcess implements IncarnationMonitor {
     this.#incarnation = incarnation
     this.#reporter = new IncarnationReporter(config, incarnation)
     this.incarnation = this.#reporter.incarnation
-    const ports = clientPorts({...ownCredentials(config.security, config.secret), foreign: {}})
+    const ports = clientPorts(ownCredentials(config.security, config.secret))
     this.#broker = new KafkaCluster(ports, [config.kafka], 'chronik')
     this.#numbers = new Map(node.members.map(({id, number}) => [String(id), number]))
     this.ready = new Promise(resolve => {

@@ -3,7 +3,7 @@
 import {inspect} from 'node:util'
 import * as z from 'zod/mini'
 import {KAFKA_FEATURES} from '../../base/contracts/capabilities.ts'
-import {type BrokerRules, REPORTS} from '../../base/contracts/engine.ts'
+import {type BrokerRules, type KafkaDifference, REPORTS} from '../../base/contracts/engine.ts'
 import {ALL_VOTE_MAX, NODES_MAX} from '../../base/contracts/first-members.ts'
 import {WORKLOAD_NAMES} from '../../base/contracts/workload-names.ts'
 import {nearest} from '../../base/nearest.ts'
@@ -53,12 +53,28 @@ const DURABILITY = object({acknowledged: storage}, {
   safeSettings,
 } satisfies Record<Exclude<keyof Durability, 'acknowledged'>, z.ZodMiniType>)
 
+const DIFFERENCES: Record<KafkaDifference, true> = {
+  'leader-only-reads': true,
+  'linearizable-metadata': true,
+  'durable-log-bounds': true,
+  'strict-validation': true,
+  'partition-limit': true,
+  'small-segments': true,
+  'prompt-deletion': true,
+  'nonempty-logs': true,
+  'one-controller': true,
+  'rotating-leaders': true,
+  'optional-acls': true,
+}
+
 const RULES = {
   brokersStandAlone: flag,
   catchesUpByIsr: flag,
   conformsWith: z.record(text, text),
   cutsAndFetchesAgain: flag,
   describesConfigs: flag,
+  differsFromKafka: list(oneOf(...Object.keys(DIFFERENCES))),
+  exitsOnDiskError: flag,
   followerCommitMayFall: flag,
   preVoteStoresOwnVote: flag,
   highWatermarkMayLag: flag,
@@ -71,6 +87,7 @@ const RULES = {
   recordOverheadBytes: count.check(z.refine(bytes => bytes <= 4_096, 'at most 4,096')),
   sendsSnapshots: flag,
   servesStaleMetadata: flag,
+  sessionTimeoutMs: count,
   winnerForgetsItsVote: flag,
 } satisfies Record<keyof BrokerRules, z.ZodMiniType>
 
@@ -108,6 +125,7 @@ const DEFINITION = object({command: func}, {
   simulatedDisk: object({setFaults: func, losePower: func}),
   setClock: func,
   plants: func,
+  repair: object({findDamage: func, bytesOf: func, reset: func}),
   exitsWithStdin: flag,
   reports: list(oneOf(...REPORTS)),
   nodeId: func,
@@ -225,6 +243,7 @@ const METHOD_RESULTS = {
   },
   alone: {command: z.optional(COMMAND), read: list(RECOVERED_LOG)},
   crashPoints: {arm: ignored},
+  repair: {findDamage: list(object({group: text, file: text, at: count, why: text})), bytesOf: count, reset: ignored},
   simulatedDisk: {
     setFaults: z.object({freeBytes: amount, syncMs: z.optional(amount)}, 'an object'),
     losePower: z.object({unsyncedBytes: count, unsyncedNames: count, lost: list(LOST)}, 'an object'),
@@ -389,6 +408,8 @@ function checkCombinations(definition: Definition, file: string): void {
     throw mistakeIn(file, 'reconfiguration', 'use either membership or reconfiguration.')
   if (reconfiguration && !(reports.includes('partition-raft') && reports.includes('raft-members')))
     throw mistakeIn(file, 'reconfiguration', "reconfiguration needs reports: ['partition-raft', 'raft-members'].")
+  if (definition.repair && !reports.includes('raft-members'))
+    throw mistakeIn(file, 'repair', "repair needs reports: ['raft-members'].")
   if (maxNodes > ALL_VOTE_MAX && !reconfiguration)
     throw mistakeIn(file, 'maxNodes', `maxNodes must be between 1 and ${ALL_VOTE_MAX}; got ${maxNodes}.`)
 }

@@ -12,6 +12,8 @@ import {REPORTED, RULES} from './contract.ts'
 import {control} from './control.ts'
 import {ControlMonitor} from './monitor.ts'
 import {prepareRebuild} from './rebuild.ts'
+import {repair} from './repair.ts'
+import {repairListing} from './repair-listing.ts'
 
 /** A node calls the experimental `vm.measureMemory` (node-heap.ts); the warning would only clutter its log. */
 const NO_WARNING = '--disable-warning=ExperimentalWarning'
@@ -54,6 +56,7 @@ export const embeddedDefinition = defineEngine({
       control(call.via, {call: 'retire', node: number, directoryId, returns: call.returns}, call),
     prepareRebuild,
   },
+  repair,
   async plants() {
     const {execa} = await import('execa')
     const {stdout} = await execa(process.execPath, [programPath('node-planted'), '--list-all'], {
@@ -68,11 +71,11 @@ export const embeddedDefinition = defineEngine({
 export const builtInDefinition: Definition<never> = {
   ...embeddedDefinition,
   dataFolder: '.',
+  repairListing,
   whyNoSourceLines: 'the code of this broker is minified',
   quirks: {
     acknowledged: 'synced to the disks of a majority, and of min.insync.replicas nodes',
     lacks: {queue: 'the embedded broker has no share groups'},
-    hasWalFormat: true,
     isCpuBound: true,
   },
 }

@@ -35,7 +35,11 @@ export const membership: Membership = {
 }
 
 async function withClient<T>({via}: MembershipCall, run: (client: KafkaCluster) => Promise<T>): Promise<T> {
-  const client = new KafkaCluster({clock: nodeClock, network: nodeNetwork, foreign: {}}, [via.listen.client], 'chronik')
+  const client = new KafkaCluster(
+    {clock: nodeClock, network: nodeNetwork, negotiation: {}},
+    [via.listen.client],
+    'chronik',
+  )
   return run(client).finally(() => client.close())
 }
 

@@ -25,7 +25,7 @@ const RESPONSE_TIMEOUT_MS = 3_000
 /** How long a start waits while no quorum leader responds. With a leader, it waits until the broker has joined. */
 const LEADERLESS_MS = 5_000
 const STARTED_MS = 20_000
-const PORTS = {clock: nodeClock, network: nodeNetwork, foreign: {}}
+const PORTS = {clock: nodeClock, network: nodeNetwork, negotiation: {}}
 
 /**
  * Monitors one incarnation of a Kafka node. Its quorum role comes from its log, once a change is durable; the commit

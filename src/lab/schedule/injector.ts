@@ -5,6 +5,7 @@ import {oneOf, SeededRandom} from '../../base/random.ts'
 import {type Action, changesNodes} from '../../cluster/faults/catalogue.ts'
 import {nodesWithRole} from '../../cluster/faults/roles.ts'
 import {type Driver, type Injection, inject, orRefused, runSteps, sleepUntil} from '../../cluster/faults/runner.ts'
+import {contractOf} from '../../engines/index.ts'
 import {after} from '../../workloads/after.ts'
 import type {LabContext} from '../api.ts'
 import {actionOf, type Incident, isDamage, type ScheduleStep, type StepResult, type Target, targetOf} from './model.ts'
@@ -163,9 +164,10 @@ export class Injector {
         return this.#damage(step.do, nodes ?? [])
       default: {
         const action = {...actionOf(step), ...(nodes && {who: {nodes}})} as Action
+        const {exitsOnDiskError} = contractOf(cluster.snapshot()).rules
         // A node that is about to exit must not be started by this action before its reboot.
-        await this.#reboot(!cluster.has('internals') && mayStartNodes(action) ? nodes : [])
-        if (action.do === 'disk' && !cluster.has('internals')) this.#impair(action.trouble, nodes ?? [])
+        await this.#reboot(!exitsOnDiskError && mayStartNodes(action) ? nodes : [])
+        if (action.do === 'disk' && !exitsOnDiskError) this.#impair(action.trouble, nodes ?? [])
         else if (action.do === 'disk' && action.trouble.eio) return this.#failDisks(action, nodes ?? [])
         return inject(this.#driver, action, this.#withinMs)
       }

@@ -13,10 +13,10 @@ export interface ClientPorts {
   /** Absent: no SASL authentication. */
   login?: ClientLogin
   /**
-   * Set for third-party brokers. API versions are negotiated first, and a response that cannot be decoded counts as no
-   * response and is reported to `malformed`.
+   * API versions are negotiated first, and a response that cannot be decoded counts as no response and is reported to
+   * `malformed`. Absent: neither, as in the simulator.
    */
-  foreign?: {malformed?(what: string): void}
+  negotiation?: {malformed?(what: string): void}
 }
 
 /** An API and the client's preferred version. With an older broker, the newest supported version is used. */
@@ -152,7 +152,7 @@ export class KafkaConnection {
 
   /** Resolves to the response, or rejects with `NoResponse`. */
   ask<Q, P>(call: Call<Q, P>, request: Q, withinMs: number): Promise<P> {
-    if (!this.#ports.foreign) return this.#ask(call, request, withinMs)
+    if (!this.#ports.negotiation) return this.#ask(call, request, withinMs)
     return this.versions(withinMs).then(known => this.#ask(negotiatedVersion(call, known), request, withinMs))
   }
 
@@ -178,11 +178,11 @@ export class KafkaConnection {
             if (version >= flexible && key !== API_VERSIONS.key) response.tagged()
             resolve(call.read(response, version))
           } catch (error) {
-            const {foreign} = this.#ports
+            const {negotiation} = this.#ports
             const name = key === API_VERSIONS.key ? 'ApiVersions' : `API ${key}`
             const what = `${name} v${version} cannot be read (${messageOf(error)})`
-            foreign?.malformed?.(what)
-            reject(foreign ? new Malformed(`the response to ${what}`) : (error as Error))
+            negotiation?.malformed?.(what)
+            reject(negotiation ? new Malformed(`the response to ${what}`) : (error as Error))
           }
         },
         reject,
@@ -197,7 +197,7 @@ export class KafkaConnection {
     const send = (as: Call<Q, P>): void => {
       if (this.lost === undefined) this.#send(this.#frame(as, request))
     }
-    if (!this.#ports.foreign) send(call)
+    if (!this.#ports.negotiation) send(call)
     else
       this.versions(CONNECT_MS).then(
         known => send(negotiatedVersion(call, known)),
@@ -233,7 +233,7 @@ export class KafkaConnection {
       this.#pieces = [all]
       const size = viewOf(all).getInt32(0)
       if (size < 4 || size > RESPONSE_BYTES_MAX) {
-        this.#ports.foreign?.malformed?.(`a frame with a length of ${size} bytes`)
+        this.#ports.negotiation?.malformed?.(`a frame with a length of ${size} bytes`)
         this.close(`a response of ${size} bytes`)
         return
       }

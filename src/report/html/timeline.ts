@@ -32,7 +32,7 @@ export function timelineOf(report: Report, dir: string, stored: StoredEvidence |
   const logs = logsOf(dir, startWallMs)
   const nodes = nodesOf(report, evidence)
   const toMs = Math.max(report.tookMs, 1)
-  const metadataGroup = stored?.judged[0]?.about.engine?.metadataGroup
+  const metadataGroup = stored?.judged[0]?.about.engine.metadataGroup
   const app = appLanes(dir, at, toMs)
   return {
     nodes,

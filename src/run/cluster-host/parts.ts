@@ -116,7 +116,7 @@ export class LabParts {
       }),
       lacks: cluster.lacks,
       lacking: lackingOf(snapshot, cluster.nodeDisks.hasUnknownFiles),
-      engine: cluster.has('internals') ? undefined : {metadataGroup: contract.metadataGroup, rules},
+      engine: {metadataGroup: contract.metadataGroup, rules, offers: contract.offers},
     }
   }
 

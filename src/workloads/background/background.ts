@@ -23,7 +23,7 @@ import {Writer} from './writer.ts'
 const TICKS = 25
 const RETRY_MS = 20
 /** Small, so that deletions remove files. Apache Kafka takes no less than 1 MiB. */
-const SEGMENT_BYTES = {embedded: 64 * 1_024, foreign: 1_024 * 1_024}
+const SEGMENT_BYTES = {small: 64 * 1_024, usual: 1_024 * 1_024}
 
 export interface BackgroundContext extends DrainContext<KafkaDriver> {
   unsupported: Unsupported
@@ -31,6 +31,7 @@ export interface BackgroundContext extends DrainContext<KafkaDriver> {
   /** Queries every node for its topics, and stores the responses as evidence. */
   askTopics(): Promise<void>
   access: Access
+  hasSmallSegments: boolean
   /** The client addresses of the current nodes. */
   addresses(): readonly Address[]
   tag: string
@@ -82,12 +83,12 @@ export class BackgroundWorkload implements Workload {
   }
 
   async setup(): Promise<void> {
-    const {access, clients, replicas} = this.#context
-    const configs = {'segment.bytes': String(SEGMENT_BYTES[access.foreign ? 'foreign' : 'embedded'])}
+    const {clients, hasSmallSegments, replicas} = this.#context
+    const configs = {'segment.bytes': String(hasSmallSegments ? SEGMENT_BYTES.small : SEGMENT_BYTES.usual)}
     await connectWithRetry(() =>
       clients.createTopic(this.#topic, 1, replicas, configs).catch((error: {errors?: Array<{type?: string}>}) => {
-        // Other brokers may not support the segment size config.
-        if (!access.foreign || error.errors?.[0]?.type !== 'INVALID_CONFIG') throw error
+        // A broker may not support the segment size config.
+        if (hasSmallSegments || error.errors?.[0]?.type !== 'INVALID_CONFIG') throw error
         return clients.createTopic(this.#topic, 1, replicas)
       }),
     )
@@ -142,7 +143,7 @@ export class BackgroundWorkload implements Workload {
     const client = new KafkaCluster(clientPorts(access), addresses, `chronik-verify-crowd-${name}`)
     this.#clients.push(client)
     // A broker may restart much faster than its failover timeout, so a whole suite can end within the first pause.
-    let skipsPause = access.foreign !== undefined
+    let skipsPause = true
     return {
       client: new RecordingClient(client, history, REQUEST_MS),
       unsupported,

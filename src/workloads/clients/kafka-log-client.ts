@@ -17,7 +17,7 @@ const CREATE_MS = 5_000
 const RETRY_MS = 50
 
 /** The log client for Kafka's protocol. It needs only ApiVersions, Metadata, Produce and Fetch. */
-export function kafkaLogClient(access: Access = {foreign: {}}): LogClientFactory {
+export function kafkaLogClient(access: Access = {}): LogClientFactory {
   return brokers => new KafkaLogClient(new KafkaCluster(clientPorts(access), brokers, 'chronik', {asksAll: true}))
 }
 

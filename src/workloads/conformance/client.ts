@@ -1,3 +1,4 @@
+import type {KafkaDifference} from '../../base/contracts/engine.ts'
 import type {NodeId} from '../../base/ids.ts'
 import type {Address} from '../../base/io/ports.ts'
 import {type KafkaConnection, NoResponse} from '../../protocol/client/connection.ts'
@@ -34,8 +35,8 @@ export interface ClusterUnderTest {
   /** The replication factor of the test topics. */
   replicas: number
   address(node: NodeId): Address
-  /** The brokers behave like Apache Kafka where docs/embedded-broker.md lists a difference from the embedded broker. */
-  foreign?: boolean
+  /** Apart from these, the responses must be those of Apache Kafka. */
+  differences: readonly KafkaDifference[]
   /** Absent: none. */
   leeway?: Leeway
   /** Observes every request and response. */
@@ -47,7 +48,6 @@ export class CheckingClient {
   readonly kafka: KafkaCluster
   readonly nodes: readonly NodeId[]
   readonly replicas: number
-  readonly foreign: boolean
   /** A twin with its own connections, for blocking requests: a broker responds in order on each connection. */
   readonly secondary: CheckingClient
   /** The coordinators that FindCoordinator has named so far. They do not change while no node dies. */
@@ -63,9 +63,12 @@ export class CheckingClient {
     this.kafka = kafka
     this.nodes = cluster.nodes
     this.replicas = cluster.replicas
-    this.foreign = cluster.foreign ?? false
     this.#cluster = cluster
     this.secondary = others.length > 0 ? new CheckingClient(others, cluster) : this
+  }
+
+  differs(difference: KafkaDifference): boolean {
+    return this.#cluster.differences.includes(difference)
   }
 
   /** Converts a time limit for the simulator to one for this cluster. */
@@ -100,7 +103,7 @@ export class CheckingClient {
       const sentMs = clock.wallMs()
       const response = await to.ask(call, request, this.limit(withinMs))
       this.#cluster.sessions?.responded(request, response, {sentMs, nowMs: clock.wallMs()})
-      if (this.foreign && changesMetadata(call.name, request)) await this.#awaitMetadata(to)
+      if (!this.differs('linearizable-metadata') && changesMetadata(call.name, request)) await this.#awaitMetadata(to)
       return response
     } catch (error) {
       if (error instanceof NoResponse)

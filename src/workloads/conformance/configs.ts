@@ -25,7 +25,7 @@ export async function changeConfigs(client: CheckingClient, topic: string): Prom
     [['retention.ms', APPEND, '1'], KafkaError.INVALID_CONFIG],
   ]
   // Kafka fails on an unknown operation with an internal error.
-  if (!client.foreign)
+  if (client.differs('strict-validation'))
     for (const operation of [4, -1]) wrong.push([['retention.ms', operation, '1'], KafkaError.INVALID_REQUEST])
   for (const [step, expected] of wrong) client.expectEqual(`configuration ${step}`, await alter(step), expected)
   const twice = await alter(['retention.ms', SET, '1'], ['retention.ms', SET, '2'])

@@ -99,7 +99,9 @@ export class ConformanceGroup implements KnownGroup {
 
   /** Polls until each member has its share and the coordinator agrees. `moreMs`: extra time for a timeout to expire. */
   async balance(after: string, moreMs = 0): Promise<void> {
-    const isOver = this.client.deadline(BALANCED_MS + moreMs + (this.client.foreign ? REGEX_REFRESH_MS : 0))
+    const isOver = this.client.deadline(
+      BALANCED_MS + moreMs + (this.client.differs('linearizable-metadata') ? 0 : REGEX_REFRESH_MS),
+    )
     for (;;) {
       const wrong = (await this.round()) ? 'the members do not come to rest' : await this.#whyUnbalanced()
       if (wrong === undefined) return

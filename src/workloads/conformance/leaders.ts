@@ -54,7 +54,7 @@ export async function stopLeader(client: CheckingClient, {nodes, topic}: Conform
   await client.expectEventually(
     'the records of the leader of the next epoch',
     served,
-    client.foreign ? ['0', '0'] : ['0'],
+    client.differs('leader-only-reads') ? ['0'] : ['0', '0'],
   )
   await nodes.start(leader)
 }

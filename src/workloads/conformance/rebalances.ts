@@ -261,7 +261,7 @@ async function sendInvalidHeartbeats(
     FENCED_MEMBER_EPOCH,
   )
   // Kafka would convert that member to the new protocol.
-  if (!client.foreign)
+  if (client.differs('strict-validation'))
     client.expectEqual('the id of a classic member', await ofNew({memberId: classic.id}), UNKNOWN_MEMBER_ID)
   const asNew = {memberId: newcomer.id, groupInstanceId: null}
   client.expectEqual('a classic heartbeat of the other protocol', await classic.beat(asNew), UNKNOWN_MEMBER_ID)

@@ -143,7 +143,7 @@ export async function writeAndRead(client: CheckingClient, topic: string): Promi
       KafkaError.NOT_LEADER_OR_FOLLOWER,
     )
     // Kafka serves consumers from followers too (KIP-392).
-    if (!client.foreign)
+    if (client.differs('leader-only-reads'))
       client.expectEqual('records of a follower', await log.read(0, {to}), KafkaError.NOT_LEADER_OR_FOLLOWER)
   }
   const reads: Array<[what: string, seen: Promise<number | string>, right: number | string]> = [
@@ -185,7 +185,7 @@ export async function writeAndRead(client: CheckingClient, topic: string): Promi
   client.expectEqual('deletion of all records', await log.deleteBefore(7), 'at 7')
   client.expectEqual('what is left then', await log.read(7), '')
   // Kafka deletes segments at its next retention check.
-  if (!client.foreign)
+  if (client.differs('prompt-deletion'))
     await client.expectEventually('the log is smaller then', async () => (await log.bytes()) < bytesBefore, true)
 }
 

@@ -37,7 +37,7 @@ export async function restartCluster(client: CheckingClient, target: Conformance
   await untilRecovered(client)
   for (const [what, ask, before] of expected) {
     // Kafka's high watermark is behind until the followers have fetched.
-    if (client.foreign) await client.expectEventually(`${what} after the restart`, ask, before)
+    if (!client.differs('durable-log-bounds')) await client.expectEventually(`${what} after the restart`, ask, before)
     else client.expectEqual(`${what} after the restart`, await ask(), before)
   }
   for (const {resume} of stored) await resume?.()
@@ -101,7 +101,7 @@ async function storeRecords(client: CheckingClient, {topic}: ConformanceTarget):
   return {
     ask: {
       // Kafka checkpoints the log start offset only once a minute.
-      ...(!client.foreign && {'the start of the log': () => log.offsetOf(-2)}),
+      ...(client.differs('durable-log-bounds') && {'the start of the log': () => log.offsetOf(-2)}),
       'its records': () => log.read(1),
       'a record by its time': () => log.offsetOf(now + 2),
     },

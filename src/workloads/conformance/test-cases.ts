@@ -122,7 +122,8 @@ async function describeCluster(client: CheckingClient, topic: string): Promise<v
     controllers.add(cluster.controllerId)
   }
   // In KRaft mode Kafka names a random broker.
-  if (!client.foreign) client.expectEqual('brokers that are named as the controller', [controllers.size], [1])
+  if (client.differs('one-controller'))
+    client.expectEqual('brokers that are named as the controller', [controllers.size], [1])
   const {leader, replicas} = await client.partition(topic, 0)
   for (const node of replicas) {
     const asked = {topics: [{topic, partitions: [0]}]}
@@ -131,7 +132,9 @@ async function describeCluster(client: CheckingClient, topic: string): Promise<v
       t.partitions.map(p => [p.partitionIndex, p.partitionSize > 0, p.offsetLag]),
     )
     // The partition has no records, but a Raft log is never empty.
-    client.expectEqual(`the log of ${topic}/0 on n${node}, led by n${leader}`, logs, [[0, !client.foreign, 0]])
+    client.expectEqual(`the log of ${topic}/0 on n${node}, led by n${leader}`, logs, [
+      [0, client.differs('nonempty-logs'), 0],
+    ])
   }
   const {topics} = await client.ask(CALLS.ListPartitionReassignments, {topics: null, timeoutMs: 100})
   client.expectEqual('reassignments', topics, [])

@@ -69,7 +69,7 @@ export async function createInvalid(client: CheckingClient, existing: string): P
     [{...byHand, assignments: assigned([nodes[0]], [nodes[0]])}, 0],
     [byHand, 0],
     [{...one, numPartitions: 5_000}, 0],
-    [{...one, numPartitions: 5_001}, client.foreign ? 0 : KafkaError.INVALID_PARTITIONS],
+    [{...one, numPartitions: 5_001}, client.differs('partition-limit') ? KafkaError.INVALID_PARTITIONS : 0],
     [{...one, configs: [{name: 'preallocate', value: 'False'}]}, 0],
     [{...one, configs: [lag('min', 2), lag('max', 1)]}, KafkaError.INVALID_CONFIG],
   ]
@@ -105,7 +105,7 @@ export async function changeTopic(client: CheckingClient, topic: string): Promis
   client.expectEqual('fewer partitions', await add(topic, 2), KafkaError.INVALID_PARTITIONS)
   client.expectEqual('partitions of no topic', await add('nowhere', 4), KafkaError.UNKNOWN_TOPIC_OR_PARTITION)
   // Kafka would accept this.
-  if (!client.foreign)
+  if (client.differs('strict-validation'))
     client.expectEqual('partitions of an internal topic', await add('__consumer_offsets', 9), KafkaError.INVALID_TOPIC)
   const assignments = [{brokerIds: [client.nodes[0]]}, {brokerIds: [client.nodes[0]]}]
   const tooMany = await add(topic, 4, {assignments})
@@ -117,14 +117,14 @@ export async function changeTopic(client: CheckingClient, topic: string): Promis
   client.expectEqual(
     'one more',
     await add(topic, 5_001, {}, isTried),
-    client.foreign ? 0 : KafkaError.INVALID_PARTITIONS,
+    client.differs('partition-limit') ? KafkaError.INVALID_PARTITIONS : 0,
   )
   client.expectEqual('a fourth partition', await add(topic, 4), 0)
   const {leader, replicas} = await client.partition(topic, 3)
   client.expectEqual('the leader of the fourth partition', `n${leader}`, `n${replicas[0]}`)
   const third = await client.partition(topic, 2)
   // Kafka starts each placement at a random broker.
-  if (client.nodes.length > 1 && !client.foreign)
+  if (client.nodes.length > 1 && client.differs('rotating-leaders'))
     client.expectEqual('a leader of two partitions in a row', leader === third.leader, false)
   await changeLeader(client, topic)
 }
@@ -182,7 +182,7 @@ export async function deleteTopic(client: CheckingClient, topic: string): Promis
     return (await client.ask(CALLS.DeleteTopics, request, client.any(), CREATED_MS)).responses[0]?.errorCode
   }
   // Kafka would accept this.
-  if (!client.foreign)
+  if (client.differs('strict-validation'))
     client.expectEqual('deletion of an internal topic', await remove('__consumer_offsets'), KafkaError.INVALID_TOPIC)
   client.expectEqual(`deletion of ${topic}`, await remove(topic), 0)
   for (const node of client.nodes) {

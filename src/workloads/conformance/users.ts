@@ -114,7 +114,7 @@ async function changeQuotas(client: CheckingClient, user: User): Promise<void> {
     [rate, 1, [own, ['ip', '127.0.0.1']]],
   ]
   // Kafka accepts a repeated entity type, an empty salt and an empty ACL host.
-  if (!client.foreign) wrong.push([rate, 1, [own, own]])
+  if (client.differs('strict-validation')) wrong.push([rate, 1, [own, own]])
   for (const [key, value, of] of wrong)
     client.expectEqual(
       `the quota ${key}=${value} of ${JSON.stringify(of)}`,
@@ -156,7 +156,7 @@ async function changePasswords(client: CheckingClient, user: User): Promise<void
     [{iterations: 16_385}, UNACCEPTABLE_CREDENTIAL],
     [{mechanism: 3}, UNSUPPORTED_SASL_MECHANISM],
   ]
-  if (!client.foreign) wrong.push([{salt: new Uint8Array(0)}, UNACCEPTABLE_CREDENTIAL])
+  if (client.differs('strict-validation')) wrong.push([{salt: new Uint8Array(0)}, UNACCEPTABLE_CREDENTIAL])
   for (const [overrides, expected] of wrong)
     client.expectEqual(`a password with ${JSON.stringify(overrides)}`, await user.setPassword(overrides), expected)
   client.expectEqual('two passwords for one mechanism', await user.setPassword({}, {}), DUPLICATE_RESOURCE)
@@ -179,7 +179,7 @@ async function changeAcls(client: CheckingClient, user: User, topic: string): Pr
   const {READ, WRITE} = OPERATION
   const wrong: object[] = [{resourceType: RESOURCE_TYPE.CLUSTER}, {resourceName: ''}, {principal: 'nobody'}]
   // Kafka fails with an internal error on values that only a filter may have.
-  if (!client.foreign)
+  if (client.differs('strict-validation'))
     wrong.push(
       {resourceType: RESOURCE_TYPE.ANY},
       {resourcePatternType: PATTERN_TYPE.MATCH},

@@ -1,6 +1,7 @@
 import {readdirSync} from 'node:fs'
 import {join} from 'node:path'
 import {expect, it} from 'vitest'
+import type {About} from '../../../src/checks/evidence.ts'
 import {migrateLine} from '../../../src/lab/evidence/migration.ts'
 import {readEvidence} from '../../../src/lab/evidence/stored-evidence.ts'
 import {verdictsOf} from '../../../src/report/report.ts'
@@ -28,5 +29,18 @@ it('a check that an attached cluster could not decide is not judged again', () =
 it('the promise of an engine that does not fsync is kept', () => {
   const about = {mayLose: {setting: 'flush.messages=1', inSyncMin: 2}}
   const promise = {inSyncMin: 2, unsynced: {setting: 'flush.messages=1', exceptTopics: []}}
-  expect(migrateLine({judged: {check: 'H1', about}})).toEqual([{judged: {check: 'no-lost-write', about: {promise}}}])
+  expect(migrateLine({judged: {check: 'H1', about}})).toMatchObject([
+    {judged: {check: 'no-lost-write', about: {promise}}},
+  ])
+})
+
+it('a run without an engine was of the embedded broker, and one without `internals` has none of its reports', () => {
+  const aboutOf = (about: object) =>
+    (migrateLine({judged: {check: 'same-state', about}})[0].judged as {about: About}).about
+  expect(aboutOf({}).engine.offers).toContain('pushed-changes')
+  const engine = {metadataGroup: 'etcd/0', rules: {}}
+  expect(aboutOf({engine, lacks: {internals: 'why', offsets: 'no log'}})).toEqual({
+    engine,
+    lacks: {'raft-members': 'why', 'state-hash': 'why', offsets: 'no log'},
+  })
 })

@@ -7,7 +7,7 @@ export default class ClusterAdd extends MembersCommand {
   static override usage = '[--rebalance]'
   static override examples = ['chronik cluster add', 'chronik cluster add --rebalance']
   static override flags = {
-    rebalance: Flags.boolean({summary: 'move its share of the replicas to it (not on the embedded broker)'}),
+    rebalance: Flags.boolean({summary: 'move its share of the replicas to it (unless the broker does that itself)'}),
   }
 
   protected async execute({rebalance}: Interfaces.InferredFlags<typeof ClusterAdd.flags>): Promise<ExitCode> {

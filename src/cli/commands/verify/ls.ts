@@ -71,7 +71,7 @@ function asJson(suite: Suite): object {
     proves,
     needs: setupOf(suite),
     requires,
-    embeddedOnly: failsWithout({internals: ''}),
+    embeddedOnly: failsWithout({'wal-format': ''}),
     needsAcksAll: failsWithout({'acks-all': ''}),
     exists: true,
   }

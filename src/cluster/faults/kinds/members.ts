@@ -24,7 +24,7 @@ const ONE_NODE = {node: z.optional(node), who: maybeWho}
 /** Adds a node. Returns when it is up and has the metadata. */
 export interface AddAction {
   do: 'add'
-  /** Also moves its share of the replicas to it. Not on the embedded broker. */
+  /** Also moves its share of the replicas to it. Not with `reconfiguration`. */
   rebalance?: boolean
 }
 
@@ -35,7 +35,7 @@ export const add: ActionDefinition<AddAction> & FaultType<AddAction, 'add'> = {
   fields: {rebalance: maybeFlag},
   command: ({rebalance}) => ['cluster add', rebalance && '--rebalance'],
   describe: ({rebalance}) => `add a node${rebalance ? ' and move replicas to it' : ''}`,
-  draw: ({has}) => (has('internals') ? {do: 'add'} : {do: 'add', rebalance: true}),
+  draw: ({has}) => (has('reconfiguration') ? {do: 'add'} : {do: 'add', rebalance: true}),
 }
 
 /** Moves the replicas of a node to others, then takes it out of the cluster. Its data is moved aside. */

@@ -61,6 +61,7 @@ export interface RepairAction {
 
 export const repair: ActionDefinition<RepairAction> = {
   name: 'repair',
+  needs: ['repair'],
   isRecovery: true,
   changesFiles: true,
   fields: {who},

@@ -2,14 +2,10 @@
 import {statfsSync} from 'node:fs'
 import {execa} from 'execa'
 import {ChronikError, EXIT} from '../../../base/errors.ts'
-import type {GroupName} from '../../../base/ids.ts'
-import {nodeFiles} from '../../../base/io/node/read-only-files.ts'
 import {timeoutClock} from '../../../base/io/node/timeout-clock.ts'
 import {some} from '../../../base/lists.ts'
 import {formatBytes} from '../../../base/units.ts'
 import {usersIn, usersScript} from '../../../engines/remedies/users.ts'
-import {groupPlaces} from '../../../engines/wal/node.ts'
-import {snapshotPaths} from '../../../engines/wal/snapshot.ts'
 import type {NodeHandle} from '../processes/node-handle.ts'
 
 const POLL_MS = 200
@@ -31,11 +27,7 @@ export async function requireUnused({config: {node, dataDir}}: NodeHandle, withi
 }
 
 /** The damaged logs are kept, so the rebuilt ones need as much room again. */
-export function requireRoom({config: {node, dataDir}}: NodeHandle, groups: readonly GroupName[]): void {
-  const needed = groupPlaces(nodeFiles, dataDir)
-    .filter(({group}) => groups.includes(group))
-    .flatMap(({segments, snapshotDir}) => [...segments.map(({path}) => path), ...snapshotPaths(nodeFiles, snapshotDir)])
-    .reduce((sum, path) => sum + (nodeFiles.stat(path)?.size ?? 0), 0)
+export function requireRoom({config: {node, dataDir}}: NodeHandle, needed: number): void {
   const {bavail, bsize} = statfsSync(dataDir)
   if (bavail * bsize >= needed) return
   const [more, free] = [needed, bavail * bsize].map(bytes => formatBytes(bytes))

@@ -1,19 +1,15 @@
-import {existsSync, mkdirSync, renameSync} from 'node:fs'
-import {basename, dirname, join} from 'node:path'
+import {mkdirSync} from 'node:fs'
+import {join} from 'node:path'
 import type {NodeEffect, Requester} from '../../../base/contracts/action.ts'
 import {describeFact} from '../../../base/contracts/describe-facts.ts'
 import type {Fact} from '../../../base/contracts/fact.ts'
 import type {GroupState} from '../../../base/contracts/node-state.ts'
 import type {Rebuild} from '../../../base/contracts/rebuild.ts'
 import {ChronikError, EXIT} from '../../../base/errors.ts'
-import {type GroupName, METADATA_GROUP, type NodeId, splitGroupName} from '../../../base/ids.ts'
+import {type GroupName, type NodeId, splitGroupName} from '../../../base/ids.ts'
 import {unusedPath} from '../../../base/io/node/make-folder.ts'
-import {nodeFiles} from '../../../base/io/node/read-only-files.ts'
-import {syncPath} from '../../../base/io/node/sync-path.ts'
 import {timeoutClock} from '../../../base/io/node/timeout-clock.ts'
 import {oneLine} from '../../../base/one-line.ts'
-import {writeRebuild} from '../../../engines/embedded/rebuild.ts'
-import {groupPlaces, readWalNode} from '../../../engines/wal/node.ts'
 import {withoutDeleted} from '../deleted-topics.ts'
 import {ASIDE} from '../faults/damage-file.ts'
 import type {NodeHandle} from '../processes/node-handle.ts'
@@ -21,7 +17,6 @@ import {knownBy, type ListingContext, repairListing} from './group-list.ts'
 import {requireRoom, requireUnused} from './preconditions.ts'
 
 const POLL_MS = 50
-const TOPIC_FILE = 'topic.json'
 
 export interface RepairContext extends ListingContext {
   stop(n: NodeHandle): Promise<unknown>
@@ -30,13 +25,13 @@ export interface RepairContext extends ListingContext {
   caughtUpWithinMs: number
 }
 
-/** Repairs a node's groups.log, moves its damaged groups aside, and has them rebuilt from the other replicas. */
+/** Repairs a node's list of groups, moves its damaged groups aside, and has them rebuilt from the other replicas. */
 export async function repairNode(
   n: NodeHandle,
   by: Requester,
   w: RepairContext,
 ): Promise<{effect: NodeEffect; facts: Fact[]}> {
-  const {node, dataDir} = n.config
+  const {node} = n.config
   if (n.running) await n.ask()
   const refused = n.running ? (n.live?.refused ?? []) : []
   const told = refused.map(r => r.group)
@@ -56,9 +51,11 @@ export async function repairNode(
     if (told.length > 0) await w.start(n)
     throw error
   }
-  const damaged = readWalNode(nodeFiles, dataDir).filter(g => g.damage.length > 0)
-  const invalid = new Set([...refused, ...damaged.flatMap(g => g.damage)].map(d => d.file))
-  const groups = [...new Set([...told, ...damaged.map(g => g.group)])].sort(metadataFirst)
+  const damaged = w.files.findDamage(n.config)
+  const damagedFiles = [...refused, ...damaged].map(({file}) => file)
+  const metadataFirst = (a: GroupName, b: GroupName): number =>
+    Number(b === w.metadataGroup) - Number(a === w.metadataGroup) || (a < b ? -1 : 1)
+  const groups = [...new Set([...told, ...damaged.map(({group}) => group)])].sort(metadataFirst)
   if (groups.length === 0) {
     await w.start(n)
     if (facts.length > 0)
@@ -77,7 +74,7 @@ export async function repairNode(
     rebuilds = found.filter(rebuild => rebuild !== 'deleted')
     requireRoom(
       n,
-      rebuilds.map(({group}) => group),
+      rebuilds.reduce((sum, {group}) => sum + w.files.bytesOf(n.config, group), 0),
     )
   } catch (error) {
     // Nothing was changed, so the node is started again.
@@ -86,16 +83,12 @@ export async function repairNode(
   }
   const begun = performance.now()
   for (const rebuild of rebuilds) {
-    const found = damaged.find(g => g.group === rebuild.group)?.damage[0]
-    const topicFile = topicFileOf(dataDir, rebuild.group)
+    const found = damaged.find(g => g.group === rebuild.group)
     const {topic, partition} = splitGroupName(rebuild.group)
     // A repair that has failed may have left the originals under the same name.
     const aside = unusedPath(join(w.dir, ASIDE, `n${node}-${w.journal.number + 1}-${topic}-${partition}`))
     mkdirSync(aside, {recursive: true, mode: 0o700})
-    // Without this file, and with only logs that are being rebuilt, the node writes it again. It goes first, because a
-    // repetition would not check it for a log that has its rebuild file.
-    if (invalid.delete(topicFile)) putTopicFileAside(join(dataDir, topicFile), aside)
-    moveAside(dataDir, rebuild, aside)
+    w.files.reset(n.config, rebuild, {backupDir: aside, damagedFiles})
     const damage = found && {file: found.file, at: found.at, why: found.why}
     facts.push({fact: 'moved aside', node, group: rebuild.group, damage, to: aside})
     w.journal.add(
@@ -123,9 +116,6 @@ export async function repairNode(
   const outcome = left.length > 0 ? 'unconfirmed' : 'applied'
   return {effect: {node, outcome, effect, afterMs, event: event.number}, facts: [...facts, ...ends]}
 }
-
-const metadataFirst = (a: GroupName, b: GroupName): number =>
-  Number(b === METADATA_GROUP) - Number(a === METADATA_GROUP) || (a < b ? -1 : 1)
 
 /**
  * Reads the highest term, its leader and that leader's last index from all other voters, while this node is down. All
@@ -166,7 +156,7 @@ async function others(
   const voters = new Set([...states.values()].flatMap(s => s.voters))
   voters.delete(node)
   if (voters.size === 0) {
-    const elsewhere = knownBy(readings)
+    const elsewhere = knownBy(readings, w.metadataGroup)
     if ('topics' in elsewhere && !elsewhere.topics.has(splitGroupName(group).topic)) return {order: 'deleted'}
     return {why: 'no other running node has this group'}
   }
@@ -181,28 +171,6 @@ async function others(
   return {order: {group, term, vote: leader[0], until: leader[1].lastIndex}}
 }
 
-/** Its path in the data directory. */
-function topicFileOf(dataDir: string, group: GroupName): string {
-  const {topic} = splitGroupName(group)
-  const place = groupPlaces(nodeFiles, dataDir).find(p => p.group === group)
-  return `wal/${place ? basename(dirname(place.dir)) : topic}/${TOPIC_FILE}`
-}
-
-function putTopicFileAside(path: string, aside: string): void {
-  if (!existsSync(path)) return
-  renameSync(path, join(aside, TOPIC_FILE))
-  syncPath(dirname(path))
-}
-
-/** Moves the whole directory to `aside`, and creates a new one with only the rebuild file. Durable on return. */
-function moveAside(dataDir: string, rebuild: Rebuild, aside: string): void {
-  const place = groupPlaces(nodeFiles, dataDir).find(p => p.group === rebuild.group)
-  const from = place?.dir ?? join(dataDir, 'wal', rebuild.group)
-  if (existsSync(from)) renameSync(from, join(aside, 'log'))
-  if (place && existsSync(place.snapshotDir)) renameSync(place.snapshotDir, join(aside, 'snapshots'))
-  writeRebuild(dataDir, from, rebuild)
-}
-
 /** `rebuilt`: those of these groups that still exist. `left`: those of them that did not catch up in time. */
 async function caughtUp(
   n: NodeHandle,
@@ -213,10 +181,10 @@ async function caughtUp(
   let left: GroupName[] = []
   await timeoutClock.until(
     async () => {
-      const asked = w.nodes.filter(other => other === n || other.group(METADATA_GROUP)?.serving)
+      const asked = w.nodes.filter(other => other === n || other.group(w.metadataGroup)?.serving)
       const readings = await Promise.all(asked.map(other => other.ask()))
       const live = readings.find(r => r.node === n.config.node)?.live
-      rebuilt = withoutDeleted(rebuilt, readings, METADATA_GROUP)
+      rebuilt = withoutDeleted(rebuilt, readings, w.metadataGroup)
       left = rebuilt.filter(name => {
         const state = live?.groups.find(g => g.group === name)
         return !state || (state.rebuilding && !state.former)

@@ -1,3 +1,4 @@
+import {invariant} from '../../../base/invariant.ts'
 import {repairNode} from '../repair/repair.ts'
 import {startOne} from './start.ts'
 import {stopOne} from './stop.ts'
@@ -9,11 +10,14 @@ const CAUGHT_UP_MS = 30_000
 /** Moves damaged groups of a node aside, and has them rebuilt from the others. */
 export const repair: Verb<'repair'> = {
   async run({who}, cluster, {by}) {
-    const {dir, journal, nodes} = cluster
+    const {dir, journal, metadataGroup, nodes, repair: files} = cluster
+    invariant(files !== undefined, 'an engine that supports the action has a repair', {engine: cluster.spec.engine})
     const context = {
       dir,
       journal,
       nodes,
+      metadataGroup,
+      files,
       stop: (n: (typeof nodes)[number]) => stopOne(n, cluster, by),
       start: (n: (typeof nodes)[number]) => startOne(n, cluster, by, 0),
       leaderWithinMs: ELECTION_MS,

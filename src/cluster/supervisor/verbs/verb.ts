@@ -5,7 +5,7 @@ import type {ReadyLine} from '../../../base/contracts/node-config.ts'
 import type {ClusterSnapshot} from '../../../base/contracts/supervisor-protocol.ts'
 import type {GroupName, NodeId} from '../../../base/ids.ts'
 import type {Random} from '../../../base/random.ts'
-import type {EngineMembership, EngineReconfiguration} from '../../../engines/engine.ts'
+import type {EngineMembership, EngineReconfiguration, EngineRepair} from '../../../engines/engine.ts'
 import type {Action} from '../../faults/catalogue.ts'
 import type {InsideFaults} from '../faults/inside.ts'
 import type {FaultList} from '../faults/list.ts'
@@ -54,6 +54,7 @@ export interface Cluster {
   /** An engine that can change its nodes has one of these two. */
   readonly membership: EngineMembership | undefined
   readonly reconfiguration: EngineReconfiguration | undefined
+  readonly repair: EngineRepair | undefined
   /** The group that holds topics and brokers: its leader is the cluster's. */
   readonly metadataGroup: GroupName
   /** The voters of the metadata group, and the size of their quorum. */

@@ -5,6 +5,8 @@ import type {GroupState} from '../../../../src/base/contracts/node-state.ts'
 import {Journal} from '../../../../src/cluster/supervisor/journal.ts'
 import type {NodeHandle} from '../../../../src/cluster/supervisor/processes/node-handle.ts'
 import {type RepairContext, repairNode} from '../../../../src/cluster/supervisor/repair/repair.ts'
+import {embedded} from '../../../../src/engines/built-in.ts'
+import {scriptedConfig} from '../../../helpers/scripted-node.ts'
 import {Folder, listing, SegmentBuilder} from '../../../engines/wal/fixtures.ts'
 import {disk} from './failing-fs.ts'
 
@@ -36,7 +38,7 @@ export function world(
   const calls: string[] = []
   const handle = (node: number): NodeHandle => {
     const n = {
-      config: {node, dataDir: folder.path(`node${node}`)},
+      config: {...scriptedConfig(folder.dir), node, dataDir: folder.path(`node${node}`)},
       running: said[node] !== undefined || node === 2,
       state: 'killed',
       live: {groups: [], refused: node === 2 ? [{group: GROUP, file: 'wal_0_0.log', at: 0, why: ''}] : []},
@@ -52,6 +54,8 @@ export function world(
     dir: folder.dir,
     journal: new Journal(folder.dir),
     nodes: [1, 2, 3].map(handle),
+    metadataGroup: GROUP,
+    files: embedded.repair!({dir: folder.dir, options: {}}),
     stop: async n => {
       calls.push('stop')
       ;(n as unknown as {running: boolean}).running = false

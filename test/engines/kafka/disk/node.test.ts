@@ -5,6 +5,7 @@ import {utf8} from '../../../../src/base/bytes.ts'
 import {recordsValid} from '../../../../src/checks/definitions/disk.ts'
 import {logsMatch} from '../../../../src/checks/definitions/logs.ts'
 import {emptyEvidence} from '../../../../src/checks/evidence.ts'
+import {contractOf} from '../../../../src/engines/index.ts'
 import {kafkaEvidence} from '../../../../src/engines/kafka/disk/reader/evidence.ts'
 import {encodeBatch, readBatchHeader, stampAppendTime} from '../../../../src/protocol/kafka/record-batch.ts'
 import {about, disk, evidence} from '../../../checks/evidence.ts'
@@ -116,7 +117,14 @@ describe('the metadata logs of two Kafka nodes', () => {
     })
     return logsMatch.judge(
       {...emptyEvidence(), disks},
-      {nodes: [1, 2], quorum: 2, replicas: 2, leaderWithinMs: 1, losesUnsynced: false},
+      {
+        nodes: [1, 2],
+        quorum: 2,
+        replicas: 2,
+        leaderWithinMs: 1,
+        losesUnsynced: false,
+        engine: contractOf({engine: 'kafka'}),
+      },
     )
   }
 
