@@ -3,7 +3,7 @@ import {wrapWords} from '../base/wrap.ts'
 import {runsRoot} from '../cluster/supervisor/registry.ts'
 import type {RunRequest} from '../lab/request.ts'
 import {runName} from '../lab/request.ts'
-import type {NumberedVerdict} from '../lab/results.ts'
+import type {NumberedVerdict, StepReport} from '../lab/results.ts'
 import type {HostLine} from '../lab/run-events.ts'
 import type {Report} from '../report/report.ts'
 import {
@@ -53,6 +53,7 @@ export class LiveRun {
   /** The numbers of the verdicts that have been printed in full. */
   readonly #shown = new Set<string>()
   readonly #position = new StepPosition()
+  readonly #steps: StepReport[] = []
   #isOfCommand = false
   #progress: string | undefined
   /** The run folder. */
@@ -78,7 +79,9 @@ export class LiveRun {
       ])
     } else if (line.say === 'stepDone') {
       this.#progress = undefined
-      this.#during((this.#isOfCommand ? commandResultLines : stepLines)(line.step, this.#look))
+      const {step} = line
+      this.#during(this.#isOfCommand ? commandResultLines(step, this.#look) : stepLines(step, this.#look, this.#steps))
+      this.#steps.push(step)
     } else if (line.say === 'step' && this.#isOfCommand) this.#during(commandStepLines(line, this.#look))
     else if (line.say === 'show') this.#show(line.verdict)
     else if (line.say === 'verdict' && line.verdict.restart?.dir) this.#show(line.verdict)

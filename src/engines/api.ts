@@ -415,7 +415,7 @@ export interface EngineDefinition<Port extends string = never> {
   crashPoints?: CrashPoints<NoInfer<Port>>
   /** Injects disk faults and power losses in place of chronik's tracer. */
   simulatedDisk?: SimulatedDisk<NoInfer<Port>>
-  /** Enables `chronik clock`: sets the offset of a running node's wall clock, and returns the time that it reads then. */
+  /** Enables `chronik clock`: sets the offset of a running node's wall clock, and returns what that then reads. */
   setClock?(node: EngineNode<Port>, offsetMs: number, options: {signal: AbortSignal}): Awaitable<{wallMs: number}>
   /** Enables `chronik repair`, which rebuilds damaged replicas. It needs the report `raft-members`. */
   repair?: Repair<NoInfer<Port>>

@@ -10,6 +10,7 @@ import {runName} from '../lab/request.ts'
 import type {BeforeAfter, ClusterReport, NumberedVerdict, StepReport} from '../lab/results.ts'
 import {briefCoverage, crashesWords} from '../search/crash/summary/coverage-words.ts'
 import {progressAtEnd} from '../search/crash/summary/progress.ts'
+import {evidenceWords} from './basis.ts'
 import {adviceInstructions, INCIDENT_COLUMNS, incidentRows} from './durability-table.ts'
 import {causeOf, failuresIn, fixOf, unknownsIn, type VerdictGroup} from './findings.ts'
 import {briefKillLines} from './kill-traces.ts'
@@ -125,13 +126,24 @@ export function shownLines(v: NumberedVerdict, look: Look, isAgain = false): str
   return verdictLines(isAgain ? {...v, lines: [again, ...v.lines]} : v, look)
 }
 
+/** The verdict that says why a whole step does not apply. */
+function whyNotApplicable(step: StepReport): NumberedVerdict | undefined {
+  return outcomeOf(step) === 'not applicable' ? step.checks.find(v => v.result === 'not applicable') : undefined
+}
+
+/** What the cluster lacks is said by the first step that needs it. */
+function notApplicableWords(step: StepReport, earlier: readonly StepReport[]): string {
+  const {because = step.note, lacks} = whyNotApplicable(step) ?? {}
+  const first = lacks && earlier.find(other => whyNotApplicable(other)?.because === because)
+  return first ? `see step ${first.number}` : because
+}
+
 /** One line for a step, when it ends. What its checks found follows the last step, each finding once. */
-export function stepLines(step: StepReport, look: Look): string[] {
+export function stepLines(step: StepReport, look: Look, earlier: readonly StepReport[] = []): string[] {
   const outcome = outcomeOf(step)
   const [word, tone] = WORD[outcome]
   const head = `${look.paint(word, tone)}  ${String(step.number).padEnd(2)} ${oneLine(step.title).padEnd(32 - word.length)}  `
-  if (outcome === 'not applicable')
-    return besideOrBelow(head, oneLine(step.checks.find(v => v.result === outcome)?.because ?? step.note), look)
+  if (outcome === 'not applicable') return besideOrBelow(head, oneLine(notApplicableWords(step, earlier)), look)
   const {failed, unknown, warnings, accepted} = countsOf(step.checks.filter(v => !v.partial))
   const notPassed = [failed && `${failed} failed`, unknown && `${unknown} unknown`].filter(Boolean).join(', ')
   const note = [
@@ -212,11 +224,15 @@ function symptomKey(text: string): string {
   return text.replace(', before this step', '').replace(/(?<!^n)\d[\d,.]*/g, '#')
 }
 
-/** One line for all checks that need something that the cluster lacks. */
+/** One line for each lack of the cluster, with the number of checks that need it. */
 function notOfferedLines(report: Report, look: Look): string[] {
-  const {length} = verdictsOf(report).filter(v => v.lacks && v.check !== 'lab-assertion')
-  const text = `${count(length, 'check')} did not apply; the report says why`
-  return length === 0 ? [] : hanging(`${look.paint(...WORD['not applicable'])}  `, text, look.columns)
+  const reasons = verdictsOf(report).flatMap(v => (v.lacks && v.check !== 'lab-assertion' ? v.because : []))
+  return [...new Set(reasons)].flatMap(reason => {
+    const step = report.steps.find(one => whyNotApplicable(one)?.because === reason)
+    const checks = count(reasons.filter(other => other === reason).length, 'check')
+    const text = `${checks}: ${step ? `see step ${step.number}` : oneLine(reason)}`
+    return hanging(`${look.paint(...WORD['not applicable'])}  `, text, look.columns)
+  })
 }
 
 function unknownLines([v, ...others]: VerdictGroup, look: Look, isShort: boolean): string[] {
@@ -398,7 +414,7 @@ export function lastLine(report: Report, look: Look): string {
     look.paint(text, result === 'fail' ? 'bad' : result === 'pass' && !loss ? 'good' : 'warn')
   const took = isClean ? `    ${seconds(report.tookMs)}` : ''
   const totals = paint(resultLine(report)) + took
-  const based = basis && !report.cluster?.command ? [`based on ${oneLine(basis.summary)}`] : []
+  const based = basis && !report.cluster?.command ? [`based on ${oneLine(evidenceWords(basis))}`] : []
   const again = spelled(oneLine(report.again), look)
   const line = [totals, ...(isClean ? based : [`rerun: ${again}`])].join('    ')
   if (fits(line, look)) return line
@@ -447,9 +463,9 @@ export function reportLines(report: Report, look: Look): string[] {
   if (report.cluster)
     lines.push(...wrapWords(headLine({...report.request, ...report, cluster: report.cluster}), look.columns))
   if (report.cluster) lines.push(...settingLines(report.cluster, look))
-  for (const step of report.steps)
+  for (const [at, step] of report.steps.entries())
     if (report.cluster?.command) lines.push(...commandStepLines(step, look), ...commandResultLines(step, look))
-    else lines.push(...stepLines(step, look))
+    else lines.push(...stepLines(step, look, report.steps.slice(0, at)))
   lines.push(...afterSteps(report, look))
   if (report.error) lines.push(errorLine(report.error, look))
   lines.push(reportWords(look))

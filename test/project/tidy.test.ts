@@ -16,6 +16,9 @@ const READERS_OF_KAFKA_FILES = ['src/run/imported-run.ts']
 const SHARED_BY_READERS =
   /^src\/engines\/(disk[/-]|wal\/(batch-values|diff|entry-sums|file-window|node|reread|scan)\.ts$)/
 
+/** The embedded broker repairs its WAL with that format's reader, and simulates its own power loss. */
+const USED_BY_EMBEDDED = /^src\/(engines\/wal|disk\/power-loss\/lossy)\//
+
 /** Modules that run unchanged in production and under virtual time, and so do all I/O through `io`. */
 const PURE =
   /^src\/(protocol|checks|broker\/(formats|raft|wal|server|plants)|workloads\/(conformance|recorder|recording-client))[/.]/
@@ -58,7 +61,9 @@ describe('tidy', () => {
       `\\b${engine}\\)? ([!=]==|\\?\\?|=) ${name}|\\bengine: ${name}|[!=]== '(embedded|chronik-server)'`,
     )
     const particular = /^src\/engines\/(embedded\/|built-in\.ts|kafka\/|chronik-server\/|nats\/|etcd\/|rabbitmq\/)/
-    const outside = [...files, ...sourceFiles(join(root, 'labs'))].filter(file => folderOf(file) !== 'engines')
+    // The simulator checks the embedded broker by the rules of its definition.
+    const isInside = (file: string) => folderOf(file) === 'engines' || file.startsWith('src/broker/sim/')
+    const outside = [...files, ...sourceFiles(join(root, 'labs'))].filter(file => !isInside(file))
     const readsKafkaFiles = (file: string, target: string) =>
       target.startsWith('src/engines/kafka/disk/') && READERS_OF_KAFKA_FILES.some(path => file.startsWith(path))
     const knows = (file: string, target: string) => particular.test(target) && !readsKafkaFiles(file, target)
@@ -67,7 +72,31 @@ describe('tidy', () => {
     expect(outside.filter(file => branch.test(code(file)))).toEqual([])
   })
 
+  it('only its own folder names the embedded broker', () => {
+    const allowed = [
+      // Its definition, and the program itself.
+      'src/engines/embedded/',
+      'src/broker/',
+      // The list of built-in engines, and the default.
+      'src/engines/built-in.ts',
+      'src/engines/index.ts',
+      // They find out which engine has written a directory, or runs at an address.
+      'src/engines/recorded.ts',
+      'src/engines/attached/discover.ts',
+      'src/base/contracts/attached.ts',
+    ]
+    const names =
+      /\b(embedded(?!Only\b)[A-Z]\w*|isEmbedded|EMBEDDED\w*|Embedded\w+)\b|['/](embedded|internals)['/]|\.(bundled|internals)\b/
+    const code = (file: string) => readFileSync(join(root, file), 'utf8').replace(/^\s*(\/\/|\/?\*).*/gm, '')
+    const others = [...files, ...sourceFiles(join(root, 'labs'))].filter(
+      file => !allowed.some(path => file.startsWith(path)) && !file.endsWith('/migration.ts'),
+    )
+    const importsIt = (file: string) => /import \{[^}]*\bembedded\b/.test(code(file))
+    expect(others.filter(file => names.test(code(file)) || importsIt(file))).toEqual([])
+  })
+
   it.each([
+    'embedded',
     'kafka',
     'chronik-server',
     'rabbitmq',
@@ -80,7 +109,10 @@ describe('tidy', () => {
     )
     const used = files.filter(file => file.startsWith(`src/engines/${name}/`)).flatMap(file => imports.get(file) ?? [])
     expect(used).toContain('src/engines/api.ts')
-    const isAllowed = (target: string) => allowed.test(target) || (name === 'kafka' && SHARED_BY_READERS.test(target))
+    const isAllowed = (target: string) =>
+      allowed.test(target) ||
+      (name === 'kafka' && SHARED_BY_READERS.test(target)) ||
+      (name === 'embedded' && USED_BY_EMBEDDED.test(target))
     expect(used.filter(target => target.startsWith('src/') && !isAllowed(target))).toEqual([])
   })
 

@@ -34,7 +34,7 @@ it('the basis lists only evidence on which a check reached a verdict', () => {
   expect(summary(verdict('hard-state-recovered', 'disk-reader'))).toBeUndefined()
 })
 
-it('every format states the basis, and the terminal only counts the checks that do not apply', () => {
+it('every format states the basis, and the terminal names each lack once', () => {
   const report = reportOf(
     verdict('no-lost-write'),
     ...(['hard-state-recovered', 'records-valid', 'hard-state-recovered'] as const).map(id =>
@@ -43,12 +43,24 @@ it('every format states the basis, and the terminal only counts the checks that 
   )
   const lines = reportLines(report, {paint: text => text, runPath: 'run'})
   expect(lines.filter(line => /^n\/a|hard-state-recovered/.test(line))).toEqual([
-    expect.stringMatching(/^n\/a +3 checks/),
+    expect.stringMatching(/^n\/a +3 checks: ./),
   ])
   expect(lines[1]).toContain(' 1 check ')
   const html = htmlReport(report, join(tmpdir(), 'chronik-no-such-run'))
-  for (const text of [lines.at(-1), markdownReport(report), html])
-    expect(text).toContain('client history only; no disk reader')
+  expect(lines.at(-1)).toMatch(/based on client history only$/)
+  for (const text of [markdownReport(report), html]) expect(text).toContain('client history only; no disk reader')
+})
+
+it('steps and checks that need the same refer to the first such step', () => {
+  const skipped = verdict('lab-assertion', 'disk-reader')
+  const report = reportOf(verdict('no-lost-write'), verdict('records-valid', 'disk-reader'))
+  const step = (number: number) => ({...report.steps[0], number, result: 'not applicable' as const, checks: [skipped]})
+  const steps = [...report.steps, step(2), step(3)]
+  const lines = reportLines({...report, steps}, {paint: text => text, runPath: 'run'}).filter(line =>
+    /^n\/a/.test(line),
+  )
+  expect(lines.map(line => line.endsWith(skipped.because))).toEqual([true, false, false])
+  expect(lines.map(line => line.endsWith('see step 2'))).toEqual([false, true, true])
 })
 
 it('a suite that does not apply leaves the result to the other runs, and is no pass by itself', () => {

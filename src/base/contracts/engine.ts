@@ -110,7 +110,7 @@ export interface EngineContract {
   rules: EngineRules
   /** The faults that this engine does not support, each with the reason. */
   cannot: Partial<Record<EngineFault, string>>
-  /** The capabilities that this engine does not offer, each with a short reason: `no disk reader`. */
+  /** The capabilities that this engine does not offer, each with a reason that names the missing member. */
   lacks?: Partial<Record<Capability | WorkloadName, string>>
   /** Those of its capabilities that an engine has to declare. */
   offers?: readonly DeclaredCapability[]

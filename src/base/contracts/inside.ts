@@ -1,4 +1,4 @@
-/** Faults inside a running node. The embedded broker takes them over its control socket. */
+/** Faults inside a running node. Its engine passes them on. */
 export type InsideRequest =
   /** Replaces the faults of its disk; `{}`: none. */
   | {call: 'disk'; trouble: DiskFaults}

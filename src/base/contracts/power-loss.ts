@@ -21,7 +21,7 @@ export function fileSystemWords(models: readonly FileSystemModel[]): string {
   return models.map(model => NAMES[model]).join(' and ')
 }
 
-/** Where the result of a power loss is possible. The embedded broker does not report it. */
+/** Where the result of a power loss is possible. A simulated disk does not report it. */
 export interface Possibility {
   /** The model that was applied, but `ext4` for a result of `posix` that ext4 can leave too. */
   fileSystem?: FileSystemModel

@@ -37,7 +37,7 @@ const KINDS_OF_CALL: Readonly<Record<string, readonly OperationKind[]>> = {
   map: ['map'],
 }
 
-/** False for the named points of the embedded broker. */
+/** False for a named point. */
 export function isFilePoint(point: string): boolean {
   return point.includes(':')
 }

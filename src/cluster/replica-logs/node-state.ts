@@ -27,7 +27,7 @@ export function holdsReplica(view: NodeView, group: GroupName): boolean {
   return raftState(view, group) !== undefined || partitionState(view, group)?.replicas.includes(view.id) === true
 }
 
-/** Only the embedded broker reports what it has fsynced. Undefined if the files are newer than the report. */
+/** What a node with `pushed-changes` has fsynced. Undefined if the files are newer than the report. */
 export function reportedSync(log: StoredLog, view: NodeView, group: GroupName): Index | undefined {
   const raft = raftState(view, group)
   return raft && isCurrent(raft, log) ? raft.synced : undefined

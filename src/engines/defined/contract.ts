@@ -95,6 +95,7 @@ function lackedBy(definition: Definition): EngineContract['lacks'] {
   const hasLog = !isOwn || client !== undefined
   const withoutClient = isOwn ? WORKLOAD_NAMES.filter(name => !workloads?.[name]) : []
   const noState = state || monitor ? undefined : 'the engine has no `state`'
+  const noLog = hasLog ? undefined : 'the engine has no `client` for a log with offsets'
   const noDisk = disk ? undefined : 'the engine has no `disk`'
   const all: EngineContract['lacks'] = {
     ...unsupported,
@@ -109,11 +110,11 @@ function lackedBy(definition: Definition): EngineContract['lacks'] {
     'disk-reader': noDisk,
     // Whether a reader gives these is known only once it has run.
     'disk-entries': noDisk,
-    'disk-records': noDisk ?? (hasLog ? undefined : 'the engine has no log with offsets'),
+    'disk-records': noDisk ?? noLog,
     'disk-details': noDisk ?? 'the disk reader does not show segments and encoded payloads',
     damage: damage ? undefined : 'the engine has no `damage`',
     'kafka-protocol': isOwn ? "the engine has a client of its own, in place of Kafka's protocol" : undefined,
-    offsets: hasLog ? undefined : 'the engine has no `client` for a log with offsets',
+    offsets: noLog,
     'repeatable-reads':
       hasLog || workloads?.kv
         ? undefined

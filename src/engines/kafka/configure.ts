@@ -4,7 +4,7 @@ import type {Configuration, EngineNode, UserSettings} from '../api.ts'
 import {brokerName, propertiesOf, SEGMENT_BYTES_MIN} from './properties.ts'
 
 const LAB_ONLY: ReadonlySet<string> = new Set(['timing', 'links', 'snapshot.interval.entries'])
-const EMBEDDED_ONLY: ReadonlySet<string> = new Set(['acls', 'wal.profile'])
+const WITHOUT_EQUIVALENT: ReadonlySet<string> = new Set(['acls', 'wal.profile'])
 /** chronik needs to know these as well. */
 const SHARED = ['min.insync.replicas', 'default.replication.factor', 'num.partitions']
 
@@ -18,7 +18,7 @@ export function configure({set}: UserSettings): Configuration {
   const settings: Record<string, string> = {}
   for (const [name, value] of Object.entries(set)) {
     if (OWNED.test(name)) throw new UsageError(`${name} cannot be set: chronik assigns it to each node.`)
-    if (EMBEDDED_ONLY.has(name)) throw new UsageError(`${name} is a setting of the embedded broker, not of Kafka.`)
+    if (WITHOUT_EQUIVALENT.has(name)) throw new UsageError(`${name} is a setting of the embedded broker, not of Kafka.`)
     if (brokerName(name) !== name && brokerName(name) in set)
       throw new UsageError(`${name} and ${brokerName(name)} are the same setting. Use one of them.`)
     const isTooSmall = name === 'segment.bytes' && Number(value) < SEGMENT_BYTES_MIN

@@ -40,6 +40,22 @@ describe('a mistake in an engine file gives its line and cause', () => {
     [[COMMAND, 'durability: {}'], "mine.ts:4: durability.acknowledged must be 'fsynced' or 'in-page-cache'"],
     [[PROMISE, COMMAND, 'rules: {acksFromIsr: true}'], 'mine.ts:5: unknown property rules.acksFromIsr'],
     [[PROMISE, COMMAND, 'rules: {recordOverheadBytes: 4097}'], 'mine.ts:5: rules.recordOverheadBytes must be at most'],
+    [
+      [PROMISE, COMMAND, "crashPoints: {points: [{name: 'after:write', means: ''}], arm() {}}"],
+      'mine.ts:5: crashPoints.points[0].name',
+    ],
+    [
+      [PROMISE, COMMAND, "crashPoints: {points: [{name: 'a', means: ''}]}"],
+      'mine.ts:5: crashPoints.arm must be a function',
+    ],
+    [
+      [PROMISE, COMMAND, "crashPoints: {points: ['a', 'a'].map(name => ({name, means: ''})), arm() {}}"],
+      'distinct names',
+    ],
+    [[PROMISE, COMMAND, 'simulatedDisk: {setFaults() {}}'], 'mine.ts:5: simulatedDisk.losePower must be a function'],
+    [[PROMISE, COMMAND, "reports: ['state-hash']"], 'mine.ts:5: reports needs monitor'],
+    [[PROMISE, COMMAND, 'repair: {findDamage() {}, bytesOf() {}, reset() {}}'], 'mine.ts:5: repair needs reports'],
+    [[PROMISE, COMMAND, 'maxNodes: 10'], 'mine.ts:5: maxNodes must be between 1 and 9'],
     [[PROMISE, 'comand: () => []'], 'mine.ts:4: unknown property comand. Did you mean command?'],
     [[PROMISE, "command: ['true']"], 'mine.ts:4: command must be a function'],
     [[PROMISE, 'command: () => [;'], 'mine.ts:4: ParseError'],

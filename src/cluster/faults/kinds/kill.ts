@@ -26,7 +26,7 @@ export interface KillAction {
   forMs?: number
   repeat?: number
   timeoutMs?: number
-  /** A crash point: a name in the embedded broker, or a file operation such as `before:fsync:*.log:3` in another. */
+  /** A crash point: a name from the engine's `crashPoints`, or a file operation such as `before:fsync:*.log:3`. */
   at?: string
   /** Starts the nodes that are down, and kills all of them this long after, whether or not they are ready. */
   afterStartMs?: number
