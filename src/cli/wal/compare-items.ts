@@ -58,7 +58,9 @@ export class DecodedReplica {
     const {deleted, deletedFrom, retention: {key, perKey = Infinity, expires} = {}} = record
     const offset = record.sequence ?? record.offset
     this.hasSequences ||= record.sequence !== undefined
-    this.records.set(offset, deleted ? null : {...itemOf(record), key, expires})
+    // A copy by spreading takes several times the memory and the time, for each of millions of records.
+    const {file, at, digest} = itemOf(record)
+    this.records.set(offset, deleted ? null : {file, at, digest, key, expires})
     if (deletedFrom !== undefined) this.deletedRanges.set(deletedFrom + offset - record.offset, offset)
     if (key === undefined || perKey === Infinity) return
     const retained = this.#retained.get(key) ?? []
