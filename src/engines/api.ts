@@ -111,7 +111,7 @@ export interface EngineNode<Port extends string = never> extends Member<Port> {
   readonly isAdded: boolean
   /** 32 hex digits. */
   readonly clusterId: string
-  /** 64 hex digits that all nodes share, for example to authenticate each other. Reports omit it. */
+  /** 64 hex digits that all nodes share, for example to authenticate each other. */
   readonly secret: string
   /** The voters and observers with which the cluster was created. */
   readonly firstMembers: FirstMembers

@@ -165,8 +165,8 @@ async function acceptedOf(flags: VerifyFlags, engine?: EngineChoice['engine']): 
 async function upgradeOf(from: EngineChoice, to: string | undefined): Promise<EngineOptions['upgrade']> {
   if (to === undefined) throw new UsageError('verify upgrade needs an old and a new release.', UPGRADE_EXAMPLE)
   const target = await chooseEngine(to)
-  if (target.engine !== from.engine)
-    throw new UsageError(`--to must name another release of ${from.engine}.`, UPGRADE_EXAMPLE)
+  const {engine = DEFAULT_ENGINE} = from
+  if (target.engine !== engine) throw new UsageError(`--to must name another release of ${engine}.`, UPGRADE_EXAMPLE)
   const old = await releaseOf(from)
   const next = await releaseOf(target)
   if (old === next || (old && next && isOlder(next, old)))
