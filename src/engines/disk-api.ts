@@ -4,10 +4,13 @@ import type {LogAddress} from '../base/contracts/log-client.ts'
 /** The id by which a broker knows one of its nodes. */
 export type BrokerId = string | number
 
-/** A position in a file, whose path is relative to the data directory. */
+/** A range of bytes in a file. */
 export interface FilePosition {
+  /** The path, relative to the data directory. */
   file: string
+  /** The first byte. Default: 0. */
   at?: number
+  /** The length, with any header. Default: 0. */
   bytes?: number
 }
 
@@ -24,7 +27,9 @@ export interface DiskItem extends FilePosition {
 
 /** An entry of a Raft log, or a snapshot with the index and term of its last entry. */
 export interface DiskEntry extends DiskItem {
+  /** The same numbers as in `RaftState`. */
   index: number
+  /** The term in which a leader has created the entry. */
   term: number
   /** An index up to which the log is known to be committed, if `hardState` does not have it. */
   commit?: number
@@ -32,7 +37,10 @@ export interface DiskEntry extends DiskItem {
   overwritten?: boolean
 }
 
-/** A record that a log holds beside its entries. With `HardState` markers, `hardstate --history` works. */
+/**
+ * A record that a log holds beside its entries. `HardState`: a term and a vote as they were written, for
+ * `hardstate --history`. `SnapshotMarker`: the log notes a snapshot up to that index. `Metadata`: anything else.
+ */
 export type DiskMarker = FilePosition &
   (
     | {marker: 'HardState'; term: number; vote: BrokerId | null; commit?: number}
@@ -40,12 +48,11 @@ export type DiskMarker = FilePosition &
     | {marker: 'Metadata'; summary: string}
   )
 
-/**
- * What the broker will do at its next start. It starts with `truncates`, `repairs` and `none`. `unknown`: the files do
- * not determine it. `text` is a sentence for `wal verify`.
- */
+/** What the broker will do at its next start. */
 export interface NextStart {
+  /** It starts with `truncates`, `repairs` and `none`. `unknown`: the files do not determine it. */
   action: 'refuses-to-start' | 'truncates' | 'repairs' | 'none' | 'unknown'
+  /** A sentence for `wal verify`. */
   text: string
 }
 
@@ -90,6 +97,7 @@ export interface DiskFile extends FilePosition {
 
 /** A client's record, where the broker stores records apart from its Raft log. */
 export interface DiskRecord extends DiskItem {
+  /** As `LogClient.append` has returned it. */
   offset: number
   /** The broker's own number, if that is not the offset. The `wal` commands show it, and `--index` selects by it. */
   sequence?: number
@@ -106,18 +114,21 @@ export interface DiskRecord extends DiskItem {
   retention?: {key?: string; perKey?: number; expires?: boolean}
 }
 
-/**
- * Bytes that are no valid item. `torn`: an incomplete last write. `undecoded`: the reader cannot tell. `warning`:
- * suspicious, but the files do not prove a fault.
- */
+/** Bytes that are no valid item. */
 export interface DiskProblem extends FilePosition {
+  /**
+   * `corrupt`: damage. `torn`: an incomplete last write. `undecoded`: the reader cannot tell. `warning`: suspicious,
+   * but the files do not prove a fault.
+   */
   problem: 'corrupt' | 'torn' | 'undecoded' | 'warning'
   /**
    * With `torn` or `warning`: acknowledged data is missing, or will be after the next start. `wal verify` reports a
    * `known` loss as CORRUPT, and one that the files leave `possible` as UNKNOWN.
    */
   loss?: 'known' | 'possible'
+  /** What is wrong, in a few words. */
   why: string
+  /** What the broker will do about it. */
   nextStart?: NextStart
 }
 
@@ -132,17 +143,20 @@ export interface DiskList<Item> extends Iterable<Item> {
 
 /** The lists are in file order. Each is iterated at most once, so they can be generators. */
 export interface DiskLog {
-  /** Absent: none has been written yet. */
+  /** The current term, vote (`null`: none) and commit index. Absent: none has been written yet. */
   hardState?: FilePosition & {term: number; vote: BrokerId | null; commit?: number}
   /** Damage because of which `hardState` may not be the last one written. */
   hardStateProblem?: DiskProblem
+  /** Each snapshot that the broker could load, with the index and term of its last entry. */
   snapshots?: Iterable<DiskEntry | DiskMarker | DiskProblem>
+  /** The Raft log. */
   entries?: DiskList<DiskEntry | DiskMarker | DiskProblem>
   /**
    * Lets the dashboard follow a long log without reading it again. Like `entries`, but from the position of an earlier
    * entry on, if one is given. It need not set `overwritten`, and gives snapshots as `SnapshotMarker`s.
    */
   entriesFrom?(position?: {file: string; at: number}): Iterable<DiskEntry | DiskMarker | DiskProblem>
+  /** The records of clients, if they are stored apart from the Raft log. */
   records?: DiskList<DiskRecord | DiskProblem>
   /** The reader verifies a checksum of each entry and record, and reports a wrong one as a problem. */
   hasChecksums?: boolean
@@ -156,6 +170,7 @@ export interface DiskLog {
 
 /** What a data directory holds: the log of the cluster's metadata, and those of partitions. */
 export interface DiskState extends DiskLog {
+  /** The further logs, each with its `topic` and `partition`. */
   partitions?: ReadonlyArray<LogAddress & DiskLog>
   /** With all problems taken together. */
   nextStart?: NextStart

@@ -114,6 +114,14 @@ describe('docs', () => {
     expect([...ofRuns, ...ofSearch, ...ofCounts].filter(term => !defined.includes(term))).toEqual([])
   })
 
+  it('the guide to readers has the reader that the tests run, and the reference defines each of its fields', () => {
+    expect(read('docs/disk-reader.md')).toContain(read('test/servers/raft-server/disk.ts'))
+    const sections = read('docs/engine-api.md').split(/^## /m)
+    const ofReaders = sections.filter(section => /^(Disk|Next|FilePosition)/.test(section))
+    expect(ofReaders.length).toBeGreaterThan(8)
+    expect(ofReaders.flatMap(section => section.match(/^.*\| {2}\|$/gm) ?? [])).toEqual([])
+  })
+
   it('the check reference has a row for every check', () => {
     const names = [...read('docs/checks.md').matchAll(/^\| `([a-z-]+)` \| \w/gm)].map(([, name]) => name)
     expect(names).toEqual(expect.arrayContaining([...CHECKS.keys()]))

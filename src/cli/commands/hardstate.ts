@@ -22,7 +22,7 @@ export default class HardState extends InspectCommand {
     const inspection = await this.inspect(flags)
     if (flags.history) {
       if (await printHistory(inspection)) return EXIT.ok
-      this.note('These logs have no HardState records, so only the current term and vote are known.')
+      this.inform(['These logs have no HardState records, so only the current term and vote are known.'])
     }
     let connection: Promise<SupervisorClient | undefined> | undefined
     try {

@@ -44,7 +44,7 @@ export function itemLine(item: DecodedItem, log: Checked, label: string, descrip
     sanitise(label),
     `${shortened(sanitise(basename(item.file)), FILE_CELLS)}@${item.at}`.padEnd(17),
     `${String(item.bytes).padStart(4)} B`,
-    item.kind === 'Problem' ? 'INVALID' : checksumOf(item, log) === 'ok' ? 'crc ok ' : '',
+    item.kind === 'Problem' ? 'INVALID' : checksumOf(item, log) === 'ok' ? 'crc ok ' : 'no crc ',
     kindOf(item).padEnd(9),
     term === undefined ? '' : `term ${term}`,
     number === undefined || description.startsWith(`${unit} ${number} `) ? '' : `${unit} ${number}`,

@@ -42,6 +42,23 @@ describe('with the disk function of an engine file', () => {
   const snapshot = {entries: [], snapshots: [{file: 'log', index: 2, term: 1}]}
   const [a, b] = [{content: 'a'}, {content: 'b'}]
 
+  it.each<[string, object, object, RegExp]>([
+    ['OK', entries(a), entries(a, [1]), /^OK: .* behind in 1 of 1 log\.\n$/],
+    ['DIVERGED', entries(a), entries(b), /^DIVERGED: .*__metadata\/0 at index 1\.\n$/],
+    ['UNKNOWN', entries({}), entries({}), /^UNKNOWN: .*__metadata\/0\.\n$/],
+  ])('ends with the conclusion %s', async (word, left, right, expected) => {
+    const {stdout} = await home.run(['wal', 'diff', ...argumentsFor(left, right)])
+    expect(stdout.slice(stdout.lastIndexOf(`\n${word}: `) + 1).replace(/\n(?=.)/g, ' ')).toMatch(expected)
+  })
+
+  it.each([
+    ['summaries', {...a, summary: 'put x = 1'}, {...b, summary: 'put x = 2'}, ['put x = 1', 'put x = 2']],
+    ['contents', {content: 'one value', summary: 'put'}, {content: 'one vAlue', summary: 'put'}, ['"one value"', '"one vAlue"']],
+  ])('shows the two entries that differ by their %s', async (_, left, right, shown) => {
+    const {stdout} = await home.run(['wal', 'diff', ...argumentsFor(entries(left), entries(right))])
+    for (const text of shown) expect(stdout).toContain(text)
+  })
+
   it.each<[string, object, object, string, number]>([
     ['equal contents', entries(a), entries(a), 'same', 0],
     ['different contents', entries(a), entries(b), 'DIVERGED', 1],

@@ -1,0 +1,5 @@
+// The reader is the example of docs/disk-reader.md.
+import {raftServer, state} from './definition.ts'
+import {disk} from './disk.ts'
+
+export default raftServer({state, disk})
