@@ -1,4 +1,5 @@
 import type {NodeId} from '../base/ids.ts'
+import {LastItems} from '../base/last-items.ts'
 import {type OutputLine, OutputReader} from '../cluster/output/reader.ts'
 import {type JournalFile, markText} from './journal-file.ts'
 
@@ -90,7 +91,7 @@ function* merged(sources: ReadonlyArray<Iterator<MergedLine, void>>): Generator<
 }
 
 function lastOf(lines: Iterable<MergedLine>, count: number): MergedLine[] {
-  const last: MergedLine[] = []
-  for (const line of lines) if (last.push(line) > 2 * count) last.splice(0, last.length - count)
-  return last.slice(Math.max(0, last.length - count))
+  const last = new LastItems<MergedLine>(count)
+  for (const line of lines) last.add(line)
+  return last.items
 }
