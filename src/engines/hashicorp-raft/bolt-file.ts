@@ -11,6 +11,8 @@ const ATTEMPTS_MAX = 2_000
 /** The position of the transaction id and the checksum in a meta page. */
 const TXID_AT = 64
 const TXID_BYTES = 16
+/** One read then gets a page with its header. */
+const WINDOW_BYTES = 4_096
 
 export interface BoltLeaf extends Omit<Leaf, 'flaw'> {
   damage?: Damage
@@ -30,8 +32,8 @@ class Version {
 
   static open(path: string): Version | undefined {
     // The mark is older than everything else that is read, including the size of the file.
-    const mark = withFile(path, file => markOf(file, metaPages(file)[0]?.pageSize ?? 0))
-    const file = mark && FileReader.open(path)
+    const mark = withFile(path, markOf)
+    const file = mark && FileReader.open(path, WINDOW_BYTES)
     return file && new Version(path, file, mark)
   }
 
@@ -48,7 +50,8 @@ class Version {
 
   isCurrent(): boolean {
     this.#file.refresh()
-    return markOf(this.#file, this.#mark.pageSize).txids.equals(this.#mark.txids)
+    const {at, txid, newest} = this.#mark
+    return newest === this.#metas[0]?.txid && this.#file.read(at, TXID_BYTES).equals(txid)
   }
 
   /** Throws `BoltError`. */
@@ -104,13 +107,18 @@ class Version {
   }
 }
 
+/** The transaction id of the meta page that the next transaction will overwrite. */
 interface Mark {
-  pageSize: number
-  txids: Buffer
+  at: number
+  txid: Buffer
+  /** The newest transaction before the mark was read. */
+  newest?: number
 }
 
-function markOf(file: FileReader, pageSize: number): Mark {
-  return {pageSize, txids: Buffer.concat([0, pageSize].map(at => file.read(at + TXID_AT, TXID_BYTES)))}
+function markOf(file: FileReader): Mark {
+  const [meta] = metaPages(file)
+  const at = (meta ? ((meta.txid + 1) % 2) * meta.pageSize : 0) + TXID_AT
+  return {at, txid: file.read(at, TXID_BYTES), newest: meta?.txid}
 }
 
 function orFlaw<T>(read: () => T): T | Flaw {

@@ -12,6 +12,7 @@ import {
   metasOf,
   type SnapshotFolder,
   type SnapshotMeta,
+  settled,
   snapshotOf,
 } from './snapshot-folders.ts'
 import {CANNOT_TELL, type CheckedSnapshots, raftWill, refusal, type SnapshotStore} from './store.ts'
@@ -38,10 +39,7 @@ export function fileSnapshots(dir: string, only?: string): SnapshotStore {
 
 /** `restoreSnapshot` tries the newest first, and fails if it has listed some and can open none. */
 function checkFolders(dir: string, only: string | undefined): CheckedSnapshots {
-  // A running node deletes old snapshots.
-  const all = foldersIn(dir, only)
-    .map(checked)
-    .filter(({why, path}) => why === undefined || linkedFiles.stat(path))
+  const all = settled(dir, () => foldersIn(dir, only).map(checked))
   const newest = all.findLastIndex(({isUsable}) => isUsable)
   const restored = all[newest]?.meta
   const instead = restored ? `the older snapshot at index ${restored.index}` : 'no snapshot'
@@ -55,7 +53,8 @@ function checkFolders(dir: string, only: string | undefined): CheckedSnapshots {
     const nextStart = i < newest ? raftWill('none', 'not use this snapshot') : i === newest ? CANNOT_TELL : skips
     // A crash can interrupt the deletion of an old snapshot.
     const isHalfDeleted = i < newest && ![META, STATE].every(name => isFile(join(path, name)))
-    const problem: DiskProblem = {file: path, problem: isHalfDeleted ? 'torn' : 'corrupt', why, nextStart}
+    const bytes = linkedFiles.stat(join(path, STATE))?.size
+    const problem: DiskProblem = {file: path, bytes, problem: isHalfDeleted ? 'torn' : 'corrupt', why, nextStart}
     return [...found, problem]
   })
   return {items, restored, skipped: all.slice(newest + 1).map(({path}) => basename(path))}

@@ -7,7 +7,6 @@ import {
   type Damage,
   entriesText,
   type IndexRange,
-  type LogItem,
   raftWill,
   refusal,
   type Snapshot,
@@ -88,16 +87,6 @@ export class LogCheck {
     const nextStart = refusal(`it panics with "log not found" at index ${missing.from}`)
     return {file, at, problem: 'corrupt', why: `${lacks}, and ${snapshot}${cause}`, nextStart}
   }
-}
-
-/** The index of the last entry, which may be unreadable. `parts` are the newest first. */
-export function lastIndexOf(parts: Iterable<readonly LogItem[]>): number {
-  for (const part of parts) {
-    const indexes = part.map(item => ('problem' in item ? item.unreadable?.to : item.isTruncated ? 0 : item.index))
-    const last = indexes.reduce<number>((highest, index = 0) => Math.max(highest, index), 0)
-    if (last > 0) return last
-  }
-  return 0
 }
 
 function markerOf(file: string, at: number | undefined, {index, term}: Snapshot): DiskMarker {

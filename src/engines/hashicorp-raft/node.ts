@@ -1,13 +1,15 @@
 import {join} from 'node:path'
 import {once} from '../../base/once.ts'
 import type {DiskEntry, DiskFile, DiskMarker, DiskProblem, NextStart} from '../api.ts'
-import {type Program, programOf} from './commands.ts'
+import type {Program} from './commands.ts'
 import type {Layout} from './layout.ts'
-import {LogCheck, lastIndexOf, type Start} from './log-check.ts'
+import {LogCheck, type Start} from './log-check.ts'
+import {endOf, type LogEnd} from './log-end.ts'
 import {ReplacedEntries} from './replaced.ts'
 import {
   CANNOT_TELL,
   type CheckedSnapshots,
+  type Damage,
   type LogStore,
   raftWill,
   type Snapshot,
@@ -15,18 +17,19 @@ import {
   type StoredLog,
 } from './store.ts'
 import {describe} from './summaries.ts'
+import {VAULT_DB} from './vault-snapshots.ts'
 
 type Item = DiskEntry | DiskMarker | DiskProblem
 
 const PROBLEMS_MAX = 1_000
-/** The commands that are tried, in order to recognise the program. */
-const SAMPLE = 200
+/** The most items in one part of `entriesFromEnd`. */
+const PART_LENGTH = 1_000
 
 /** The stores of one node, and what follows from them together. Each fact is read when it is first needed. */
 export class RaftNode {
   readonly #layout: Layout
   /** Known after one pass over the log. */
-  #logProblems: DiskProblem[] | undefined
+  #logProblems: Damage[] | undefined
 
   constructor(layout: Layout) {
     this.#layout = layout
@@ -35,28 +38,18 @@ export class RaftNode {
   /** A program may keep its log in one store, and its term in another. */
   readonly logStore = once((): LogStore | undefined => {
     const {stores} = this.#layout
-    return (stores.length > 1 && stores.find(store => lastIndexOf(store.parts(true)) > 0)) || stores.at(0)
+    return (stores.length > 1 && stores.find(store => endOf(store).index > 0)) || stores.at(0)
   })
 
   readonly stable = once((): StableState => stableStateOf(this.#layout.stores))
 
   readonly #snapshots = once((): CheckedSnapshots => this.#layout.snapshots?.check() ?? {items: [], skipped: []})
 
-  readonly #program = once((): Program | undefined => {
-    if (this.#layout.program) return this.#layout.program
-    let tried = 0
-    for (const part of this.logStore()?.parts(true) ?? [])
-      for (const item of part) {
-        const program = 'problem' in item || item.type !== 0 ? undefined : programOf(item.data)
-        if (program || ++tried === SAMPLE) return program
-      }
-    return undefined
-  })
-
-  readonly #lastIndex = once((): number => lastIndexOf(this.logStore()?.parts(true) ?? []))
+  readonly #end = once((): LogEnd => endOf(this.logStore()))
 
   snapshotItems(): Array<Snapshot | DiskProblem> {
-    return this.#layout.scope === 'log' ? [] : this.#snapshots().items
+    const missing = this.#missingVaultFile()
+    return this.#layout.scope === 'log' ? [] : missing ? [missing] : this.#snapshots().items
   }
 
   *entries(): Generator<Item> {
@@ -75,21 +68,23 @@ export class RaftNode {
     const replaced = this.#replacedEntries()
     for (const part of this.logStore()?.parts(true) ?? []) {
       replaced.observe(part)
-      yield (function* (): Generator<Item> {
-        for (const item of part) yield 'problem' in item ? item : entryOf(item, program, replaced)
-      })()
+      for (let end = part.length; end > 0; end -= PART_LENGTH)
+        yield part
+          .slice(Math.max(0, end - PART_LENGTH), end)
+          .map(item => ('problem' in item ? item : entryOf(item, program, replaced)))
     }
   }
 
   readonly files = once((): Array<DiskFile | DiskProblem> => {
     const {stores, snapshots, scope} = this.#layout
-    const reported = [...this.#problemsOfLog()]
-    const inState = this.stable().damage ?? this.lostTerm()
-    if (inState && !reported.some(({file, at}) => file === inState.file && at === inState.at)) reported.push(inState)
+    const inLog = this.#problemsOfLog()
+    const found = this.stable().damage ?? this.lostTerm()
+    const inState = found && !inLog.some(({file, at}) => file === found.file && at === found.at) ? [found] : []
+    const reported = [...inLog, ...inState]
     // The check of all pages would find the same damage again.
     const inStores = stores.flatMap(store => store.files()).filter(one => !reported.some(({file}) => file === one.file))
     const inSnapshots = scope === 'log' ? [] : (snapshots?.files() ?? [])
-    return [...reported.slice(this.#problemsOfLog().length), ...inStores, ...inSnapshots]
+    return [...inState, ...inStores, ...inSnapshots]
   })
 
   /** The library stores a term before any entry or snapshot of that term. */
@@ -101,7 +96,7 @@ export class RaftNode {
       const why = 'there is no raft.db and no raft-wal: the log, the term and the vote are lost, or are elsewhere'
       return {file: join(dir, 'raft.db'), problem: 'undecoded', why, nextStart: CANNOT_TELL}
     }
-    const term = Math.max(lastTermOf(this.logStore()), snapshots?.list().at(-1)?.term ?? 0)
+    const term = Math.max(this.#end().term, snapshots?.list().at(-1)?.term ?? 0)
     // It is read again, because a running node may have reached that term since.
     const {hardState, damage} = stableStateOf(stores)
     if (damage || term <= (hardState?.term ?? 0)) return undefined
@@ -123,16 +118,33 @@ export class RaftNode {
     if (first('unknown')) return first('unknown')
     const {restored} = this.#snapshots()
     const from = restored ? `from its snapshot at index ${restored.index}` : 'without a snapshot'
-    const last = Math.max(this.#lastIndex(), restored?.index ?? 0)
+    const last = Math.max(this.#end().index, restored?.index ?? 0)
     const text = `start ${from}, in term ${this.stable().hardState?.term ?? 0} with last index ${last}`
-    return raftWill((first('truncates') ?? first('repairs'))?.action ?? 'none', text)
+    const caveat = this.#problemsOfLog().find(one => one.caveat)?.caveat
+    return raftWill(
+      (first('truncates') ?? first('repairs'))?.action ?? 'none',
+      caveat ? `${text}, but ${caveat}` : text,
+    )
+  }
+
+  #program(): Program | undefined {
+    return this.#layout.program ?? this.#end().program
+  }
+
+  /** Without its `vault.db`, Vault does not start the library at all. */
+  #missingVaultFile(): DiskProblem | undefined {
+    const {dir, scope, program} = this.#layout
+    if (scope !== 'node' || program || this.#program() !== 'vault') return undefined
+    const why = "the log is Vault's, but vault.db is missing: it is lost, or has not been copied"
+    const nextStart: NextStart = {action: 'unknown', text: 'Without vault.db, Vault says that it is not initialized.'}
+    return {file: join(dir, '..', VAULT_DB), problem: 'undecoded', why, nextStart}
   }
 
   #replacedEntries(): ReplacedEntries {
     return new ReplacedEntries(this.#layout.snapshots?.list() ?? [])
   }
 
-  #problemsOfLog(): DiskProblem[] {
+  #problemsOfLog(): Damage[] {
     if (!this.#logProblems) for (const _ of this.#checkedLog());
     return this.#logProblems ?? []
   }
@@ -167,8 +179,8 @@ export class RaftNode {
     return {
       restored,
       skipped,
-      isUnknown: isUnknown || hasOwnStore,
-      lastIndex: this.#lastIndex(),
+      isUnknown: isUnknown || hasOwnStore || this.#missingVaultFile() !== undefined,
+      lastIndex: this.#end().index,
       isWholeNode,
       newestSnapshot,
     }
@@ -181,14 +193,6 @@ function stableStateOf(stores: readonly LogStore[]): StableState {
     if (hardState || damage) return {hardState, damage}
   }
   return {}
-}
-
-function lastTermOf(store: LogStore | undefined): number {
-  for (const part of store?.parts(true) ?? []) {
-    const last = part.findLast(item => 'term' in item)
-    if (last) return last.term
-  }
-  return 0
 }
 
 function entryOf(log: StoredLog, program: Program | undefined, replaced: ReplacedEntries): DiskEntry {

@@ -3,6 +3,7 @@ import {basename, join, relative} from 'node:path'
 import {FileReader, withFile} from '../../base/io/node/file-reader.ts'
 import {linkedFiles} from '../../base/io/node/linked-files.ts'
 import {directoriesIn} from '../../base/io/node/live-files.ts'
+import {sameJson} from '../../base/same-json.ts'
 import {fieldOf} from './msgpack.ts'
 import {isCount, parseJson, type Snapshot} from './store.ts'
 import {serversText} from './summaries.ts'
@@ -11,6 +12,8 @@ export const META = 'meta.json'
 const NAME = /^(\d+)-(\d+)-\d+$/
 const META_BYTES_MAX = 1 << 22
 const CHUNK_BYTES = 1 << 20
+const ATTEMPTS_MAX = 20
+const NONE = {term: 0, index: 0}
 
 /** `file` is the folder. `meta.json` has no checksum. */
 export interface SnapshotMeta extends Snapshot {
@@ -37,13 +40,21 @@ export function hasSnapshots(dir: string): boolean {
 
 /** In the library's order, the oldest first. `only` is the name of one folder. */
 export function foldersIn(dir: string, only?: string): SnapshotFolder[] {
-  const names = directoriesIn(dir).filter(name => (only === undefined ? !name.endsWith('.tmp') : name === only))
-  const folders = names.flatMap(name => readFolder(join(dir, name)) ?? [])
+  const isWanted = (name: string): boolean => only === undefined || name === only
+  const folders = settled(dir, names => names.filter(isWanted).flatMap(name => readFolder(join(dir, name)) ?? []))
   const keyOf = ({meta, path}: SnapshotFolder): Pick<Snapshot, 'term' | 'index'> => meta ?? namedBy(path) ?? NONE
   return folders.sort((a, b) => keyOf(a).term - keyOf(b).term || keyOf(a).index - keyOf(b).index)
 }
 
-const NONE = {term: 0, index: 0}
+/** Reads again if a running node has added or deleted a snapshot meanwhile. */
+export function settled<T>(dir: string, read: (names: string[]) => T): T {
+  const list = (): string[] => directoriesIn(dir).filter(name => !name.endsWith('.tmp'))
+  for (let attempt = 1; ; attempt++) {
+    const names = list()
+    const result = read(names)
+    if (attempt === ATTEMPTS_MAX || sameJson(names, list())) return result
+  }
+}
 
 export function metasOf(folders: readonly SnapshotFolder[]): SnapshotMeta[] {
   return folders.flatMap(({meta}) => meta ?? [])

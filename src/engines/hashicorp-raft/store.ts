@@ -24,6 +24,8 @@ export interface IndexRange {
 export interface Damage extends DiskProblem {
   /** The entries that the library cannot read, or without `isCertain`, may not be able to read. */
   unreadable?: IndexRange & {isCertain: boolean}
+  /** If the node starts, this completes the sentence "It will start, but …". */
+  caveat?: string
 }
 
 export type LogItem = StoredLog | Damage

@@ -1,10 +1,10 @@
 // Vault keeps its state in the bolt file `vault.db`, and gives the library that file as its only snapshot. It deletes
 // everything in `raft/snapshots` when it starts.
 import {dirname, join} from 'node:path'
-import {isWithin} from '../../base/io/node/linked-files.ts'
+import {isWithin, linkedFiles} from '../../base/io/node/linked-files.ts'
 import {Message, unlessMalformed} from '../../protocol/protobuf-message.ts'
 import {checkPages, readBucket} from './bolt-file.ts'
-import {CANNOT_TELL, type CheckedSnapshots, type Snapshot, type SnapshotStore} from './store.ts'
+import {CANNOT_TELL, type CheckedSnapshots, type Damage, type Snapshot, type SnapshotStore} from './store.ts'
 import {serversText} from './summaries.ts'
 
 export const VAULT_DB = 'vault.db'
@@ -18,8 +18,14 @@ export function vaultSnapshots(file: string): SnapshotStore {
   }
 }
 
+/** Vault fills the file before it creates its log. */
+function emptied(file: string): Damage | undefined {
+  if (linkedFiles.stat(file)?.size !== 0 || !linkedFiles.stat(join(dirname(file), 'raft'))) return undefined
+  return {file, problem: 'corrupt', why: 'the file is empty', nextStart: CANNOT_TELL}
+}
+
 function readState(file: string): CheckedSnapshots {
-  const {pairs, damage} = readBucket(file, 'config')
+  const {pairs, damage = emptied(file)} = readBucket(file, 'config')
   if (damage) return {items: [damage], skipped: [], isUnknown: true}
   const latest = pairs.get('latest_indexes')
   if (!latest) return {items: [], skipped: []}

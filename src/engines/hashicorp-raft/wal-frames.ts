@@ -16,6 +16,7 @@ const ENTRY = 1
 const INDEX = 2
 const COMMIT = 3
 const SECTOR = 512
+const NO_BYTES = Buffer.alloc(0)
 const ZEROS = Buffer.alloc(1 << 16)
 
 export interface SegmentHeader {
@@ -49,7 +50,7 @@ export function batchAt(bytes: Buffer, at: number): Batch {
     const frame = batch.end
     const field = bytes.readUInt32LE(frame + 4)
     if (bytes[frame] === COMMIT)
-      return {...batch, end: frame + WORD, isCommitted: true, isValid: field === crc32c(bytes, at, frame)}
+      return Object.assign(batch, {end: frame + WORD, isCommitted: true, isValid: field === crc32c(bytes, at, frame)})
     if (bytes[frame] === ENTRY) batch.entries.push(frame)
     else if (bytes[frame] === INDEX) batch.indexStart = frame + WORD
     else break
@@ -89,6 +90,7 @@ class Payload {
   }
 
   take(length: number): Buffer {
+    if (length === 0) return NO_BYTES
     const from = this.#at
     this.#at = Math.min(from + length, this.#bytes.length)
     return this.#bytes.subarray(from, this.#at)

@@ -22,7 +22,7 @@ const BINARY_CODEC = 1
 /** One segment is in memory at a time. They have 64 MiB by default. */
 const SEGMENT_BYTES_MAX = 2 ** 31 - 1
 const INVALID_BATCHES_MAX = 100
-const UNNOTICED = raftWill('none', 'not check this CRC, and may apply damaged entries')
+const UNNOTICED = {nextStart: raftWill('none', 'not check this CRC'), caveat: 'with damaged data'}
 const CANNOT_OPEN = refusal('raft-wal cannot open this segment')
 
 /** What `wal-meta.db` says about a segment. Without that file, only what its name says. */
@@ -111,7 +111,7 @@ function dropTornBatch(chain: Chain): void {
 
 function wrongCrc({file}: Segment, {at, end}: Batch): Damage {
   const why = 'the CRC-32C of this batch does not match'
-  return {file, at, bytes: end - at, problem: 'corrupt', why, nextStart: UNNOTICED}
+  return {file, at, bytes: end - at, problem: 'corrupt', why, ...UNNOTICED}
 }
 
 /** raft-wal finds the entries of a sealed segment through its index frame. */
@@ -131,7 +131,7 @@ function sealedItems(segment: Segment, {maxIndex, indexStart}: Required<SegmentI
     items.push({file, at, problem: indexStart > 0 ? 'corrupt' : 'warning', why, unreadable})
   } else if (at <= indexStart) {
     const why = 'the frames end before the index, so the CRCs from here on cannot be checked'
-    items.push({file, at, bytes: bytes.length - at, problem: 'corrupt', why, nextStart: UNNOTICED})
+    items.push({file, at, bytes: bytes.length - at, problem: 'corrupt', why, ...UNNOTICED})
   } else if (chain.invalid.length === 0 && chain.last?.indexStart !== indexStart) {
     const why = 'the index is not where wal-meta.db says'
     items.push({file, at, problem: 'corrupt', why, nextStart: CANNOT_TELL})
@@ -155,7 +155,8 @@ function entriesAt(segment: Segment, positions: readonly number[]): LogItem[] {
     const entry = entryAt(bytes, at)
     const isTruncated = seal && index > seal.maxIndex
     if (entry?.index === index && at >= end) {
-      items.push({file, at, isTruncated, ...entry})
+      const {term, type, data, extensions} = entry
+      items.push({file, at, bytes: entry.bytes, index, term, type, data, extensions, isTruncated})
       end = at + entry.bytes
     } else if (!isTruncated) {
       const previous = items.at(-1)
@@ -183,7 +184,7 @@ function damagedEnd({file, bytes, baseIndex}: Segment, {entries, rest: {at}}: Ch
     return {...damage, problem: 'undecoded', why: 'the frames end here, but data follows', nextStart: dropped}
   if (later !== undefined) {
     const why = `the frames end here, but entry ${later} follows, so the entries before it had been fsynced`
-    return {...damage, problem: 'corrupt', why, nextStart: dropped}
+    return {...damage, problem: 'corrupt', why, nextStart: dropped, caveat: 'without entries that it had fsynced'}
   }
   const first = at || HEADER_BYTES
   const isCurrent = hasIndexAt(bytes, first, next) || entryAt(bytes, first) !== undefined
@@ -224,6 +225,7 @@ function shortTail({file, bytes, tailBytes = 0}: Segment): Damage | undefined {
 /** A crash between the two steps of sealing a segment leaves this. */
 function sealedTail({file, tailBytes}: Segment, {last}: Chain): Damage | undefined {
   if (tailBytes === undefined || last?.indexStart === undefined) return undefined
-  const nextStart = raftWill('none', 'start, but every append will fail with "segment sealed"')
-  return {file, at: last.indexStart - WORD, problem: 'warning', why: 'it is sealed, but no segment follows', nextStart}
+  const caveat = 'every append will fail with "segment sealed"'
+  const [why, nextStart] = ['it is sealed, but no segment follows', raftWill('none', `start, but ${caveat}`)]
+  return {file, at: last.indexStart - WORD, problem: 'warning', why, nextStart, caveat}
 }

@@ -13,6 +13,7 @@ import {readSegment, type SegmentInfo} from './wal-segment.ts'
 export const WAL_META = 'wal-meta.db'
 export const WAL_BUCKETS = ['stable', 'wal-meta']
 const SEGMENT_NAME = /^(\d{20})-([\da-f]{16})\.wal$/
+const ATTEMPTS_MAX = 20
 const NUMBERS = ['ID', 'BaseIndex', 'MinIndex', 'MaxIndex', 'Codec', 'IndexStart', 'SizeLimit'] as const
 
 type StoredSegment = Record<(typeof NUMBERS)[number], number> & {SealTime: string}
@@ -74,13 +75,14 @@ export function metaStore(file: string): LogStore {
 }
 
 /** A running node may have sealed or deleted the segment since it was listed. */
-function settledItems(segment: SegmentInfo): LogItem[] {
+function settledItems(segment: SegmentInfo, attempt = 1): LogItem[] {
   const items = readSegment(segment)
   if (segment.minIndex === undefined || !items.some(item => 'problem' in item)) return items
   const {segments, damage} = readMeta(join(dirname(segment.file), WAL_META))
   const now = segments.find(({file}) => file === segment.file)
   if (damage || JSON.stringify(now) === JSON.stringify(segment)) return items
-  return now ? readSegment(now) : []
+  if (!now) return []
+  return attempt < ATTEMPTS_MAX ? settledItems(now, attempt + 1) : items
 }
 
 function listed(file: string): SegmentInfo | undefined {

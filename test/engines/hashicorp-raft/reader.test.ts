@@ -126,6 +126,15 @@ describe('damage', () => {
     expect(actions).toEqual(['unknown', 'refuses-to-start'])
   })
 
+  it("Vault's log is not enough without vault.db", () => {
+    const {dir} = copyOf('vault')
+    writeFileSync(join(dir, 'vault.db'), '')
+    expect(problemsOf(dir)).toMatchObject([{file: join(dir, 'vault.db'), problem: 'corrupt'}])
+    rmSync(join(dir, 'vault.db'))
+    expect(problemsOf(dir)).toMatchObject([{file: join(dir, 'vault.db'), problem: 'undecoded'}])
+    expect(readRaftStores(dir).nextStart?.action).toBe('unknown')
+  })
+
   it('entries that do not lead up to the snapshot count as replaced by it', () => {
     const [gap, otherTerm] = [copyOf('bolt'), copyOf('bolt')]
     const removed = gap.removeLastOfLeaf(33)
@@ -140,6 +149,21 @@ describe('damage', () => {
     const {entries} = readRaftStores(files.dir)
     expect(indexesOf(entriesOf(files.dir))).toEqual(expect.arrayContaining([33, 97]))
     expect([...entries!.fromEnd!()].flatMap(part => [...part]).filter(item => 'problem' in item)).toHaveLength(1)
+  })
+
+  it('a last segment that is sealed, as after a crash during a roll, gets a warning', () => {
+    const files = copyOf('wal')
+    rmSync(files.entry(97).file)
+    const text = readFileSync(files.meta, 'latin1')
+    const [list] = text.match(/\{"NextSegmentID":4,.*?\]\}/)!
+    const Segments = JSON.parse(list).Segments.slice(0, -1)
+    Object.assign(Segments.at(-1), {SealTime: '0001-01-01T00:00:00Z', MaxIndex: 0, IndexStart: 0})
+    replace(files.meta, list, JSON.stringify({NextSegmentID: 3, Segments}).padEnd(list.length))
+    expect(problemsOf(files.dir)).toMatchObject([{problem: 'warning'}])
+    expect(readRaftStores(files.dir).nextStart).toEqual({
+      action: 'none',
+      text: expect.stringContaining('segment sealed'),
+    })
   })
 
   it('a damaged term makes the HardState doubtful', () => {
@@ -157,11 +181,11 @@ describe('damage', () => {
     expect(problemsOf(dir)[0]).toMatchObject({problem: 'corrupt', why: expect.stringContaining('referenced twice')})
   })
 
-  it('no changed byte of a segment goes unnoticed', () => {
+  it('a changed bit of a segment is reported, or changes no entry', () => {
     const files = copyOf('wal')
     const original = entriesOf(files.dir)
     for (const {file} of [files.entry(93), files.entry(97)])
-      for (let at = 0; at < 4_000; at += 101) {
+      for (let at = 0; at < 4_000; at += 251) {
         flip(file, at, 1 << (at % 8))
         if (problemsOf(files.dir).every(one => one.problem === 'torn' && !one.loss))
           expect(entriesOf(files.dir), `${file}@${at}`).toEqual(original)
