@@ -73,9 +73,9 @@ export class OutputReader {
    */
   #timeOf(text: string, stamp: Stamp): number {
     const {stamp: previousStamp, wallMs: previousMs = 0} = this.#previous
-    const ownMs = ownTimeNear(text, stamp.wallMs)
-    if (ownMs !== undefined) return ownMs
-    return stamp === previousStamp ? previousMs : stamp.wallMs
+    const wallMs = ownTimeNear(text, stamp.wallMs) ?? (stamp === previousStamp ? previousMs : stamp.wallMs)
+    // A thread may take its time before another thread's line, and print after it. Only the stamps may go back.
+    return previousStamp && previousStamp.wallMs <= stamp.wallMs ? Math.max(wallMs, previousMs) : wallMs
   }
 }
 

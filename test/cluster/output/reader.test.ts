@@ -35,6 +35,12 @@ it('keeps a stack trace with the line before it, but not a line that arrived lat
   expect(times()).toEqual([-7, -7, 50])
 })
 
+it('gives no line an earlier time than the line before it, unless the clock was set back', () => {
+  appendStamped(log, T, '21:15:00.008 one thread\n21:15:00.003 another thread\n')
+  appendStamped(log, T - 60_000, 'later\n')
+  expect(times()).toEqual([-2, -2, -60_000])
+})
+
 it('reads CR LF, colours, invalid UTF-8 and a very long line, with their byte positions', () => {
   const long = `start ${'x'.repeat(3 << 20)}\n`
   appendStamped(
