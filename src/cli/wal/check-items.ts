@@ -178,13 +178,16 @@ function addProblem(checked: FileTotals, found: FileTotals['problems'][number]):
 
 function fileOf({disk, nextSteps, whyUndecided, isAuxiliary, ...totals}: FileTotals): CheckedFile {
   const {group, file, kind, bytes, records, verdict, problems, summary} = totals
+  const counted = kind && countWithCommas(records, NOUNS[kind][0], NOUNS[kind][1])
+  // The summary of a file that is not checked says why.
+  const showsSummary = summary && (!kind || verdict === 'NOT CHECKED')
   return {
     label: disk.name,
     root: disk.path,
     log: group,
     name: (file || basename(disk.path)).split('/').slice(-3).join('/'),
     bytes,
-    content: kind ? [countWithCommas(records, NOUNS[kind][0], NOUNS[kind][1])] : summary ? [summary] : [],
+    content: [counted, showsSummary ? summary : undefined].filter(text => text !== undefined),
     range: totals,
     verdict,
     findings: problems.map(problem => ({
