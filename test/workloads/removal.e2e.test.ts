@@ -390,7 +390,7 @@ describe('the check', () => {
 
   it("allows for the padding of the embedded broker's WAL, and of no other engine's", () => {
     const calls = callsOf([...puts(0, 1), ...reads([1], 2)], {maxBytes: 1_500})
-    const results = [undefined, KAFKA.engine].map(engine => verdictOf(removal, {calls}, {engine}).result)
+    const results = [about.engine, KAFKA.engine].map(engine => verdictOf(removal, {calls}, {engine}).result)
     expect(results).toEqual(['pass', 'fail'])
   })
 

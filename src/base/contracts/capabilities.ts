@@ -91,7 +91,7 @@ export function unmetNeed(lacks: Lacks | undefined, needs: readonly Need[] = [])
 }
 
 /** Why an engine lacks a capability that it does not declare. */
-export const UNDECLARED: Readonly<Record<DeclaredCapability, string>> = {
+const UNDECLARED: Readonly<Record<DeclaredCapability, string>> = {
   'partition-raft': "the engine's `reports` does not list partition-raft",
   'raft-members': "the engine's `reports` does not list raft-members",
   'state-hash': "the engine's `reports` does not list state-hash",
