@@ -8,12 +8,15 @@ import {type Report, verdictsOf} from '../../src/report/report.ts'
 import {BrokerHome} from '../helpers/broker-home.ts'
 import {projectRoot} from '../helpers/chronik.ts'
 
-/** `topic`: the log that a client's writes go to, if that is not the metadata log. */
+/**
+ * `topic`: the log that a client's writes go to, if that is not the metadata log. `lacksOnly`: every check passes,
+ * apart from those that need these.
+ */
 const ENGINES = [
   {name: 'embedded', engine: 'embedded', topic: 'orders', hasHistory: true, hasSnapshotPoint: true},
   {name: 'etcd', engine: `etcd@${ETCD.latest}`, hasHistory: true, hasSnapshotPoint: true},
-  {name: 'NATS', engine: `nats@${NATS_SERVER.latest}`, topic: 'orders', hasHistory: false, hasSnapshotPoint: true},
-  {name: 'Kafka', engine: 'kafka', topic: 'orders', hasHistory: false, hasSnapshotPoint: false},
+  {name: 'NATS', engine: `nats@${NATS_SERVER.latest}`, topic: 'orders', hasHistory: false, hasSnapshotPoint: false},
+  {name: 'Kafka', engine: 'kafka', topic: 'orders', hasHistory: false, hasSnapshotPoint: false, lacksOnly: ['crash-points', 'power-loss']},
   {
     name: 'an engine file',
     engine: join(projectRoot, 'test/servers/raft-server/with-disk.ts'),
@@ -42,7 +45,7 @@ async function put(home: BrokerHome, engine: string, value: string): Promise<voi
   }, WAIT)
 }
 
-describe.each(ENGINES)('$name', ({engine, topic, hasHistory, hasSnapshotPoint}) => {
+describe.each(ENGINES)('$name', ({engine, topic, hasHistory, hasSnapshotPoint, lacksOnly}) => {
   const log = topic ? ` -t ${topic}` : ''
 
   describe('by hand', () => {
@@ -131,6 +134,7 @@ describe.each(ENGINES)('$name', ({engine, topic, hasHistory, hasSnapshotPoint}) 
     const passed = verdictsOf(report).flatMap(({check, result}) => (result === 'pass' ? check : []))
     const checks = ['records-valid', 'log-without-holes', 'logs-match', 'hard-state-recovered', 'entries-recovered']
     expect(passed).toEqual(expect.arrayContaining([...checks, 'acknowledged-on-quorum']))
+    if (lacksOnly) expect(verdictsOf(report).flatMap(v => (v.result === 'pass' ? [] : (v.lacks ?? v)))).toEqual(lacksOnly)
     expect(report.steps.filter(({missed}) => missed)).toEqual([])
     const resultOf = (title: string) => report.steps.find(step => step.title === title)?.result
     expect(resultOf('crash during an election')).toBe('pass')

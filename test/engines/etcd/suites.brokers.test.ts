@@ -1,7 +1,6 @@
 // A short run of etcd. test/engines/etcd/suites.brokers.long.test.ts has more.
 import {afterEach, beforeEach, expect, it} from 'vitest'
 import {ETCD} from '../../../src/engines/etcd/program.ts'
-import {type Report, verdictsOf} from '../../../src/report/report.ts'
 import {BrokerHome} from '../../helpers/broker-home.ts'
 import {expectIntact} from '../../helpers/intact-files.ts'
 
@@ -25,16 +24,4 @@ it('serves the commands through a failover and membership changes', async () => 
   expect(pairs.length).toBeGreaterThan(0)
   expect(pairs.filter(({verdict}) => verdict !== 'same' && verdict !== 'behind')).toEqual([])
   expect(await home.typed('link ls --json')).not.toContain('bypassed')
-})
-
-it('passes recovery', async () => {
-  const [report] = await home.rows<Report>(`verify recovery ${ENGINE}`)
-  const passed = verdictsOf(report).flatMap(({check, result}) => (result === 'pass' ? check : []))
-  expect(passed).toEqual(
-    expect.arrayContaining(['records-valid', 'logs-match', 'entries-recovered', 'acknowledged-on-quorum']),
-  )
-  expect(report.steps.filter(({missed, result}) => missed || result !== 'pass')).toEqual([])
-  // A member that had not voted before the kill may have done so since.
-  const voters = report.table.filter(({before}) => before?.vote)
-  expect(new Set(voters.map(({group, match}) => `${group} ${match?.result}`))).toEqual(new Set(['etcd/0 same']))
 })

@@ -1,10 +1,9 @@
 // A short run of Apache Kafka. test/engines/kafka/suites.kafka.long.test.ts has more.
-import {readFileSync, writeFileSync} from 'node:fs'
+import {writeFileSync} from 'node:fs'
 import {join} from 'node:path'
 import {afterAll, beforeAll, expect, it} from 'vitest'
 import type {LoneRecovery} from '../../../src/base/contracts/lone-node.ts'
 import {loneRunner} from '../../../src/engines/kafka/lone/runner.ts'
-import {type Report, verdictsOf} from '../../../src/report/report.ts'
 import {BrokerHome} from '../../helpers/broker-home.ts'
 import {requireKafka} from '../../helpers/installed-kafka.ts'
 import {volumeNode} from '../../helpers/volume-node.ts'
@@ -12,17 +11,6 @@ import {volumeNode} from '../../helpers/volume-node.ts'
 const home = new BrokerHome()
 beforeAll(requireKafka)
 afterAll(() => home.remove())
-
-const report = (out: string): Report => JSON.parse(readFileSync(join(out, 'report.json'), 'utf8'))
-
-it('verify recovery passes: every check, on every node', async () => {
-  const out = join(home.dir, 'recovery')
-  const run = await home.run(['verify', 'recovery', '--engine', 'kafka', '--out', out])
-  const others = verdictsOf(report(out)).filter(v => v.result !== 'pass')
-  expect(others.map(v => v.lacks ?? v)).toEqual(['crash-points', 'power-loss'])
-  expect(run.code).toBe(0)
-  expect(report(out).cluster).toMatchObject({scratch: true, nodes: 3, engine: 'kafka'})
-})
 
 it('lone nodes share a JVM, and each shows the damage of its own disk', async () => {
   const recover = async (name: string, damage: Record<string, Uint8Array> = {}): Promise<LoneRecovery> => {

@@ -33,7 +33,3 @@ it('serves the commands, and no route bypasses the proxies after a failover', as
   expect(await home.typed('link ls --json')).not.toContain('bypassed')
   expect(await home.typed('partition --leader')).toContain('all blocked')
 })
-
-it('passes verify recovery', async () => {
-  expect(await home.typed(`verify recovery --engine ${ENGINE}`)).toMatch(/^PASS +8 +all killed during recovery/m)
-})
