@@ -21,16 +21,19 @@ describe('a topic that is created', {timeout: 60_000}, () => {
    */
   let told: Array<[Told, Told] | number>
   let asked: number
+  /** So many responses name no controller. */
+  let withoutController: number
   /** How long the first request for the topic waits for its answer. */
   let answersAfterMs: number
 
   beforeEach(async () => {
     created = -1
     asked = 0
+    withoutController = 0
     answersAfterMs = 0
     broker = await fakeBroker({
       Metadata({host, port}) {
-        const known = {brokers: [{nodeId: 1, host, port}], controllerId: 1}
+        const known = {brokers: [{nodeId: 1, host, port}], controllerId: withoutController-- > 0 ? -1 : 1}
         if (created !== NONE) return known
         const now = told[Math.min(asked++, told.length - 1)]
         if (typeof now === 'number') return {...known, topics: [{name: 't', errorCode: now}]}
@@ -64,6 +67,12 @@ describe('a topic that is created', {timeout: 60_000}, () => {
     ]
     expect(await create()).toBe(2)
     expect(asked).toBeGreaterThan(1)
+  })
+
+  it('is created once a broker is no longer fenced', async () => {
+    told = [[LED, LED]]
+    withoutController = 4
+    expect(await create()).toBe(2)
   })
 
   it('is waited for when kafkajs has tried in vain for a leader', async () => {

@@ -45,11 +45,12 @@ export async function createTopic(admin: Admin, topic: ITopicConfig, withinMs: n
 
 /**
  * After exhausting its retries, kafkajs puts the broker's error in `cause`. If no broker responded, it throws a
- * TypeError on a null value.
+ * TypeError on a null value. While all brokers are fenced, Kafka names the broker -1 as its controller.
  */
 function isRetriable(error: unknown): boolean {
-  const {type, cause, message} = error as Error & {type?: string; cause?: {type?: string}}
-  return error instanceof TypeError || message === 'Broker not connected' || RETRIABLE.has(type ?? cause?.type)
+  const {type, cause, message, name} = error as Error & {type?: string; cause?: {type?: string}}
+  const hasNoBroker = message === 'Broker not connected' || name === 'KafkaJSBrokerNotFound'
+  return error instanceof TypeError || hasNoBroker || RETRIABLE.has(type ?? cause?.type)
 }
 
 /** The request may still have taken effect. */
