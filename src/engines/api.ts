@@ -36,14 +36,14 @@ import type {CrashPoint} from '../base/io/crash-points.ts'
 import type {PowerLoss} from '../disk/power-loss/lossy/power-loss.ts'
 import type {TopicSeen} from '../protocol/client/agreed-topics.ts'
 import type {WorkloadClients} from '../workloads/client-interfaces.ts'
-import type {BrokerId, DiskState} from './disk-api.ts'
+import type {BrokerId, DiskState} from './disk/api.ts'
 
 export {NODE_NUMBER_MAX} from '../base/contracts/first-members.ts'
 export * from '../base/contracts/generated-calls.ts'
 export type * from '../base/contracts/log-client.ts'
 export {DEFAULT_SETTINGS} from '../base/contracts/node-config.ts'
 export type * from '../workloads/client-interfaces.ts'
-export type * from './disk-api.ts'
+export type * from './disk/api.ts'
 export {cacheDir, isOlder} from './releases.ts'
 export type {
   BrokerRules,

@@ -1,5 +1,5 @@
-import {decodedWith} from './decoded-disk.ts'
-import type {DiskReader, Naming} from './disk-reader.ts'
+import {decodedWith} from './disk/decoded.ts'
+import type {DiskReader, Naming} from './disk/reader.ts'
 import {readDataDirectory as readEtcd} from './etcd/disk/index.ts'
 import {readRaftStores} from './hashicorp-raft/index.ts'
 import {kafkaReader} from './kafka/disk/reader/index.ts'

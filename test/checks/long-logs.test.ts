@@ -1,7 +1,7 @@
 import {describe, expect, it} from 'vitest'
 import {logsMatch} from '../../src/checks/definitions/logs.ts'
 import type {DiskReading} from '../../src/checks/evidence.ts'
-import {EntrySums} from '../../src/engines/wal/entry-sums.ts'
+import {EntrySums} from '../../src/engines/disk/entry-sums.ts'
 import {about, disk, evidence, onDisk} from './evidence.ts'
 
 const LENGTH = 30_000

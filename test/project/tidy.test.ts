@@ -13,8 +13,7 @@ const FOLDERS = list('base protocol disk checks workloads engines cluster app la
 /** `verify from` tells the engine of a directory by its files. */
 const READERS_OF_KAFKA_FILES = ['src/run/imported-run.ts']
 /** What Kafka's reader shares with that of the WAL. */
-const SHARED_BY_READERS =
-  /^src\/engines\/(disk[/-]|wal\/(batch-values|diff|entry-sums|file-window|node|reread|scan)\.ts$)/
+const SHARED_BY_READERS = /^src\/engines\/wal\/(diff|node|scan)\.ts$/
 
 /** The embedded broker repairs its WAL with that format's reader, and simulates its own power loss. */
 const USED_BY_EMBEDDED = /^src\/(engines\/wal|disk\/power-loss\/lossy)\//
@@ -105,7 +104,7 @@ describe('tidy', () => {
   ])('the engine %s reaches the supervisor through chronik/engine alone', name => {
     // The others are libraries, as a user's engine would have its own. Quirks are not public.
     const allowed = new RegExp(
-      `^src/(engines/((api|bolt|go-program)\\.ts|remedies/|defined/(definition|contract)\\.ts|${name}/)|base/|protocol/)`,
+      `^src/(engines/((api|go-program)\\.ts|disk/|remedies/|defined/(definition|contract)\\.ts|${name}/)|base/|protocol/)`,
     )
     const used = files.filter(file => file.startsWith(`src/engines/${name}/`)).flatMap(file => imports.get(file) ?? [])
     expect(used).toContain('src/engines/api.ts')

@@ -2,8 +2,8 @@
 import {createHash} from 'node:crypto'
 import {appendRun, type TermRun} from '../../base/term-runs.ts'
 import type {DiskRecord} from '../../engines/api.ts'
+import type {DecodedItem, DecodedLog} from '../../engines/disk/reader.ts'
 import type {Comparison} from '../../engines/disk/results.ts'
-import type {DecodedItem, DecodedLog} from '../../engines/disk-reader.ts'
 import {EntryTable, type Fingerprint} from './entry-table.ts'
 
 export const LISTS = ['entries', 'records'] as const

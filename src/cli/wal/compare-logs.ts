@@ -1,9 +1,9 @@
 // `wal diff` for a reader without a comparison of its own.
 import {basename} from 'node:path'
 import type {GroupName} from '../../base/ids.ts'
+import type {DecodedLog, Replica} from '../../engines/disk/reader.ts'
 import {type Comparison, differentTopics, pairsOf, type Side} from '../../engines/disk/results.ts'
 import {damageText} from '../../engines/disk/text.ts'
-import type {DecodedLog, Replica} from '../../engines/disk-reader.ts'
 import {compareDecoded, DecodedReplica, LISTS, type List, type Result} from './compare-items.ts'
 
 interface ReadReplica extends Omit<Replica, 'log'> {

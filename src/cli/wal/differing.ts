@@ -1,9 +1,9 @@
 // The two entries or records at which two replicas first differ.
 import {isUtf8} from 'node:buffer'
 import {describeAt, itemsInFile, numbersOf, payloadOf} from '../../engines/disk/items.ts'
+import type {Replica} from '../../engines/disk/reader.ts'
 import type {Comparison, Side} from '../../engines/disk/results.ts'
 import {position} from '../../engines/disk/text.ts'
-import type {Replica} from '../../engines/disk-reader.ts'
 import {shortened} from '../render/sanitise.ts'
 import {pathOf} from './inspection.ts'
 

@@ -3,7 +3,7 @@ import {UsageError} from '../../base/errors.ts'
 import {LastItems} from '../../base/last-items.ts'
 import type {DiskList} from '../../engines/api.ts'
 import {itemsInFile, listsOf} from '../../engines/disk/items.ts'
-import type {DecodedItem, DecodedLog} from '../../engines/disk-reader.ts'
+import type {DecodedItem, DecodedLog} from '../../engines/disk/reader.ts'
 import {sanitise} from '../render/sanitise.ts'
 import {containsByte} from './selection.ts'
 

@@ -1,8 +1,8 @@
 import {countWithCommas} from '../../base/plural.ts'
 import {formatBytes, formatCount} from '../../base/units.ts'
 import type {DiskProblem} from '../../engines/api.ts'
+import type {DecodedItem, DecodedLog, Position} from '../../engines/disk/reader.ts'
 import {damageText, position} from '../../engines/disk/text.ts'
-import type {DecodedItem, DecodedLog, Position} from '../../engines/disk-reader.ts'
 
 const PROBLEMS_SHOWN = 3
 const WORDS = {corrupt: 'DAMAGED', undecoded: 'UNKNOWN', warning: 'WARNING'} as const

@@ -1,6 +1,7 @@
 // `hardstate --history`.
+
+import type {DecodedHardState, Replica} from '../../engines/disk/reader.ts'
 import {position} from '../../engines/disk/text.ts'
-import type {DecodedHardState, Replica} from '../../engines/disk-reader.ts'
 import {Printer} from '../render/printer.ts'
 import {sanitise} from '../render/sanitise.ts'
 import {type Inspection, pathOf, replicasOf} from './inspection.ts'

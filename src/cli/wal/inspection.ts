@@ -1,9 +1,9 @@
 // What the user asked to inspect, and the logs that this stands for.
 import {join} from 'node:path'
 import type {GroupName} from '../../base/ids.ts'
+import type {DecodedLog, DiskReader, Replica} from '../../engines/disk/reader.ts'
 import type {Absent} from '../../engines/disk/results.ts'
 import {distinctNames} from '../../engines/disk/text.ts'
-import type {DecodedLog, DiskReader, Replica} from '../../engines/disk-reader.ts'
 import {noLog, type Target} from './targets.ts'
 
 export interface Inspection {

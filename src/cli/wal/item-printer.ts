@@ -1,9 +1,9 @@
 // Prints one item of `wal dump`, with the records, fields and bytes that belong to it.
 
 import {linkedFiles} from '../../base/io/node/linked-files.ts'
+import {HEX_BYTES_MAX, hexLines} from '../../engines/disk/hex.ts'
 import {bytesIn, payloadOf} from '../../engines/disk/items.ts'
-import type {DecodedItem, Replica} from '../../engines/disk-reader.ts'
-import {HEX_BYTES_MAX, hexLines} from '../../engines/wal/hex.ts'
+import type {DecodedItem, Replica} from '../../engines/disk/reader.ts'
 import type {DecodedRecord} from '../../protocol/kafka/decoded-records.ts'
 import {fieldsJson} from '../../protocol/kafka/record-fields.ts'
 import {sanitise, shortened} from '../render/sanitise.ts'

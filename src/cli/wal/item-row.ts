@@ -1,7 +1,7 @@
 // The row of an item, in the table of `wal dump` and where the logs of several nodes are interleaved.
 import {basename} from 'node:path'
 import {descriptionOf, numbersOf} from '../../engines/disk/items.ts'
-import type {DecodedItem, DecodedLog} from '../../engines/disk-reader.ts'
+import type {DecodedItem, DecodedLog} from '../../engines/disk/reader.ts'
 import {sanitise, shortened} from '../render/sanitise.ts'
 
 const DESCRIPTION_MAX = 400

@@ -1,8 +1,8 @@
 // Chooses the reader for the arguments of a `wal` command.
 import {ChronikError, EXIT, UsageError} from '../../base/errors.ts'
 import {linkedFiles} from '../../base/io/node/linked-files.ts'
+import type {DiskReader} from '../../engines/disk/reader.ts'
 import type {Absent} from '../../engines/disk/results.ts'
-import type {DiskReader} from '../../engines/disk-reader.ts'
 import {builtInReader, engineReader, formatAt, formatOfNode, isNode} from '../../engines/find-reader.ts'
 import type {EngineRef} from '../../engines/index.ts'
 import {findOtherFormat} from '../../engines/wal/other-formats.ts'

@@ -1,7 +1,7 @@
 import {UsageError} from '../../base/errors.ts'
 import {nearest} from '../../base/nearest.ts'
 import {descriptionOf, numbersOf, payloadOf} from '../../engines/disk/items.ts'
-import type {DecodedItem} from '../../engines/disk-reader.ts'
+import type {DecodedItem} from '../../engines/disk/reader.ts'
 import type {DecodedRecord} from '../../protocol/kafka/decoded-records.ts'
 import {fieldsJson} from '../../protocol/kafka/record-fields.ts'
 

@@ -1,8 +1,8 @@
 import type {GroupName} from '../../base/ids.ts'
-import type {DecodedLog, DiskReader} from '../disk-reader.ts'
 import {kafkaReader} from '../kafka/disk/reader/index.ts'
 import {walReader} from '../wal/reader/index.ts'
 import type {EvidenceReader} from './evidence-reader.ts'
+import type {DecodedLog, DiskReader} from './reader.ts'
 
 /**
  * For the nodes of a Kafka-compatible broker that chronik did not start. Their format is known only from their files,

@@ -1,7 +1,7 @@
 // Follows a log that a node is writing, for `wal dump --follow` and the dashboard.
 import {LastItems} from '../../base/last-items.ts'
-import type {DecodedItem, DecodedLog} from '../disk-reader.ts'
 import {descriptionOf, numbersOf} from './items.ts'
+import type {DecodedItem, DecodedLog} from './reader.ts'
 
 /** This many items of each list are remembered, so that those before a truncated tail do not appear as new. */
 const REMEMBERED = 2_000

@@ -1,6 +1,6 @@
 // Reads the segments of a log from their end, for formats whose records can be found from any position.
 import type {ReadOnlyFiles} from '../../base/io/ports.ts'
-import {FileWindow} from '../wal/file-window.ts'
+import {FileWindow} from './file-window.ts'
 
 const FIRST_BYTES = 64 * 1024
 const GROWTH = 4

@@ -2,7 +2,7 @@
 import {linkedFiles} from '../../base/io/node/linked-files.ts'
 import {fieldsJson} from '../../protocol/kafka/record-fields.ts'
 import type {DiskList} from '../api.ts'
-import type {DecodedItem, DecodedLog, Range} from '../disk-reader.ts'
+import type {DecodedItem, DecodedLog, Range} from './reader.ts'
 
 /** In the order in which `items` has them. */
 export function listsOf({snapshots, entries, records, items}: DecodedLog): Array<DiskList<DecodedItem>> {

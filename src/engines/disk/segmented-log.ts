@@ -2,9 +2,9 @@
 import {relative} from 'node:path'
 import {linkedFiles} from '../../base/io/node/linked-files.ts'
 import type {DiskList} from '../api.ts'
-import type {DecodedItem, DecodedLog} from '../disk-reader.ts'
-import {FileWindow} from '../wal/file-window.ts'
+import {FileWindow} from './file-window.ts'
 import {partsFromEnd} from './from-end.ts'
+import type {DecodedItem, DecodedLog} from './reader.ts'
 
 export interface Segment {
   /** Absolute. */

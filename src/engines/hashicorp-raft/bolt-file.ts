@@ -3,7 +3,7 @@
 import {FileReader, withFile} from '../../base/io/node/file-reader.ts'
 import {linkedFiles} from '../../base/io/node/linked-files.ts'
 import type {DiskFile} from '../api.ts'
-import {BoltError, BoltWalk, type Flaw, type Leaf, type Meta, metaPages, NO_FREELIST, type Pair} from '../bolt.ts'
+import {BoltError, BoltWalk, type Flaw, type Leaf, type Meta, metaPages, NO_FREELIST, type Pair} from '../disk/bolt.ts'
 import {CANNOT_TELL, type Damage, raftWill, refusal} from './store.ts'
 
 /** Attempts in a row to read one leaf between two transactions. */

@@ -1,6 +1,6 @@
 // raft-boltdb. The bucket `logs` has each entry as a msgpack map, under its big-endian index. `conf` has the rest.
 import {EMPTY} from '../../base/bytes.ts'
-import type {Pair} from '../bolt.ts'
+import type {Pair} from '../disk/bolt.ts'
 import {type BoltLeaf, checkPages, leavesOf} from './bolt-file.ts'
 import {decodeFlatMap, isTime} from './msgpack.ts'
 import {readStableState} from './stable-state.ts'

@@ -1,5 +1,5 @@
 // The term and the vote, which both stores keep in a bucket of a bolt file.
-import type {Pair} from '../bolt.ts'
+import type {Pair} from '../disk/bolt.ts'
 import {readBucket} from './bolt-file.ts'
 import {CANNOT_TELL, type StableState} from './store.ts'
 

@@ -3,7 +3,7 @@ import type {Index, NodeId, Term} from '../../base/ids.ts'
 import {type BatchMark, decodeBatchMark} from '../../protocol/wal/batch-mark.ts'
 import type {ConfState} from '../../protocol/wal/eraftpb.ts'
 import {FIXED_BYTES, WalKind} from '../../protocol/wal/wal-record.ts'
-import type {FileWindow} from './file-window.ts'
+import type {FileWindow} from '../disk/file-window.ts'
 import {decide} from './kinds.ts'
 import {isMark, magicsAfter, type SeenRecord, scanAt} from './scan.ts'
 

@@ -1,6 +1,6 @@
 import {EMPTY} from '../../base/bytes.ts'
 import {ProtobufError, ProtobufReader, varintSize} from '../../protocol/protobuf.ts'
-import type {FileWindow} from './file-window.ts'
+import type {FileWindow} from '../disk/file-window.ts'
 
 /** An eraftpb Entry in a file. Its data is given by position and length, and is not loaded. */
 export interface EntryShape {

@@ -1,7 +1,7 @@
 import type {GroupReading, GuessedReading, HardStateFound} from '../../base/contracts/disk-reading.ts'
 import type {ReadOnlyFiles} from '../../base/io/ports.ts'
+import {FileWindow} from '../disk/file-window.ts'
 import {addFold} from './add-fold.ts'
-import {FileWindow} from './file-window.ts'
 import {Fold, type FoldListener} from './fold.ts'
 import {alsoReadsAs, decide} from './kinds.ts'
 import {resync, type SeenRecord, scanAt} from './scan.ts'

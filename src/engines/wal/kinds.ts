@@ -12,8 +12,8 @@ import {
   type HardState,
 } from '../../protocol/wal/eraftpb.ts'
 import {WalKind} from '../../protocol/wal/wal-record.ts'
+import type {FileWindow} from '../disk/file-window.ts'
 import {type EntryShape, readEntryShape} from './entry-shape.ts'
-import type {FileWindow} from './file-window.ts'
 import type {SeenRecord} from './scan.ts'
 
 /** The content of a valid record. */

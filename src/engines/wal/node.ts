@@ -2,8 +2,8 @@ import {equalBytes, toHex} from '../../base/bytes.ts'
 import type {GroupReading} from '../../base/contracts/disk-reading.ts'
 import {type GroupName, groupName, METADATA_TOPIC, splitGroupName, topicInFolder} from '../../base/ids.ts'
 import type {ReadOnlyFiles} from '../../base/io/ports.ts'
+import {EntrySums} from '../disk/entry-sums.ts'
 import type {ChecksumsAbove} from '../disk/evidence-reader.ts'
-import {EntrySums} from './entry-sums.ts'
 import type {FoldListener} from './fold.ts'
 import {firstLogId, type GroupPlace, readGroup} from './group.ts'
 import {type Listing, readGroupsLog} from './groups-log.ts'
@@ -125,7 +125,7 @@ function placesBy(files: ReadOnlyFiles, root: string, listing: Listing | undefin
 }
 
 /** Where a node keeps the segments of a group. */
-export function groupDirIn(walDir: string, group: GroupName): string {
+function groupDirIn(walDir: string, group: GroupName): string {
   return `${walDir}/${splitGroupName(group).topic === METADATA_TOPIC ? '__meta/' : ''}${group}`
 }
 

@@ -3,7 +3,7 @@ import {crc32} from '../../base/crc32.ts'
 import type {ReadOnlyFiles} from '../../base/io/ports.ts'
 import {FIXED_BYTES, HEADER_BYTES, RECORD_BYTES_MAX, WAL_MAGIC, WalKind} from '../../protocol/wal/wal-record.ts'
 import {decodeWalRecordV1, V1_CRC_AT, V1_FIXED_BYTES} from '../../protocol/wal/wal-record-v1.ts'
-import {FileWindow, WINDOW_BYTES} from './file-window.ts'
+import {FileWindow, WINDOW_BYTES} from '../disk/file-window.ts'
 
 /** A record with a valid frame and CRC. kinds.ts decodes its payload. */
 export interface SeenRecord {

@@ -1,6 +1,6 @@
 import type {ReadOnlyFiles} from '../../base/io/ports.ts'
+import {FileWindow} from '../disk/file-window.ts'
 import {EntryPool, isHead, type LogIdentity, markAfter, readBatch, type ValidBatch} from './batches.ts'
-import {FileWindow} from './file-window.ts'
 
 export interface SegmentFile {
   number: number

@@ -1,7 +1,7 @@
 import {basename} from 'node:path'
 import type {Index, NodeId, Term} from '../../base/ids.ts'
 import type {ReadOnlyFiles} from '../../base/io/ports.ts'
-import {FileWindow} from './file-window.ts'
+import {FileWindow} from '../disk/file-window.ts'
 import {type GroupPlace, logIdOf, readGroup} from './group.ts'
 import {firstRecord, PROBE_BYTES, scanAt} from './scan.ts'
 import {checkSidecars, type SidecarCheck} from './sidecar.ts'

@@ -1,5 +1,5 @@
+import type {FileWindow} from '../disk/file-window.ts'
 import {describe} from './describe.ts'
-import type {FileWindow} from './file-window.ts'
 import {decide, type RecordContent} from './kinds.ts'
 import {resync, type SeenRecord, scanAt} from './scan.ts'
 

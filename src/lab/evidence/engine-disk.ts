@@ -6,9 +6,9 @@ import {crc32} from '../../base/crc32.ts'
 import type {GroupName, Index, Offset} from '../../base/ids.ts'
 import {appendRun, includes, lengthOf, type TermRun} from '../../base/term-runs.ts'
 import type {DiskReading} from '../../checks/evidence.ts'
-import type {DecodedItem, DecodedLog} from '../../engines/disk-reader.ts'
-import {hardStateFound} from '../../engines/hard-state-found.ts'
-import {EntrySums} from '../../engines/wal/entry-sums.ts'
+import {EntrySums} from '../../engines/disk/entry-sums.ts'
+import {hardStateFound} from '../../engines/disk/hard-state-found.ts'
+import type {DecodedItem, DecodedLog} from '../../engines/disk/reader.ts'
 
 type Item<Kind extends DecodedItem['kind']> = DecodedItem & {kind: Kind}
 type Snapshot = GroupReading['snapshot']

@@ -20,7 +20,7 @@ import picomatch from 'picomatch'
 import {ChronikError, EXIT} from '../../base/errors.ts'
 import type {GroupName, NodeId} from '../../base/ids.ts'
 import {itemsInFile} from '../../engines/disk/items.ts'
-import type {DecodedLog, DiskReader} from '../../engines/disk-reader.ts'
+import type {DecodedLog, DiskReader} from '../../engines/disk/reader.ts'
 import type {DamageableFile, FileRecord, NodeFiles} from './node-files-api.ts'
 
 /** Blocks are shared where the file system can do that. */

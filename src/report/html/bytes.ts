@@ -1,9 +1,9 @@
 import {join} from 'node:path'
 import {nodeFiles} from '../../base/io/node/read-only-files.ts'
+import {hexView} from '../../engines/disk/hex.ts'
 import {bytesIn, descriptionOf, itemsInFile} from '../../engines/disk/items.ts'
-import type {DecodedItem} from '../../engines/disk-reader.ts'
+import type {DecodedItem} from '../../engines/disk/reader.ts'
 import {builtInReader, formatAt} from '../../engines/find-reader.ts'
-import {hexView} from '../../engines/wal/hex.ts'
 
 const HEX_BYTES_MAX = 256
 

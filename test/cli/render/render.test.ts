@@ -1,8 +1,8 @@
 import {describe, expect, it} from 'vitest'
 import {sanitise, shortened} from '../../../src/cli/render/sanitise.ts'
 import {itemLine, itemRow} from '../../../src/cli/wal/item-row.ts'
-import type {DecodedItem} from '../../../src/engines/disk-reader.ts'
-import {hexView} from '../../../src/engines/wal/hex.ts'
+import {hexView} from '../../../src/engines/disk/hex.ts'
+import type {DecodedItem} from '../../../src/engines/disk/reader.ts'
 
 const UNFIT = /[\u0000-\u001f\u007f-\u009f\u061c\u200b-\u200f\u2028-\u202e\u2060-\u206f\ufeff]/u
 

@@ -3,7 +3,7 @@ import {join} from 'node:path'
 import {describe, expect, it} from 'vitest'
 import {packageRoot} from '../../../src/base/package-root.ts'
 import {logFeed} from '../../../src/cli/dashboard/log-feed.ts'
-import type {DecodedItem} from '../../../src/engines/disk-reader.ts'
+import type {DecodedItem} from '../../../src/engines/disk/reader.ts'
 import {builtInReader} from '../../../src/engines/find-reader.ts'
 import {tempDir} from '../../helpers/temp-dir.ts'
 

@@ -2,7 +2,7 @@ import {describe, expect, it} from 'vitest'
 import {groupName} from '../../../src/base/ids.ts'
 import {verify} from '../../../src/cli/wal/verify.ts'
 import type {NextStart} from '../../../src/engines/api.ts'
-import type {DecodedFile, DecodedLog} from '../../../src/engines/disk-reader.ts'
+import type {DecodedFile, DecodedLog} from '../../../src/engines/disk/reader.ts'
 import {inspectionOf} from '../../helpers/inspection.ts'
 
 const STEP = {text: 'Replace the node. '.repeat(9), commands: ['broker remove n1'], loses: 'nothing'}

@@ -1,6 +1,6 @@
 import {describe, expect, it} from 'vitest'
 import {LogFollower} from '../../../src/engines/disk/follow.ts'
-import type {DecodedItem, DecodedLog} from '../../../src/engines/disk-reader.ts'
+import type {DecodedItem, DecodedLog} from '../../../src/engines/disk/reader.ts'
 
 type Entry = DecodedItem & {kind: 'Entry'}
 
@@ -20,7 +20,11 @@ const READERS: Record<string, (items: Entry[], read: {count: number}) => Decoded
   },
   entriesFrom: (items, read) => ({
     ...logOf(items, read),
-    entriesFrom: position => counted(items.filter(({at}) => at >= (position?.at ?? 0)), read),
+    entriesFrom: position =>
+      counted(
+        items.filter(({at}) => at >= (position?.at ?? 0)),
+        read,
+      ),
   }),
 }
 
@@ -41,7 +45,9 @@ describe.each(Object.entries(READERS))('a follower of a reader with %s', (name, 
     const follower = new LogFollower({from: 'start'})
     const read = {count: 0}
     const pass = (items: Entry[]) =>
-      [...follower.pass(open(items, read))].flatMap(item => (item?.kind === 'Entry' ? `${item.index}:${item.term}` : []))
+      [...follower.pass(open(items, read))].flatMap(item =>
+        item?.kind === 'Entry' ? `${item.index}:${item.term}` : [],
+      )
     expect(pass(first)).toHaveLength(first.length)
     read.count = 0
     return {pass, read}

@@ -1,9 +1,9 @@
 import {describe, expect, it} from 'vitest'
 import {concat} from '../../../src/base/bytes.ts'
 import type {ReadOnlyFiles} from '../../../src/base/io/ports.ts'
+import {FileWindow} from '../../../src/engines/disk/file-window.ts'
 import {partsFromEnd} from '../../../src/engines/disk/from-end.ts'
 import {walkKafka} from '../../../src/engines/kafka/disk/segment.ts'
-import {FileWindow} from '../../../src/engines/wal/file-window.ts'
 import {encodeBatch, stampBatch} from '../../../src/protocol/kafka/record-batch.ts'
 
 /** Batches of one record each, from this offset on. */

@@ -1,6 +1,6 @@
 import {beforeEach, describe, expect, it} from 'vitest'
 import {nodeFiles} from '../../../src/base/io/node/read-only-files.ts'
-import {FileWindow} from '../../../src/engines/wal/file-window.ts'
+import {FileWindow} from '../../../src/engines/disk/file-window.ts'
 import {alsoReadsAs} from '../../../src/engines/wal/kinds.ts'
 import {walk} from '../../../src/engines/wal/walk.ts'
 import {encodeHardState} from '../../../src/protocol/wal/eraftpb.ts'

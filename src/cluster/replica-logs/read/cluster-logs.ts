@@ -4,7 +4,7 @@ import type {ClusterSnapshot, NodeView} from '../../../base/contracts/supervisor
 import {messageOf} from '../../../base/errors.ts'
 import type {GroupName, Index} from '../../../base/ids.ts'
 import {syncedLengths} from '../../../disk/power-loss/synced-length.ts'
-import type {DecodedLog, DiskReader} from '../../../engines/disk-reader.ts'
+import type {DecodedLog, DiskReader} from '../../../engines/disk/reader.ts'
 import {contractOf} from '../../../engines/index.ts'
 import {unsyncedDirOf} from '../../supervisor/files/spec.ts'
 import type {DecodedEntry, GroupLogs, LogKind, ReplicaLog, StoredLog} from '../model.ts'

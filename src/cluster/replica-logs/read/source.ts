@@ -3,7 +3,7 @@ import {relative, resolve} from 'node:path'
 import type {Index, Term} from '../../../base/ids.ts'
 import type {TermRun} from '../../../base/term-runs.ts'
 import {describeAt} from '../../../engines/disk/items.ts'
-import type {DecodedItem, DecodedLog} from '../../../engines/disk-reader.ts'
+import type {DecodedItem, DecodedLog} from '../../../engines/disk/reader.ts'
 import type {LogKind, StoredLog} from '../model.ts'
 
 /** `file` is absolute. */

@@ -6,7 +6,7 @@ import {ChronikError, EXIT, messageOf} from '../../../base/errors.ts'
 import {METADATA_GROUP} from '../../../base/ids.ts'
 import {directoriesIn, filesIn} from '../../../base/io/node/live-files.ts'
 import {oneLine} from '../../../base/one-line.ts'
-import type {DiskReader} from '../../../engines/disk-reader.ts'
+import type {DiskReader} from '../../../engines/disk/reader.ts'
 import {LogFiles, type LogRecord} from './log-files.ts'
 
 const NAMES_SHOWN = 3

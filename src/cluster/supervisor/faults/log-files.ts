@@ -2,7 +2,7 @@
 import {join, relative} from 'node:path'
 import {METADATA_GROUP} from '../../../base/ids.ts'
 import {descriptionOf, itemsInFile} from '../../../engines/disk/items.ts'
-import type {DecodedItem, DecodedLog, DiskReader} from '../../../engines/disk-reader.ts'
+import type {DecodedItem, DecodedLog, DiskReader} from '../../../engines/disk/reader.ts'
 
 export interface LogRecord {
   at: number

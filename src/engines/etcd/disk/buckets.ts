@@ -2,7 +2,7 @@
 import {isUtf8} from 'node:buffer'
 import {Message, unlessMalformed} from '../../../protocol/protobuf-message.ts'
 import {isOlder} from '../../api.ts'
-import type {Flaw, Pair} from '../../bolt.ts'
+import type {Flaw, Pair} from '../../disk/bolt.ts'
 import {isRevision} from './revisions.ts'
 
 export const BUCKETS = 'alarm auth authRoles authUsers cluster key lease members members_removed meta'.split(' ')

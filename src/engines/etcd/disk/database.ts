@@ -1,7 +1,7 @@
 // `member/snap/db` holds the state that results from the entries up to its consistent index.
 
 import {type FileReader, withFile} from '../../../base/io/node/file-reader.ts'
-import {BoltError, BoltWalk, EFFECTS, type Flaw, metaPages, type Pair} from '../../bolt.ts'
+import {BoltError, BoltWalk, EFFECTS, type Flaw, metaPages, type Pair} from '../../disk/bolt.ts'
 import {BUCKETS, flawOfPair} from './buckets.ts'
 import {isFile} from './layout.ts'
 import {memberName, type Peer, peerOf} from './requests.ts'

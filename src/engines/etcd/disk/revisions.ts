@@ -1,7 +1,7 @@
 // The bucket `key`. Its keys are | revision 8 | "_" | number in the revision 8 | "t" for a deletion |, big-endian.
 import {createHash} from 'node:crypto'
 import {Message, unlessMalformed} from '../../../protocol/protobuf-message.ts'
-import type {Flaw} from '../../bolt.ts'
+import type {Flaw} from '../../disk/bolt.ts'
 
 const REVISION_BYTES = 17
 // The fields of `mvccpb.KeyValue`.

@@ -9,8 +9,8 @@ import {
   schemaOfTopic,
 } from '../../../protocol/kafka/decoded-records.ts'
 import type {BatchHeader} from '../../../protocol/kafka/record-batch.ts'
-import {BATCH_BYTES_MAX} from '../../wal/batch-values.ts'
-import {FileWindow, WINDOW_BYTES} from '../../wal/file-window.ts'
+import {BATCH_BYTES_MAX} from '../../disk/batch-values.ts'
+import {FileWindow, WINDOW_BYTES} from '../../disk/file-window.ts'
 import {type KafkaSeen, walkKafka} from './segment.ts'
 import {type Entry, type Folder, isMetadataLog} from './volume.ts'
 

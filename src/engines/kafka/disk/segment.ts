@@ -3,7 +3,7 @@ import {crc32c} from '../../../base/crc32c.ts'
 import type {ReadOnlyFiles} from '../../../base/io/ports.ts'
 import {OLD_CRC_FROM, oldBytesMin, oldHeader} from '../../../protocol/kafka/old-messages.ts'
 import {BATCH_HEADER_BYTES, type BatchHeader, readBatchHeader} from '../../../protocol/kafka/record-batch.ts'
-import {FileWindow, WINDOW_BYTES} from '../../wal/file-window.ts'
+import {FileWindow, WINDOW_BYTES} from '../../disk/file-window.ts'
 import {crcOver} from '../../wal/scan.ts'
 
 /** A batch or a range of invalid bytes in a Kafka segment, in file order. */

@@ -1,7 +1,7 @@
 import {basename, dirname, join} from 'node:path'
 import {messageOf} from '../../../base/errors.ts'
 import type {ReadOnlyFiles} from '../../../base/io/ports.ts'
-import {FileWindow} from '../../wal/file-window.ts'
+import {FileWindow} from '../../disk/file-window.ts'
 import {
   type FileRole,
   type KafkaFileKind,

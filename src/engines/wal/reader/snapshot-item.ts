@@ -1,7 +1,7 @@
 // A snapshot file as the only item of a log.
 import {linkedFiles} from '../../../base/io/node/linked-files.ts'
 import {formatCount} from '../../../base/units.ts'
-import type {DecodedItem, ItemDetail} from '../../disk-reader.ts'
+import type {DecodedItem, ItemDetail} from '../../disk/reader.ts'
 import {readSnapshot, type SnapshotSeen} from '../snapshot.ts'
 
 /** It has every field of the file, and says whether the hash and the CRC are valid. */

@@ -1,7 +1,7 @@
 import {linkedFiles} from '../../../../base/io/node/linked-files.ts'
 import {countWithCommas} from '../../../../base/plural.ts'
+import type {Replica} from '../../../disk/reader.ts'
 import {type CheckedFile, type Verdict, withLoss} from '../../../disk/results.ts'
-import type {Replica} from '../../../disk-reader.ts'
 import {logDirPath, readIdentity} from '../log-dir.ts'
 import {nextStepsOf} from '../next-steps.ts'
 import type {FileCheck, Reaction} from '../verify/findings.ts'

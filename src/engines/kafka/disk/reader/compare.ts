@@ -1,7 +1,7 @@
 import {relative} from 'node:path'
 import {linkedFiles} from '../../../../base/io/node/linked-files.ts'
+import type {Comparer, Replica} from '../../../disk/reader.ts'
 import {type Comparison, differentTopics, pairsOf, type Side} from '../../../disk/results.ts'
-import type {Comparer, Replica} from '../../../disk-reader.ts'
 import type {EntryPlace} from '../../../wal/diff.ts'
 import {diffReplicas, type Replica as ReadReplica, type ReplicaDiff} from '../diff.ts'
 import {type LogDir, readLogDirs} from '../log-dir.ts'

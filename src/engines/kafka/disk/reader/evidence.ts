@@ -1,7 +1,7 @@
 import type {GroupName, Index} from '../../../../base/ids.ts'
 import {nodeFiles} from '../../../../base/io/node/read-only-files.ts'
+import {BatchValues} from '../../../disk/batch-values.ts'
 import type {ChecksumsAbove, EvidenceReader} from '../../../disk/evidence-reader.ts'
-import {BatchValues} from '../../../wal/batch-values.ts'
 import {namer} from '../../../wal/node.ts'
 import {readKafkaNode, readKafkaRecords} from '../node.ts'
 

@@ -2,7 +2,7 @@
 import {relative} from 'node:path'
 import {messageOf} from '../../../../base/errors.ts'
 import {linkedFiles} from '../../../../base/io/node/linked-files.ts'
-import type {DecodedLog} from '../../../disk-reader.ts'
+import type {DecodedLog} from '../../../disk/reader.ts'
 import {type QuorumState, readQuorumState} from '../files.ts'
 import type {Entry} from '../volume.ts'
 

@@ -1,6 +1,6 @@
 import {dirname} from 'node:path'
 import type {ReadOnlyFiles} from '../../../../base/io/ports.ts'
-import {readSettled, sizesOf} from '../../../wal/reread.ts'
+import {readSettled, sizesOf} from '../../../disk/reread.ts'
 import {type LogDir, logDirPath, readLogDir, readLogDirs} from '../log-dir.ts'
 import {type Folder, listFolder, relist, segmentsOf} from '../volume.ts'
 import {checkAlone} from './batches.ts'

@@ -1,6 +1,6 @@
 import type {ReadOnlyFiles} from '../../../../base/io/ports.ts'
 import {readMarker} from '../../../../protocol/kafka/transaction-marker.ts'
-import type {OpenTransaction} from '../../../disk-reader.ts'
+import type {OpenTransaction} from '../../../disk/reader.ts'
 import {type IndexEntry, IndexFile, type IndexKind} from '../index-files.ts'
 import {type Batch, type LogFile, lastOffsetOf} from '../log-file.ts'
 import {offsetInName} from '../names.ts'

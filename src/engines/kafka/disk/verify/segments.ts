@@ -1,6 +1,6 @@
 import {viewOf} from '../../../../base/bytes.ts'
 import type {ReadOnlyFiles} from '../../../../base/io/ports.ts'
-import {FileWindow} from '../../../wal/file-window.ts'
+import {FileWindow} from '../../../disk/file-window.ts'
 import type {LogDir} from '../log-dir.ts'
 import {type Batch, isLegacyWrapper, lastOffsetOf} from '../log-file.ts'
 import {offsetInName} from '../names.ts'

@@ -2,7 +2,7 @@
 import picomatch from 'picomatch'
 import type {Step} from '../../../../disk/power-loss/states/step.ts'
 import {shownPath} from '../../../../disk/tracer/sites.ts'
-import type {DiskReader} from '../../../../engines/disk-reader.ts'
+import type {DiskReader} from '../../../../engines/disk/reader.ts'
 import type {Engine} from '../../../../engines/engine.ts'
 import {diskReaderOf} from '../../../../engines/find-reader.ts'
 import type {Timeline} from '../../trace/timeline.ts'

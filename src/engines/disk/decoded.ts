@@ -1,8 +1,8 @@
 // The reader for a `disk` function.
 import {existsSync} from 'node:fs'
 import {join, relative, resolve} from 'node:path'
-import {systemCode} from '../base/errors.ts'
-import {type GroupName, groupName, type NodeId} from '../base/ids.ts'
+import {systemCode} from '../../base/errors.ts'
+import {type GroupName, groupName, type NodeId} from '../../base/ids.ts'
 import type {
   BrokerId,
   DiskEntry,
@@ -12,17 +12,9 @@ import type {
   DiskRecord,
   DiskState,
   FilePosition,
-} from './api.ts'
-import {DATA} from './defined/node.ts'
-import type {
-  DecodedFile,
-  DecodedHardState,
-  DecodedItem,
-  DecodedLog,
-  DiskReader,
-  Naming,
-  Position,
-} from './disk-reader.ts'
+} from '../api.ts'
+import {DATA} from '../defined/node.ts'
+import type {DecodedFile, DecodedHardState, DecodedItem, DecodedLog, DiskReader, Naming, Position} from './reader.ts'
 
 type Place = (position: FilePosition) => Position
 type Item = DiskEntry | DiskRecord | DiskMarker | DiskProblem

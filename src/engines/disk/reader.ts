@@ -1,7 +1,7 @@
-// The one interface through which chronik reads disks. decoded-disk.ts implements it for a `disk` function. A reader
+// The one interface through which chronik reads disks. decoded.ts implements it for a `disk` function. A reader
 // that implements it directly can add the optional members, which give more detail or more speed.
-import type {GroupName, Index, NodeId} from '../base/ids.ts'
-import type {DecodedRecord} from '../protocol/kafka/decoded-records.ts'
+import type {GroupName, Index, NodeId} from '../../base/ids.ts'
+import type {DecodedRecord} from '../../protocol/kafka/decoded-records.ts'
 import type {
   BrokerId,
   DiskEntry,
@@ -13,9 +13,9 @@ import type {
   FilePosition,
   NextStart,
   NextStep,
-} from './api.ts'
-import type {EvidenceReader} from './disk/evidence-reader.ts'
-import type {CheckedFile, Comparison} from './disk/results.ts'
+} from '../api.ts'
+import type {EvidenceReader} from './evidence-reader.ts'
+import type {CheckedFile, Comparison} from './results.ts'
 
 export interface DiskReader<Log extends DecodedLog = DecodedLog> {
   /** The name of the log with the cluster's metadata. */

@@ -1,8 +1,8 @@
 import {describe, expect, it} from 'vitest'
 import {BLOCK} from '../../../src/base/block-sum.ts'
 import type {LogSums} from '../../../src/base/contracts/disk-reading.ts'
+import {EntrySums} from '../../../src/engines/disk/entry-sums.ts'
 import type {EntryFound} from '../../../src/engines/wal/batches.ts'
-import {EntrySums} from '../../../src/engines/wal/entry-sums.ts'
 
 const entry = (index: number, crc32 = index * 7): EntryFound => ({
   index,

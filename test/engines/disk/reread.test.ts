@@ -1,5 +1,5 @@
 import {describe, expect, it} from 'vitest'
-import {readSettled} from '../../../src/engines/wal/reread.ts'
+import {readSettled} from '../../../src/engines/disk/reread.ts'
 
 describe('readSettled', () => {
   it('rereads only suspect sources that may have changed, at most three times', async () => {

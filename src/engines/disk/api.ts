@@ -1,5 +1,5 @@
 // The part of `chronik/engine` that describes what a `disk` function returns.
-import type {LogAddress} from '../base/contracts/log-client.ts'
+import type {LogAddress} from '../../base/contracts/log-client.ts'
 
 /** The id by which a broker knows one of its nodes. */
 export type BrokerId = string | number

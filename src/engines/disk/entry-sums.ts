@@ -1,8 +1,8 @@
 import {BLOCK, blockSum} from '../../base/block-sum.ts'
 import type {LogSums} from '../../base/contracts/disk-reading.ts'
 import type {Index} from '../../base/ids.ts'
-import type {EntryFound} from './batches.ts'
-import type {FoldListener} from './fold.ts'
+import type {EntryFound} from '../wal/batches.ts'
+import type {FoldListener} from '../wal/fold.ts'
 
 /** The number of newest entries that always have their own checksum. */
 const NEWEST = 8_192

@@ -8,7 +8,7 @@
  *                   | txid 8 | FNV-1a 8 |
  *   freelist:       | page ids of 8 bytes, after their number if `count` is 0xffff |
  */
-import type {FileReader} from '../base/io/node/file-reader.ts'
+import type {FileReader} from '../../base/io/node/file-reader.ts'
 
 const HEADER = 16
 const META_BYTES = 64
