@@ -16,7 +16,14 @@ const ENGINES = [
   {name: 'embedded', engine: 'embedded', topic: 'orders', hasHistory: true, hasSnapshotPoint: true},
   {name: 'etcd', engine: `etcd@${ETCD.latest}`, hasHistory: true, hasSnapshotPoint: true},
   {name: 'NATS', engine: `nats@${NATS_SERVER.latest}`, topic: 'orders', hasHistory: false, hasSnapshotPoint: false},
-  {name: 'Kafka', engine: 'kafka', topic: 'orders', hasHistory: false, hasSnapshotPoint: false, lacksOnly: ['crash-points', 'power-loss']},
+  {
+    name: 'Kafka',
+    engine: 'kafka',
+    topic: 'orders',
+    hasHistory: false,
+    hasSnapshotPoint: false,
+    lacksOnly: ['crash-points', 'power-loss'],
+  },
   {
     name: 'an engine file',
     engine: join(projectRoot, 'test/servers/raft-server/with-disk.ts'),
@@ -134,7 +141,8 @@ describe.each(ENGINES)('$name', ({engine, topic, hasHistory, hasSnapshotPoint, l
     const passed = verdictsOf(report).flatMap(({check, result}) => (result === 'pass' ? check : []))
     const checks = ['records-valid', 'log-without-holes', 'logs-match', 'hard-state-recovered', 'entries-recovered']
     expect(passed).toEqual(expect.arrayContaining([...checks, 'acknowledged-on-quorum']))
-    if (lacksOnly) expect(verdictsOf(report).flatMap(v => (v.result === 'pass' ? [] : (v.lacks ?? v)))).toEqual(lacksOnly)
+    if (lacksOnly)
+      expect(verdictsOf(report).flatMap(v => (v.result === 'pass' ? [] : (v.lacks ?? v)))).toEqual(lacksOnly)
     expect(report.steps.filter(({missed}) => missed)).toEqual([])
     const resultOf = (title: string) => report.steps.find(step => step.title === title)?.result
     expect(resultOf('crash during an election')).toBe('pass')

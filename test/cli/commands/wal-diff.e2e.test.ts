@@ -53,7 +53,12 @@ describe('with the disk function of an engine file', () => {
 
   it.each([
     ['summaries', {...a, summary: 'put x = 1'}, {...b, summary: 'put x = 2'}, ['put x = 1', 'put x = 2']],
-    ['contents', {content: 'one value', summary: 'put'}, {content: 'one vAlue', summary: 'put'}, ['"one value"', '"one vAlue"']],
+    [
+      'contents',
+      {content: 'one value', summary: 'put'},
+      {content: 'one vAlue', summary: 'put'},
+      ['"one value"', '"one vAlue"'],
+    ],
   ])('shows the two entries that differ by their %s', async (_, left, right, shown) => {
     const {stdout} = await home.run(['wal', 'diff', ...argumentsFor(entries(left), entries(right))])
     for (const text of shown) expect(stdout).toContain(text)

@@ -15,7 +15,14 @@ interface Row {
 
 describe.each([
   // This value is in a batch that is compressed with LZ4.
-  ['kafka/static/n1/orders-0', 'value-13 ', [{kind: 'RecordBatch', compression: 'lz4'}, {kind: 'Record', offset: 13}]],
+  [
+    'kafka/static/n1/orders-0',
+    'value-13 ',
+    [
+      {kind: 'RecordBatch', compression: 'lz4'},
+      {kind: 'Record', offset: 13},
+    ],
+  ],
   ['etcd', '"infra"', [{index: 1}, {index: 3}]],
   ['nats/store', 'seq 3 my~orders', [{kind: 'Record', sequence: 3}]],
 ])('%s', (fixture, text, found) => {

@@ -20,7 +20,7 @@ export function damageNodes(
   action: Extract<Action, {do: 'damage'}>,
   by: Requester,
   {dir, journal}: Where,
-  reader?: DiskReader,
+  reader: DiskReader | undefined,
 ): ActionOutcome {
   const running = who.find(n => n.running)
   if (running) {

@@ -1,7 +1,7 @@
 import {join} from 'node:path'
 import type {Fact} from '../../../base/contracts/fact.ts'
 import type {NodeReading} from '../../../base/contracts/supervisor-protocol.ts'
-import {type GroupName, type NodeId} from '../../../base/ids.ts'
+import type {GroupName, NodeId} from '../../../base/ids.ts'
 import {timeoutClock} from '../../../base/io/node/timeout-clock.ts'
 import type {EngineRepair} from '../../../engines/engine.ts'
 import {ASIDE} from '../faults/damage-file.ts'

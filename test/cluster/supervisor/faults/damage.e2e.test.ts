@@ -9,6 +9,7 @@ import {damageNodes, undoDamages} from '../../../../src/cluster/supervisor/fault
 import {Journal} from '../../../../src/cluster/supervisor/journal.ts'
 import type {NodeHandle} from '../../../../src/cluster/supervisor/processes/node-handle.ts'
 import {readWalNode} from '../../../../src/engines/wal/node.ts'
+import {walReader} from '../../../../src/engines/wal/reader/index.ts'
 import {Folder, listing, SegmentBuilder} from '../../../engines/wal/fixtures.ts'
 
 const LOG = 'node2/wal/__meta/__raft_metadata/0/wal_0_0.log'
@@ -31,12 +32,12 @@ const hurt = (how: DamageKind, target: DamageTarget = {}) => {
   const {group, ...rest} = target
   const who = {nodes: [2], ...(group === undefined ? {} : {group})}
   const action = {do: 'damage' as const, how, who, ...rest}
-  const {did, facts} = damageNodes([node()], action, BY, where())
+  const {did, facts} = damageNodes([node()], action, BY, where(), walReader)
   return {did, lines: facts.flatMap(describeFact), next: definitionOf(action)?.next?.(action, facts) ?? []}
 }
 const log = (): Buffer => readFileSync(folder.path(LOG))
 const reading = () => readWalNode(nodeFiles, folder.path('node2'))[0]
-const heal = (): string[] => undoDamages([node()], BY, where()).flatMap(describeFact)
+const heal = (): string[] => undoDamages([node()], BY, where(), walReader).flatMap(describeFact)
 
 describe('damage on purpose', () => {
   it('disk tear: leaves what a crash in the middle of a write leaves, and says which record it cut', () => {
@@ -121,7 +122,7 @@ describe('damage on purpose', () => {
   it('disk: files of a node that runs are not touched', () => {
     const before = log()
     const order = {do: 'damage' as const, how: 'flip' as const, who: {nodes: [2]}}
-    const run = () => damageNodes([node(), node(true)], order, BY, where())
+    const run = () => damageNodes([node(), node(true)], order, BY, where(), walReader)
     expect(run).toThrow(expect.objectContaining({exitCode: 5, next: 'chronik kill 2'}))
     expect(run).toThrow('n2 is up: stop it before damaging its files.')
     expect(log().equals(before)).toBe(true)
