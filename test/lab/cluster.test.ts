@@ -222,6 +222,7 @@ describe('a foreign broker', () => {
       {engine: 'attached', attached: {files: [1], logs: []}, nodes: [{id: 1, state: 'killed', dataDir}]},
       dir,
     )
+    await cluster.nodeDisks.markStart()
     await cluster.disks()
     expect([book.evidence.disks, cluster.nodeDisks.hasUnknownFiles]).toEqual([[], true])
   })

@@ -37,7 +37,7 @@ const hurt = (how: DamageKind, target: DamageTarget = {}) => {
 }
 const log = (): Buffer => readFileSync(folder.path(LOG))
 const reading = () => readWalNode(nodeFiles, folder.path('node2'))[0]
-const heal = (): string[] => undoDamages([node()], BY, where(), walReader).flatMap(describeFact)
+const heal = (): string[] => undoDamages([node()], BY, where()).flatMap(describeFact)
 
 describe('damage on purpose', () => {
   it('disk tear: leaves what a crash in the middle of a write leaves, and says which record it cut', () => {
