@@ -13,10 +13,11 @@ export class Feeds {
     this.#dispatch = dispatch
   }
 
-  read({group, selected, snapshot}: Model, showsWal: boolean): void {
+  read({group, selected, snapshot, tour}: Model, showsWal: boolean): void {
     // If another cluster takes over the directory, its files are read from the start.
     const cluster = snapshot?.clusterId
-    this.#fill('wal', `${cluster} ${group}`, () => this.#host.walFeed(group), showsWal)
+    // A task of the tour reads the votes from the rows of the WAL pane.
+    this.#fill('wal', `${cluster} ${group}`, () => this.#host.walFeed(group), showsWal || tour !== undefined)
     this.#fill('log', `${cluster} ${selected}`, () => this.#host.logFeed(selected), true)
   }
 

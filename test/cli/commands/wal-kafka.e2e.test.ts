@@ -106,9 +106,9 @@ describe("Kafka's files on the command line", () => {
       expect(stdout).toMatch(/^(n1 {2})?orders-0 {2}/)
       expect(stdout).not.toContain('__cluster_metadata')
       const missing = await home.run(['wal', 'verify', where, '-t', 'no-such-topic'])
-      expect([missing.code, missing.stderr]).toEqual([5, expect.stringMatching(/has no log of no-such-topic-0/)])
+      expect([missing.code, missing.stderr]).toEqual([5, expect.stringMatching(/has no log of no-such-topic\/0/)])
     }
-    expect((await home.ok('wal', 'dump', '1', '--tail', '1')).stdout).toMatch(/^__cluster_metadata-0 {2}/)
+    expect((await home.ok('wal', 'dump', '1', '--tail', '1')).stdout).toMatch(/^n1 {2}__cluster_metadata-0 {2}/)
     const listed = (await home.ok('wal', 'ls')).stdout
     expect(listed).toMatch(/^n1 +orders-0 +0+\.log +1,177 +6 batches, 19 records +0-18 +OK$/m)
     expect(listed).toContain('__cluster_metadata-0')
