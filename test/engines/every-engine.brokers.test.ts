@@ -13,9 +13,6 @@ import {projectRoot} from '../helpers/chronik.ts'
  * apart from those that need these.
  */
 const ENGINES = [
-  {name: 'embedded', engine: 'embedded', topic: 'orders', hasHistory: true, hasSnapshotPoint: true},
-  {name: 'etcd', engine: `etcd@${ETCD.latest}`, hasHistory: true, hasSnapshotPoint: true},
-  {name: 'NATS', engine: `nats@${NATS_SERVER.latest}`, topic: 'orders', hasHistory: false, hasSnapshotPoint: false},
   {
     name: 'Kafka',
     engine: 'kafka',
@@ -24,6 +21,9 @@ const ENGINES = [
     hasSnapshotPoint: false,
     lacksOnly: ['crash-points', 'power-loss'],
   },
+  {name: 'embedded', engine: 'embedded', topic: 'orders', hasHistory: true, hasSnapshotPoint: true},
+  {name: 'etcd', engine: `etcd@${ETCD.latest}`, hasHistory: true, hasSnapshotPoint: true},
+  {name: 'NATS', engine: `nats@${NATS_SERVER.latest}`, topic: 'orders', hasHistory: false, hasSnapshotPoint: false},
   {
     name: 'an engine file',
     engine: join(projectRoot, 'test/servers/raft-server/with-disk.ts'),
@@ -52,90 +52,94 @@ async function put(home: BrokerHome, engine: string, value: string): Promise<voi
   }, WAIT)
 }
 
-describe.each(ENGINES)('$name', ({engine, topic, hasHistory, hasSnapshotPoint, lacksOnly}) => {
+describe.each(ENGINES)('the commands on $name', ({engine, topic, hasHistory}) => {
   const log = topic ? ` -t ${topic}` : ''
+  const home = new BrokerHome()
+  const write = (value: string) =>
+    topic ? home.typed(`produce ${topic} --partition 0`, {input: `${value}\n`}) : put(home, engine, value)
+  let started = ''
 
-  describe('by hand', () => {
-    const home = new BrokerHome()
-    const write = (value: string) =>
-      topic ? home.typed(`produce ${topic} --partition 0`, {input: `${value}\n`}) : put(home, engine, value)
-    let started = ''
+  beforeAll(async () => {
+    await home.typed(`cluster up --new-ports --engine ${engine}`)
+    await write('first-value')
+    await home.typed('mark before-the-kill')
+    await home.typed('kill --leader')
+    started = await home.typed('start')
+    await write('needle-42')
+  }, 600_000)
+  afterAll(() => home.remove(), 120_000)
 
-    beforeAll(async () => {
-      await home.typed(`cluster up --new-ports --engine ${engine}`)
-      await write('first-value')
-      await home.typed('mark before-the-kill')
-      await home.typed('kill --leader')
-      started = await home.typed('start')
-      await write('needle-42')
-    }, 600_000)
-    afterAll(() => home.remove(), 120_000)
-
-    it('logs merges the nodes by time, and --since selects by it', async () => {
-      const lines = async (flags: string) => (await home.rows<LogRow>(`logs ${flags}`)).filter(row => row.node)
-      const sinceMark = await lines('--since before-the-kill')
-      const all = await lines('--since 60m')
-      const times = all.map(({time}) => new Date(time).getTime())
-      expect(times).toEqual(times.toSorted((a, b) => a - b))
-      expect(times.filter(Number.isNaN)).toEqual([])
-      expect(new Set(all.map(({node}) => node))).toEqual(new Set([1, 2, 3]))
-      expect(sinceMark.length).toBeGreaterThan(0)
-      expect(sinceMark[0]).not.toEqual(all[0])
-    })
-
-    it('start says what the node has recovered, and that this matches its disk', () => {
-      expect(started).toMatch(/recovered term \d+.*, matches its disk/)
-    })
-
-    it('wal dump has the one table and a summary, with --hex and --tail', async () => {
-      const text = await home.typed(`wal dump 1${log} --tail 3 --hex`)
-      expect(text).toMatch(TABLE_HEAD)
-      expect(text).toMatch(/^ +\d+ {2}([0-9a-f]{2} ){8}.*\|$/m)
-      expect(text).toMatch(/^(\d[\d,]* (records?|batch(es)?), |read the last )/m)
-    })
-
-    it('wal dump --grep finds a value in any log of a node', async () => {
-      await vi.waitFor(async () => expect(await home.typed('wal dump 2 --grep needle-42')).toMatch(/needle-42/), WAIT)
-      expect(await home.rows('wal dump 2 --grep no-such-value')).toEqual([])
-    })
-
-    it('wal dump --decoder gets the payloads', async () => {
-      const script = `require('readline').createInterface({input: process.stdin})
-        .on('line', line => console.log(Buffer.from(JSON.parse(line).data, 'base64').includes('first-value')))`
-      const flags = [...(topic ? ['-t', topic] : []), '--json', '--decoder', `node -e "${script}"`]
-      const {stdout} = await home.ok('wal', 'dump', '2', ...flags)
-      expect(stdout).toContain('"decoded":"true"')
-    })
-
-    it('wal dump --follow prints a new write once', async () => {
-      const child = home.start(`wal dump 3${log} --follow --grep=-value`.split(' '))
-      let printed = ''
-      child.stdout?.on('data', chunk => {
-        printed += chunk
-      })
-      const count = (text: string): number => printed.split(text).length - 1
-      await vi.waitFor(() => expect(count('first-value')).toBeGreaterThan(0), WAIT)
-      await write('second-value')
-      await write('third-value')
-      await vi.waitFor(() => expect(count('third-value')).toBe(count('first-value')), WAIT)
-      expect(count('second-value')).toBe(count('first-value'))
-      child.kill('SIGINT')
-    })
-
-    it('hardstate --history has a row for each term and vote, or else the current state', async () => {
-      const [heading, ...rows] = (await home.typed('hardstate 1 --history')).trimEnd().split('\n')
-      expect(heading).toMatch(hasHistory ? /^NODE +TERM +VOTE/ : /^NODE +ON DISK/)
-      const states = rows.map(row => row.split(/ +/).slice(1, 3).join())
-      expect(states).toEqual([...new Set(states)])
-      expect(rows.length).toBeGreaterThan(hasHistory ? 1 : 0)
-    })
-
-    it('wal diff ends with a conclusion', async () => {
-      expect(await home.typed('wal diff')).toMatch(/^OK: /m)
-    })
+  it('logs merges the nodes by time, and --since selects by it', async () => {
+    const lines = async (flags: string) => (await home.rows<LogRow>(`logs ${flags}`)).filter(row => row.node)
+    const sinceMark = await lines('--since before-the-kill')
+    const all = await lines('--since 60m')
+    const times = all.map(({time}) => new Date(time).getTime())
+    expect(times).toEqual(times.toSorted((a, b) => a - b))
+    expect(times.filter(Number.isNaN)).toEqual([])
+    expect(new Set(all.map(({node}) => node))).toEqual(new Set([1, 2, 3]))
+    expect(sinceMark.length).toBeGreaterThan(0)
+    expect(sinceMark[0]).not.toEqual(all[0])
   })
 
-  it('verify recovery checks the logs, hits an election, and compares each recovery exactly', async () => {
+  it('start says what the node has recovered, and that this matches its disk', () => {
+    expect(started).toMatch(/recovered term \d+.*, matches its disk/)
+  })
+
+  it('wal dump has the one table and a summary, with --hex and --tail', async () => {
+    const text = await home.typed(`wal dump 1${log} --tail 3 --hex`)
+    expect(text).toMatch(TABLE_HEAD)
+    expect(text).toMatch(/^ +\d+ {2}([0-9a-f]{2} ){8}.*\|$/m)
+    expect(text).toMatch(/^(\d[\d,]* (records?|batch(es)?), |read the last )/m)
+  })
+
+  it('wal dump --grep finds a value in any log of a node', async () => {
+    await vi.waitFor(async () => expect(await home.typed('wal dump 2 --grep needle-42')).toMatch(/needle-42/), WAIT)
+    expect(await home.rows('wal dump 2 --grep no-such-value')).toEqual([])
+  })
+
+  it('wal dump --decoder gets the payloads', async () => {
+    const script = `require('readline').createInterface({input: process.stdin})
+        .on('line', line => console.log(Buffer.from(JSON.parse(line).data, 'base64').includes('first-value')))`
+    const flags = [...(topic ? ['-t', topic] : []), '--json', '--decoder', `node -e "${script}"`]
+    const {stdout} = await home.ok('wal', 'dump', '2', ...flags)
+    expect(stdout).toContain('"decoded":"true"')
+  })
+
+  it('wal dump --follow prints a new write once', async () => {
+    const child = home.start(`wal dump 3${log} --follow --grep=-value`.split(' '))
+    let printed = ''
+    child.stdout?.on('data', chunk => {
+      printed += chunk
+    })
+    const count = (text: string): number => printed.split(text).length - 1
+    await vi.waitFor(() => expect(count('first-value')).toBeGreaterThan(0), WAIT)
+    await write('second-value')
+    await write('third-value')
+    await vi.waitFor(() => expect(count('third-value')).toBe(count('first-value')), WAIT)
+    expect(count('second-value')).toBe(count('first-value'))
+    child.kill('SIGINT')
+  })
+
+  it('hardstate --history has a row for each term and vote, or else the current state', async () => {
+    const [heading, ...rows] = (await home.typed('hardstate 1 --history')).trimEnd().split('\n')
+    expect(heading).toMatch(hasHistory ? /^NODE +TERM +VOTE/ : /^NODE +ON DISK/)
+    const states = rows.map(row => row.split(/ +/).slice(1, 3).join())
+    expect(states).toEqual([...new Set(states)])
+    expect(rows.length).toBeGreaterThan(hasHistory ? 1 : 0)
+  })
+
+  it('wal diff ends with a conclusion', async () => {
+    expect(await home.typed('wal diff')).toMatch(/^OK: /m)
+  })
+})
+
+vi.setConfig({maxConcurrency: 3})
+
+describe.concurrent('verify recovery checks the logs, hits an election, and compares each recovery exactly', () => {
+  // The slowest engine starts first. The end-to-end tests run this suite on the embedded broker.
+  it.for(ENGINES.filter(({engine}) => engine !== 'embedded'))('$name', async ({engine, hasSnapshotPoint, lacksOnly}, {
+    expect,
+  }) => {
     const home = new BrokerHome()
     const [report] = await home.rows<Report>(`verify recovery --engine ${engine}`).finally(() => home.remove())
     const passed = verdictsOf(report).flatMap(({check, result}) => (result === 'pass' ? check : []))
