@@ -1,0 +1,35 @@
+// The time that passes for the user. In a test run, `performance.now()`, `Date.now()` and timers skip idle time.
+import {TIMER_MS_MAX} from './clock.ts'
+import {skippedMs} from './shared-clock.ts'
+
+/** A timer that has fired early waits at least so long again, or it would fire many times near its end. */
+const AGAIN_MS_MIN = 50
+
+/** Monotonic milliseconds. Only differences have a meaning. */
+export function realMs(): number {
+  return performance.now() - skippedMs()
+}
+
+/** Milliseconds since 1970, as in the times of files. */
+export function realWallMs(): number {
+  return Math.round(Date.now() - skippedMs())
+}
+
+/** Calls `run` after `ms` of real time. Returns a function that cancels the timer. */
+export function afterRealMs(ms: number, run: () => void): () => void {
+  const dueMs = realMs() + ms
+  const wait = (waitMs: number): NodeJS.Timeout => {
+    const skippedBeforeMs = skippedMs()
+    return setTimeout(
+      () => {
+        const isEarly = waitMs > TIMER_MS_MAX || skippedMs() > skippedBeforeMs
+        const leftMs = dueMs - realMs()
+        if (isEarly && leftMs > 0) timer = wait(Math.max(leftMs, AGAIN_MS_MIN))
+        else run()
+      },
+      Math.min(waitMs, TIMER_MS_MAX),
+    )
+  }
+  let timer = wait(ms)
+  return () => clearTimeout(timer)
+}
