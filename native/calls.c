@@ -434,6 +434,21 @@ static void observe_before(struct call *call) {
   call->op.began_ns = monotonic_ns();
 }
 
+void notice_new_run(void) {
+  static uint32_t run;
+  if (!watching() || !control() || __atomic_load_n(&run, __ATOMIC_ACQUIRE) == control()->run) return;
+  lock_trace();
+  uint32_t next = control()->run;
+  if (run != next) {
+    forget_pages();
+    forget_closes();
+    forget_files();
+    mappings_changed();
+    __atomic_store_n(&run, next, __ATOMIC_RELEASE);
+  }
+  unlock_trace();
+}
+
 enum effect before_call(struct call *call) {
   call->borrowed = call->opened = call->emptied = -1;
   call->op.kind = NO_KIND;

@@ -6,6 +6,11 @@
 #include "caller.h"
 
 /**
+ * Precedes each call. Between two runs of a reused process, chronik restores the directory unseen, and may run other
+ * processes in it. The reused one is idle then, and forgets its files.
+ */
+void notice_new_run(void);
+/**
  * NO_EFFECT: just make the call. MUST_WAIT: ask again when another call has ended. Otherwise the caller carries out
  * `call->fault`, and `after_call` has to follow.
  */

@@ -67,6 +67,7 @@ static long perform(const struct call *call) {
 static long journalled_call(long number, long a, long b, long c, long d, long e, long f) {
   struct call call = {.number = number, .args = {a, b, c, d, e, f}};
   int error = errno;
+  notice_new_run();
   find_own_stack(&call);
   before_call(&call);
   long result = perform(&call);

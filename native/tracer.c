@@ -147,17 +147,6 @@ static void perform(struct pending *it) {
   resume(PTRACE_SYSCALL, call->thread, 0);
 }
 
-/** Between two runs of a reused process, chronik restores the directory without the tracer seeing it. */
-static void notice_new_run(void) {
-  static uint32_t run;
-  if (!is_reused() || run == control()->run) return;
-  run = control()->run;
-  forget_pages();
-  forget_closes();
-  forget_files();
-  mappings_changed();
-}
-
 /** While nothing is recorded, the frequent calls need no attention. Returns whether this is one of them. */
 static int resumes_at_once(int thread, long number) {
   if (!is_paused()) return 0;
