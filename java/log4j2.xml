@@ -1,5 +1,5 @@
 <?xml version="1.0" encoding="UTF-8"?>
-<!-- Warnings, and the lines that LoneNodes.java and src/engines/kafka/lone/progress.ts read. -->
+<!-- Warnings, and the lines that WarmNodes.java and src/engines/kafka/lone/progress.ts read. -->
 <Configuration status="OFF">
   <Appenders>
     <Console name="out">

@@ -38,7 +38,7 @@ export function roleOf(pid) {
   const words = read(pid, 'cmdline').split('\0')
   if (/\/tracer-\w+$/.test(words[0])) return 'own'
   if (words.some(word => /\/(bin\/run|dist\/(?!node)[\w-]+)\.[cm]?js$/.test(word))) return 'own'
-  return words.some(word => word.includes('lone-nodes.jar')) ? 'helper' : 'broker'
+  return words.some(word => word.includes('-nodes.jar')) ? 'helper' : 'broker'
 }
 
 function total(rollups, field) {

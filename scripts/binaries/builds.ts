@@ -29,7 +29,7 @@ export const BUILDS: Build[] = [
   },
   {folder: 'native/dwarf', outputs: ['reader.wasm', 'SHA256SUMS'], tools: rust},
   {folder: 'native/highway', outputs: ['hash.wasm', 'SHA256SUMS'], tools: rust},
-  {folder: 'java', outputs: ['lone-nodes.jar'], tools: async () => ({...(await jdk()), KAFKA_JARS: await kafkaJars()})},
+  {folder: 'java', outputs: ['warm-nodes.jar'], tools: async () => ({...(await jdk()), KAFKA_JARS: await kafkaJars()})},
 ]
 
 /** Builds in a temporary copy of the folder. With `write`, it replaces the files below `root` that differ. */

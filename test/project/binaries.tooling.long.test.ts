@@ -27,7 +27,7 @@ it('one changed byte is reported, and is replaced only on request', async () => 
   const root = tempDir()
   cpSync(join(projectRoot, 'java'), join(root, 'java'), {recursive: true})
   const build = BUILDS.find(({folder}) => folder === 'java')!
-  const file = 'java/lone-nodes.jar'
+  const file = 'java/warm-nodes.jar'
   const changed = readFileSync(join(root, file))
   changed[1_000] ^= 1
   writeFileSync(join(root, file), changed)

@@ -1,17 +1,6 @@
 // The file that native/control.h describes, and the trace whose length it holds.
 
-import {
-  closeSync,
-  constants,
-  existsSync,
-  mkdirSync,
-  openSync,
-  readFileSync,
-  readSync,
-  rmSync,
-  writeFileSync,
-  writeSync,
-} from 'node:fs'
+import {closeSync, constants, existsSync, mkdirSync, openSync, readFileSync, readSync, rmSync, writeSync} from 'node:fs'
 import {join} from 'node:path'
 import {systemCode} from '../../base/errors.ts'
 import {decodeName, encodeName} from '../../base/io/node/file-names.ts'
@@ -127,25 +116,31 @@ export class TraceControl {
     page.writeUInt16LE(Number(recordsData && process.env[STACKS] !== 'off'), HEAD.recordsStacks)
     page.writeUInt32LE(Number(isCommand), HEAD.isCommand)
     page.writeUInt32LE(Number(needsWholeTrace), HEAD.needsWholeTrace)
-    writeFileSync(this.#path, page, {mode: 0o600})
+    // An idle reused process has the file mapped, so it is overwritten in place.
+    writeAt(this.#path, 0, page)
   }
 
   /**
-   * Discards the trace and the faults of a command that stays running, and tells its tracer that the directory has been
-   * restored. The command must be idle. Its traces have data, but no stacks. `tracesOutput` takes effect only when
-   * the command starts.
+   * Discards the trace and the faults of a process that stays running, and tells its tracer that the directory has been
+   * restored. The process must be idle. Its traces have data, but no stacks. `command`: it is a command, and not a node;
+   * its `tracesOutput` takes effect only when it starts.
    */
-  beginRunOfReusedProcess({tracesOutput}: {tracesOutput: boolean}): void {
+  beginRunOfReusedProcess(command?: {tracesOutput: boolean}): void {
     const head = Buffer.alloc(RULE_BYTES * (RULES_MAX + 1))
     head.writeUInt32LE(VERSION, 0)
     head.writeUInt16LE(1, HEAD.recordsData)
     head.writeUInt32LE(TRACKING.indexOf('trace-only'), HEAD.tracking)
-    head.writeUInt32LE(1, HEAD.isCommand)
-    head.writeUInt32LE(1, HEAD.needsWholeTrace)
+    head.writeUInt32LE(command ? 1 : 0, HEAD.isCommand)
+    head.writeUInt32LE(command ? 1 : 0, HEAD.needsWholeTrace)
     head.writeUInt32LE(++this.#runs, HEAD.run)
-    head.writeUInt16LE(Number(!tracesOutput), HEAD.ignoresOutput)
+    head.writeUInt16LE(Number(command?.tracesOutput === false), HEAD.ignoresOutput)
     // The tracer has the file mapped, so it is overwritten in place.
     writeAt(this.#path, 0, head)
+  }
+
+  /** The last reset was that of a reused process. */
+  get isReused(): boolean {
+    return this.#number(HEAD.run) > 0
   }
 
   /** While the trace of a reused process is paused, its operations are not recorded and cost less. */

@@ -1,6 +1,7 @@
 import type {EngineContract} from '../../base/contracts/engine.ts'
 import type {LoneRunner} from '../../base/contracts/lone-node.ts'
 import type {EngineDefinition, EngineNode} from '../api.ts'
+import type {Program, ReusableProcess} from '../engine.ts'
 
 /** An engine file, or a built-in engine. Only a built-in one can have these further fields. */
 export interface Definition<Port extends string = string> extends EngineDefinition<Port> {
@@ -19,6 +20,16 @@ export interface Definition<Port extends string = string> extends EngineDefiniti
   sharedSettings?(node: EngineNode<Port>): Record<string, string>
   /** In place of `alone`, for a broker whose lone nodes share a process. Undefined: this machine cannot run that. */
   loneRunner?(node: EngineNode<Port>): Promise<LoneRunner<EngineNode<Port>> | undefined>
+  /**
+   * For a broker whose runtime starts slowly: a process that can run a node again and again, each time with new objects.
+   * The crash search checks states in it. `start` gets the words of `command`, with the node's write tracking.
+   */
+  reusable?: {
+    command(node: EngineNode<Port>): string[]
+    start(program: Program, node: EngineNode<Port>): Promise<ReusableProcess>
+    /** How long after a start the background work has run that could harm a recovered disk. */
+    backgroundMs: number
+  }
   /** Before `repair`, for a broker that lists its groups in a file. Undefined: that file needs no repair. */
   repairListing?(node: EngineNode<Port>, context: ListingRepair): Promise<Relisted | undefined>
   /** What else an existing cluster needs for a change to take effect, a sentence each. */

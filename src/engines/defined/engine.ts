@@ -5,6 +5,7 @@ import type {NodeConfig} from '../../base/contracts/node-config.ts'
 import {ChronikError, EXIT, messageOf, UsageError} from '../../base/errors.ts'
 import {isProgram, onPath} from '../../base/io/node/on-path.ts'
 import {shellWord} from '../../base/shell-word.ts'
+import {TraceControl} from '../../disk/tracer/control.ts'
 import type {EngineNode, Repair} from '../api.ts'
 import type {Engine, EngineCluster, EngineRepair, NodeLaunch} from '../engine.ts'
 import {contractFor} from './contract.ts'
@@ -45,7 +46,7 @@ export function engineFrom<Port extends string>(name: string, typed: Definition<
     async launch(config, cluster) {
       const node = nodeOf(definition, config, cluster)
       const files = writeConfiguration(definition, node)
-      const launch = await launchOf(definition, node, file)
+      const launch = await (reusableLaunch(definition, node, config) ?? launchOf(definition, node, file))
       const traced = tracksOwnWrites(definition, cluster) ? {...config, unsyncedDir: undefined} : config
       return withInterception({intercept, membership}, cluster, {config: traced, node, launch, files})
     },
@@ -103,6 +104,18 @@ function writeConfiguration({config, files}: Definition, node: EngineNode<string
     writeFileSync(join(node.configDir, name), text, {mode: 0o600})
   }
   return [main ?? '', ...Object.values(further)]
+}
+
+/** The crash search asks for a reused process in the control file of the node's trace. */
+function reusableLaunch(
+  definition: Definition,
+  node: EngineNode<string>,
+  {unsyncedDir}: NodeConfig,
+): Promise<NodeLaunch> | undefined {
+  const {reusable} = definition
+  if (!reusable || unsyncedDir === undefined || !new TraceControl(unsyncedDir).isReused) return undefined
+  const startReusable: NodeLaunch['startReusable'] = program => reusable.start(program, node)
+  return launchOf({...definition, command: reusable.command}, node).then(launch => ({...launch, startReusable}))
 }
 
 async function launchOf(definition: Definition, node: EngineNode<string>, file?: string): Promise<NodeLaunch> {

@@ -4,7 +4,7 @@ import {configure, sharedProperties} from './configure.ts'
 import {contract} from './contract.ts'
 import {findKafka, installedReleases, KAFKA_VERSION, kafkaDefaults} from './find.ts'
 import {format} from './format.ts'
-import {javaArgs, javaEnv} from './jvm.ts'
+import {javaArgs, javaEnv, warmJavaArgs} from './jvm.ts'
 import {LOGGING_FILES} from './logging.ts'
 import {membership} from './membership.ts'
 import {KafkaMonitor} from './monitor.ts'
@@ -42,6 +42,15 @@ export const kafkaDefinition: Definition<never> = {
   command(node) {
     const install = findKafka(node.options)
     return [install.java, ...javaArgs(install, node)]
+  },
+  reusable: {
+    command(node) {
+      const install = findKafka(node.options)
+      return [install.java, ...warmJavaArgs(install, node, node.configDir)]
+    },
+    start: async (program, node) => (await import('./warm-jvm.ts')).memberJvm(program, node.configFile),
+    // Retention and the log cleaner run twice, with the settings below.
+    backgroundMs: 1_100,
   },
   monitor: (node, process) => new KafkaMonitor(node, process),
   loneRunner: async node => (await import('./lone/runner.ts')).loneRunner(node),

@@ -1,5 +1,6 @@
 import {readdirSync} from 'node:fs'
-import {join} from 'node:path'
+import {delimiter, join} from 'node:path'
+import {packageRoot} from '../../base/package-root.ts'
 import type {EngineNode} from '../api.ts'
 import type {KafkaInstall} from './find.ts'
 import {loggingOptions} from './logging.ts'
@@ -14,7 +15,7 @@ const JVM_OPTIONS = [
   '-Xshare:auto',
 ] as const
 
-export function jvmOptions(install: KafkaInstall, {options}: EngineNode): string[] {
+function jvmOptions(install: KafkaInstall, {options}: EngineNode): string[] {
   return [
     ...(options.jvmOptions ?? JVM_OPTIONS),
     ...(install.hasArchive ? [`-XX:SharedArchiveFile=${install.archive}`] : []),
@@ -36,5 +37,22 @@ export function javaArgs(install: KafkaInstall, node: EngineNode): string[] {
     join(install.jars, '*'),
     'kafka.Kafka',
     configFile,
+  ]
+}
+
+/** The folder of WarmNodes.java, which also has the logging configuration of lone nodes. */
+export function javaFolder(): string {
+  return join(packageRoot(), 'java')
+}
+
+/** The arguments of `java` that run WarmNodes.java. */
+export function warmJavaArgs(install: KafkaInstall, node: EngineNode, loggingDir: string): string[] {
+  return [
+    ...jvmOptions(install, node),
+    '-XX:+ExitOnOutOfMemoryError',
+    ...loggingOptions(loggingDir, readdirSync(install.jars)),
+    '-cp',
+    [join(install.jars, '*'), join(javaFolder(), 'warm-nodes.jar')].join(delimiter),
+    'WarmNodes',
   ]
 }

@@ -83,7 +83,10 @@ export class SearchState {
       checks: options.noShortcuts ? undefined : new Map(),
       reuse: new ProcessReuse(),
     }
-    this.shared.reuse.onDistrust(() => options.record?.forgetPassed())
+    this.shared.reuse.onDistrust(() => {
+      options.record?.forgetPassed()
+      this.shared.passedInHandlers.clear()
+    })
     this.#requireScripts()
     this.#requireEvents()
   }

@@ -51,6 +51,11 @@ export interface Subject {
   traceRecovery?(state: CrashState): Promise<Timeline>
   /** Present if a check or a replay can reuse a running process. It ends the processes that are kept for that. */
   stopReusedProcesses?(): Promise<void>
+  /**
+   * A reused process keeps only its runtime, such as a JVM's compiled code, and creates the program anew for each check.
+   * It makes no replays.
+   */
+  readonly reusesOnlyRuntime?: boolean
 }
 
 /** Variations of the workload that has led to a crash. That crash must not be in a recovery. */

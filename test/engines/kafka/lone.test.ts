@@ -4,7 +4,7 @@ import {beforeEach, describe, expect, it, onTestFinished} from 'vitest'
 import {raiseHighWatermarks, readBeforeStart, readLogs} from '../../../src/engines/kafka/lone/disk.ts'
 import {Progress} from '../../../src/engines/kafka/lone/progress.ts'
 import {loneProperties, removesRecords} from '../../../src/engines/kafka/lone/settings.ts'
-import {type NodeEvent, SharedJvm} from '../../../src/engines/kafka/lone/shared-jvm.ts'
+import {type NodeEvent, SharedJvm} from '../../../src/engines/kafka/warm-jvm.ts'
 import {tempDir} from '../../helpers/temp-dir.ts'
 import {volumeNode} from '../../helpers/volume-node.ts'
 
@@ -96,14 +96,14 @@ describe("a lone Kafka node's settings and disk", () => {
 
 describe('the JVM of lone Kafka nodes', () => {
   function fakeJvm(script: string): SharedJvm {
-    const jvm = new SharedJvm({command: 'sh', args: ['-c', script]})
+    const jvm = new SharedJvm({command: 'sh', args: ['-c', script], env: process.env})
     onTestFinished(() => jvm.close())
     return jvm
   }
 
   it('has a jar that was built from the present source', () => {
     const read = (name: string): Buffer => readFileSync(new URL(`../../../java/${name}`, import.meta.url))
-    expect(read('lone-nodes.jar').includes(read('LoneNodes.java'))).toBe(true)
+    expect(read('warm-nodes.jar').includes(read('WarmNodes.java'))).toBe(true)
   })
 
   it('is not usable if its program does not run', async () => {

@@ -18,7 +18,14 @@ import {newMark} from '../../../base/io/node/process-mark.ts'
 import {timeoutClock} from '../../../base/io/node/timeout-clock.ts'
 import {within} from '../../../base/io/node/within.ts'
 import {describeOperation} from '../../../disk/tracer/sites.ts'
-import type {Engine, EngineCluster, Measured} from '../../../engines/engine.ts'
+import type {
+  Engine,
+  EngineCluster,
+  Measured,
+  NodeLaunch,
+  ProcessIncarnation,
+  ReusableProcess,
+} from '../../../engines/engine.ts'
 import {isFilePoint, parseFilePoint} from '../../faults/file-point.ts'
 import {OutputCapture} from '../../output/capture.ts'
 import {keptLog} from '../../output/kept-logs.ts'
@@ -42,7 +49,19 @@ const READY_MS = 600_000
 const GRACE_MS = 10_000
 
 type FailedStart = Extract<ReadyLine, {failed: unknown}>
-type Child = ReturnType<typeof started>
+
+/** One incarnation of a node: a process, or one run of a reused process. */
+interface Child {
+  pid: number | undefined
+  /** To its monitor. */
+  pipe?: ProcessIncarnation['pipe']
+  /** `exit 1`, the name of a signal, or why it did not start. */
+  ended: Promise<string>
+  /** In place of SIGKILL. */
+  stop?(): void
+  /** After its end. */
+  release?(): void
+}
 
 /**
  * Output goes straight into the log, unbuffered. The node exits when its standard input closes, so it gets no signal
@@ -85,7 +104,8 @@ export class ProcessHandle extends NodeHandle {
   #expectedHow: string | undefined
   /** It was sent a signal such as SIGSEGV on request. */
   #isCrashRequested = false
-  #guarded = false
+  /** It stays while the node is down, and while the node runs in other processes. */
+  #reusable: ReusableProcess | undefined
   /** Undefined for a program that is known to be one process. */
   #tree: NodeProcesses | undefined
   readonly #sharedMemory = new SharedMemory()
@@ -158,21 +178,13 @@ export class ProcessHandle extends NodeHandle {
     if (o && !named && this.fileRules) this.#armFilePoint(this.fileRules, o.dieAt, o.by)
     this.command = launch.shown
     this.interception = launch.interception
-    this.#guarded = launch.guarded
     const isLauncher = launch.launcher === true
     const mark = launch.guarded ? newMark() : undefined
-    const [command, args] = launch.guarded
-      ? guarded(launch, {withGroup: isLauncher, mark})
-      : [launch.command, launch.args]
+    const reused = await this.#reusableFor(launch)
     const output = this.#captureOutput()
-    const log = output.descriptor
-    const env = {
-      ...inheritedEnvironment(),
-      ...launch.env,
-    }
     this.#processes.intend(this.config.node)
-    const child = started(command, args, {log, env, cwd: launch.cwd ?? this.#dir, detached: isLauncher})
-    closeSync(log)
+    const child = reused ? {pid: reused.pid, ...reused.run(this.logFile)} : this.#spawn(launch, output.descriptor, mark)
+    closeSync(output.descriptor)
     this.#child = child
     this.#portTaken = false
     this.#isCrashRequested = false
@@ -186,19 +198,13 @@ export class ProcessHandle extends NodeHandle {
     if (child.pid !== undefined) {
       this.id = {pid: child.pid, startTime: startTimeOf(child.pid) ?? ''}
       this.#processes.started(this.config.node, this.id)
-      if (launch.guarded || isLauncher)
+      if ((launch.guarded || isLauncher) && !reused)
         this.#tree = new NodeProcesses(this.id, {mark, isLauncher, sharedMemory: this.#sharedMemory})
     }
     // The crash search sets its rules without the supervisor.
     const unwatch = isLauncher && this.isTraced ? this.fileRules?.onKill(() => this.#kill()) : undefined
     this.become('starting')
-    child.stdin.on('error', () => undefined)
-    const exit = new Promise<string>(resolve => {
-      child.once('exit', (code, signal) => resolve(signal ?? `exit ${code}`))
-      // A process that could not be spawned emits no exit event.
-      void child.then(({originalMessage}) => resolve(originalMessage ?? 'it did not start'))
-    })
-    this.#exited = exit.then(async how => {
+    this.#exited = child.ended.then(async how => {
       // SIGTERM ends a launcher script at once, while its program is still shutting down.
       await this.#tree?.end(() => how === 'SIGTERM' && this.#isInGracePeriod)
       unwatch?.()
@@ -207,7 +213,7 @@ export class ProcessHandle extends NodeHandle {
     const monitor = this.#engine.monitor(
       this.config,
       {
-        pipe: launch.guarded ? undefined : child.stdio[3],
+        pipe: child.pipe,
         pid: child.pid ?? 0,
         logFile: this.logFile,
         logFrom: this.logFrom,
@@ -233,6 +239,44 @@ export class ProcessHandle extends NodeHandle {
     if (this.state === 'CRASHED') return this.#failStart(undefined)
     if (this.running) this.become(...this.#upOrRefused())
     return first
+  }
+
+  #spawn(launch: NodeLaunch, log: ChildLog, mark: number | undefined): Child {
+    const isLauncher = launch.launcher === true
+    const [command, args] = launch.guarded
+      ? guarded(launch, {withGroup: isLauncher, mark})
+      : [launch.command, launch.args]
+    const child = started(command, args, {log, ...this.#surroundings(launch), detached: isLauncher})
+    const pipe = child.stdio[3] as Duplex
+    child.stdin.on('error', () => undefined)
+    return {
+      pid: child.pid,
+      pipe: launch.guarded ? undefined : pipe,
+      ended: new Promise(resolve => {
+        child.once('exit', (code, signal) => resolve(signal ?? `exit ${code}`))
+        // A process that could not be spawned emits no exit event.
+        void child.then(({originalMessage}) => resolve(originalMessage ?? 'it did not start'))
+      }),
+      release() {
+        pipe?.on('error', () => undefined)
+        if (launch.guarded) pipe?.write(GUARD_DISMISSED)
+        pipe?.destroy()
+      },
+    }
+  }
+
+  #surroundings({cwd = this.#dir, env}: NodeLaunch): {cwd: string; env: NodeJS.ProcessEnv} {
+    return {cwd, env: {...inheritedEnvironment(), ...env}}
+  }
+
+  /** Undefined: this start needs a new process. */
+  async #reusableFor(launch: NodeLaunch): Promise<ReusableProcess | undefined> {
+    const {command, args, startReusable} = launch
+    if (!startReusable) return undefined
+    if (this.#reusable?.isUsable()) return this.#reusable
+    await this.#reusable?.kill()
+    this.#reusable = await startReusable({command, args, ...this.#surroundings(launch)})
+    return this.#reusable
   }
 
   /** Ends a start that has not succeeded. `reported`: the reason, if the process or its monitor gave one. */
@@ -303,10 +347,7 @@ export class ProcessHandle extends NodeHandle {
     this.lastLoggedState = this.monitor?.loggedState?.()
     this.monitor = undefined
     this.stateError = undefined
-    const guard = child?.stdio[3] as Duplex | undefined
-    guard?.on('error', () => undefined)
-    if (this.#guarded) guard?.write(GUARD_DISMISSED)
-    guard?.destroy()
+    child?.release?.()
     const isInjected = this.fileRules?.hasKilled || (expected !== undefined && this.#isCrashRequested)
     const crashed = !isInjected && isCrash(how, () => outputLines(this.logFile, this.logFrom))
     const asked = !crashed && (this.#expectedHow ?? how) === how ? expected : undefined
@@ -351,7 +392,10 @@ export class ProcessHandle extends NodeHandle {
   }
 
   #send(id: ProcessId, signal: NodeJS.Signals): boolean {
-    return this.#tree ? this.#tree.signal(signal) : signalProcess(id, signal)
+    if (signal !== 'SIGKILL' || !this.#child?.stop)
+      return this.#tree ? this.#tree.signal(signal) : signalProcess(id, signal)
+    this.#child.stop()
+    return true
   }
 
   #kill(): void {
@@ -440,6 +484,7 @@ export class ProcessHandle extends NodeHandle {
 
   async end(mode: 'stop' | 'kill', by: string): Promise<{stopped: boolean; note?: string}> {
     const ended = this.running ? await this.#endProcesses(mode, by) : {stopped: false}
+    await this.#reusable?.kill()
     await this.#sharedMemory.remove()
     return ended
   }

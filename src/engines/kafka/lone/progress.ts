@@ -1,7 +1,7 @@
 import type {LoneRecovery} from '../../../base/contracts/lone-node.ts'
 import {explainServer} from '../../../base/program-output.ts'
 import {loadedEnd, PORT_TAKEN, type Transition, transitionIn} from '../log.ts'
-import type {NodeEvent} from './shared-jvm.ts'
+import type {NodeEvent} from '../warm-jvm.ts'
 
 const OUTPUT_LINES = 40
 const LINES_WITH_FRAMES = 400

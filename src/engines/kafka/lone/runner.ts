@@ -1,18 +1,15 @@
 // Starts a Kafka node as the only voter of its quorum, and reads what it has recovered.
-import {readdirSync} from 'node:fs'
-import {delimiter, join} from 'node:path'
 import type {LoneRecovery, LoneRunner} from '../../../base/contracts/lone-node.ts'
 import {timeoutClock} from '../../../base/io/node/timeout-clock.ts'
-import {packageRoot} from '../../../base/package-root.ts'
 import {type EngineNode, isOlder} from '../../api.ts'
+import type {Program} from '../../engine.ts'
 import {findKafka, type KafkaInstall} from '../find.ts'
-import {javaEnv, jvmOptions} from '../jvm.ts'
-import {loggingOptions} from '../logging.ts'
+import {javaEnv, javaFolder, warmJavaArgs} from '../jvm.ts'
 import {propertiesText} from '../properties.ts'
+import {SharedJvm} from '../warm-jvm.ts'
 import {partitionsIn, raiseHighWatermarks, readBeforeStart, readLogs} from './disk.ts'
 import {Progress} from './progress.ts'
 import {loneProperties, removesRecords} from './settings.ts'
-import {type JvmCommand, SharedJvm} from './shared-jvm.ts'
 
 /** Older releases refuse a `quorum-state` with other voters, or cannot check retention early. */
 const OLDEST = '3.9'
@@ -46,19 +43,10 @@ export async function loneRunner(node: EngineNode): Promise<LoneRunner<EngineNod
   return undefined
 }
 
-function commandOf(install: KafkaInstall, node: EngineNode): JvmCommand {
-  const home = join(packageRoot(), 'java')
-  const args = [
-    ...jvmOptions(install, node),
-    '-XX:+ExitOnOutOfMemoryError',
-    // With direct encoders, a line may be written by the thread of another node.
-    '-Dlog4j2.enableDirectEncoders=false',
-    ...loggingOptions(home, readdirSync(install.jars)),
-    '-cp',
-    [join(install.jars, '*'), join(home, 'lone-nodes.jar')].join(delimiter),
-    'LoneNodes',
-  ]
-  return {command: install.java, args, env: {MALLOC_ARENA_MAX: '2', ...javaEnv(home, node.dir)}}
+function commandOf(install: KafkaInstall, node: EngineNode): Program {
+  // With direct encoders, a line may be written by the thread of another node.
+  const args = ['-Dlog4j2.enableDirectEncoders=false', ...warmJavaArgs(install, node, javaFolder())]
+  return {command: install.java, args, env: {...process.env, MALLOC_ARENA_MAX: '2', ...javaEnv(javaFolder(), node.dir)}}
 }
 
 async function recover(jvm: SharedJvm, node: EngineNode, release: string, signal: AbortSignal): Promise<LoneRecovery> {

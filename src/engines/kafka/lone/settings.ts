@@ -13,7 +13,7 @@ const ALONE: Record<string, string> = {
   'unclean.leader.election.enable': 'true',
   'super.users': 'User:ANONYMOUS',
   'controlled.shutdown.enable': 'false',
-  // LoneNodes.java skips the old session. A start needs no periodic heartbeat.
+  // WarmNodes.java skips the old session. A start needs no periodic heartbeat.
   'broker.session.timeout.ms': '4000',
   'broker.heartbeat.interval.ms': '1000',
   'controller.quorum.election.timeout.ms': '10',

@@ -35,7 +35,7 @@ export class Checker {
   readonly #onNewState: () => void
   readonly #shared: SharedChecks | undefined
   #outcomes = new WeakMap<Timeline, Map<string, CheckOutcome[]>>()
-  readonly #passed = new WeakMap<Timeline, Set<string>>()
+  #passed = new WeakMap<Timeline, Set<string>>()
 
   constructor(check: Subject['check'], onNewState: () => void = () => undefined, shared?: SharedChecks) {
     this.#check = check
@@ -89,6 +89,7 @@ export class Checker {
 
   forgetAll(): void {
     this.#outcomes = new WeakMap()
+    this.#passed = new WeakMap()
     this.#shared?.clear()
   }
 

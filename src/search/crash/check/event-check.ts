@@ -105,6 +105,7 @@ export class EventCheck {
   #addCrashes(timeline: Timeline, event: TracedEvent, ofEvent: string | undefined): void {
     const {ledger, options, plan, knownBugs} = this.#search
     const requiresEveryCrash = plan.work.runsOfFirstEvent !== undefined
+    const reusesProcess = !requiresEveryCrash && !options.noShortcuts
     const {script} = timeline
     const firstLeaders = new Set<NodeId>()
     const result = this.#search.events.resultOf(script)
@@ -116,7 +117,7 @@ export class EventCheck {
       const screen = key !== undefined && crash.isLocal ? this.#screen : undefined
       const isScreened =
         (await screen?.resultOf(stateOf(crash, lost => this.#search.isKnownToHarm(lost, {})))) === 'pass'
-      const outcome = isScreened ? ({result: 'pass'} as const) : await this.#full.outcomeOf(crash, {key})
+      const outcome = isScreened ? ({result: 'pass'} as const) : await this.#full.outcomeOf(crash, {key, reusesProcess})
       if (event.isReached) result.states++
       if ('firstLeader' in outcome && outcome.firstLeader) firstLeaders.add(outcome.firstLeader)
       hasFailed ||= outcome.result === 'fail' && knownBugs.areSkipped

@@ -73,10 +73,10 @@ export class FullCheck {
   }
 
   /** Returns undefined if the task is an optional power loss that has nothing to remove. */
-  async run(group: TaskGroup, task: Task, isRequired: boolean): Promise<Ending | undefined> {
+  async run(group: TaskGroup, task: Task, isRequired: boolean, {mayReuse = true} = {}): Promise<Ending | undefined> {
     const action = task.action()
     // The few tasks on which a regression test depends always get a new process.
-    const reusesProcess = !group.isEssential && !this.#search.options.noShortcuts
+    const reusesProcess = mayReuse && !group.isEssential && !this.#search.options.noShortcuts
     const purpose = {group, key: isRequired ? task.key : undefined, reusesProcess}
     if ('rule' in action) return this.inject(action, purpose)
     if (!isRequired && action.variant && this.#stateOf(action, group).losses.size === 0) return undefined

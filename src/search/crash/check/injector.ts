@@ -57,7 +57,8 @@ export class Injector {
 
   async #passesInReusedProcess(injection: Injection, purpose: OfGroup): Promise<boolean> {
     const search = this.#search
-    const canReuse = this.#subject.stopReusedProcesses && search.shared.reuse.isTrusted
+    const canReuse =
+      this.#subject.stopReusedProcesses && !this.#subject.reusesOnlyRuntime && search.shared.reuse.isTrusted
     if (!canReuse || !purpose.reusesProcess || injection.fault !== 'error') return false
     const replay = await this.#subject.replay(injection, {reusesProcess: true})
     if ('missed' in replay || replay.failed || replay.whyUndecided !== undefined) return false

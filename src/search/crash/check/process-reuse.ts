@@ -1,8 +1,6 @@
 // Decides whether the passes of a reused process can be trusted. A library may remember something between two
 // openings, such as a cache, and so pass a state that a new process would fail, as after a real crash.
 
-/** A process can also go wrong with age, so a new one repeats one in so many of its passes. */
-const SAMPLE = 256
 /** A reused process may time out so often on a state that a new one passes, because a busy machine can cause that. */
 const TIMEOUTS_MAX = 2
 
@@ -32,11 +30,14 @@ export class ProcessReuse {
     return !this.#seen.has(kind)
   }
 
-  /** Counts a pass of a reused process. False: a new process must repeat it, as it does the first of each kind. */
-  acceptsPass(kinds: readonly string[]): boolean {
+  /**
+   * Counts a pass of a reused process. False: a new process must repeat it, as it does the first of each kind. A process
+   * can also go wrong with age, so one in `sample` is repeated too.
+   */
+  acceptsPass(kinds: readonly string[], sample = 256): boolean {
     const isFirst = kinds.some(kind => this.isNew(kind))
     for (const kind of kinds) this.#seen.add(kind)
-    return ++this.#passes % SAMPLE !== 0 && !isFirst && this.isTrusted
+    return ++this.#passes % sample !== 0 && !isFirst && this.isTrusted
   }
 
   /** The listener must have every pass repeated that may come from a reused process. */
@@ -53,9 +54,11 @@ export class ProcessReuse {
 
   /**
    * A reused process has timed out on a state that a new one has passed. Timeouts are slow, so they end the reuse.
-   * They cast no doubt on what the process has read, so its earlier passes stand.
+   * They cast no doubt on what the process has read, so its earlier passes stand. `perPass`: how many further
+   * timeouts each pass allows.
    */
-  noteTimeout(): void {
-    if (++this.#timeouts > TIMEOUTS_MAX) this.#whyDistrusted ??= 'it timed out on states that a new one passed'
+  noteTimeout(perPass = 0): void {
+    if (++this.#timeouts > TIMEOUTS_MAX + perPass * this.#passes)
+      this.#whyDistrusted ??= 'it timed out on states that a new one passed'
   }
 }

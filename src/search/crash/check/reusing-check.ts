@@ -4,9 +4,42 @@ import {PAGE_BYTES} from '../../../disk/power-loss/states/sparse-file.ts'
 import type {Step} from '../../../disk/power-loss/states/step.ts'
 import type {CheckOptions, CheckOutcome, Subject} from '../subject.ts'
 import {asKill, lostSteps} from '../trace/state-losses.ts'
-import {type CrashState, killAt, type Timeline} from '../trace/timeline.ts'
+import {type CrashState, faultOf, killAt, type Timeline} from '../trace/timeline.ts'
 import type {ProcessReuse} from './process-reuse.ts'
 import {isBehindSuspicion} from './suspicious-states.ts'
+
+/** How far the passes of a reused process are trusted. */
+interface Policy {
+  /** A new process repeats the first pass of each kind, and one in `sample` of all passes. */
+  kindOfCrash(state: CrashState, options: CheckOptions): string
+  sample?: number
+  /** The program may have cached what an earlier state held. */
+  hasCaches: boolean
+  /** The machine may have caused this outcome. */
+  isTimeout(outcome: CheckOutcome): boolean
+  timeoutsPerPass?: number
+}
+
+const OF_PROGRAM: Policy = {
+  kindOfCrash,
+  hasCaches: true,
+  isTimeout: outcome =>
+    outcome.result === 'fail' && outcome.violations.every(({anomalies}) => anomalies?.includes('hang')),
+}
+
+/** A cluster has about one required state for each site, so the site is no part of a kind. */
+const OF_RUNTIME: Policy = {
+  kindOfCrash: (state, {startsOnce}) => {
+    const {origin, event} = state.timeline
+    return [faultOf(state), state.losses.size > 0, !origin, !event, startsOnce].join()
+  },
+  sample: 32,
+  hasCaches: false,
+  isTimeout: outcome =>
+    outcome.result === 'unknown' ||
+    (outcome.result === 'fail' && outcome.violations.every(({harm}) => harm === 'unavailable')),
+  timeoutsPerPass: 1 / 16,
+}
 
 export async function checkReusing(
   subject: Subject,
@@ -21,30 +54,35 @@ export async function checkReusing(
     return inNewProcess()
   }
 
-  const kinds = [kindOfCrash(state)]
-  if (reuse.isNew(kinds[0])) await fillCaches(subject, state, options)
+  const policy = subject.reusesOnlyRuntime ? OF_RUNTIME : OF_PROGRAM
+  const kinds = [policy.kindOfCrash(state, options)]
+  if (policy.hasCaches && reuse.isNew(kinds[0])) await fillCaches(subject, state, options)
   // The trace of a reused process has no stacks, so a recovery that gets second crashes is made again.
   let isTraceWanted = false
   const wantsTrace = (recovery: Timeline): boolean => {
-    kinds.push(shapeOfRecovery(recovery))
+    if (policy.hasCaches) kinds.push(shapeOfRecovery(recovery))
     isTraceWanted = options.wantsTrace?.(recovery) ?? false
     return false
   }
   const reused = await subject.check(state, {...options, wantsTrace})
-  if (reused.result === 'pass' && reuse.acceptsPass(kinds) && !isTraceWanted && !isBehindSuspicion(state)) return reused
+  const needsNew = isTraceWanted || (policy.hasCaches && isBehindSuspicion(state))
+  if (reused.result === 'pass' && reuse.acceptsPass(kinds, policy.sample) && !needsNew) return reused
   if (reused.result === 'fail' && options.isAccepted?.(reused)) return reused
 
   let outcome = await inNewProcess()
+  // A new process starts far more slowly, so its timeout is a disagreement only after the whole time limit.
+  if (reused.result === 'pass' && subject.reusesOnlyRuntime && policy.isTimeout(outcome))
+    outcome = await subject.check(state, {...options, reusesProcess: false, isThorough: true})
   if (reused.result === 'pass' && outcome.result !== 'pass') {
     await subject.stopReusedProcesses()
     reuse.distrust('it passed a state that a new one failed')
     // The new process may not have started only because the reused one held a port, or a lock outside the directory.
-    if (!showsDamage(outcome)) outcome = await inNewProcess()
+    if (!showsDamage(outcome) && !subject.reusesOnlyRuntime) outcome = await inNewProcess()
   }
   if (outcome.result !== 'pass') return outcome
   if (reused.result === 'pass') {
     if (reused.responses !== outcome.responses) reuse.distrust('it read other data than a new one')
-  } else if (isTimeout(reused)) reuse.noteTimeout()
+  } else if (policy.isTimeout(reused)) reuse.noteTimeout(policy.timeoutsPerPass)
   else reuse.distrust('it failed a state that a new one passed')
   return outcome
 }
@@ -80,8 +118,4 @@ async function fillCaches(subject: Subject, state: CrashState, {skipped}: CheckO
 
 function showsDamage(outcome: CheckOutcome): boolean {
   return outcome.result === 'fail' && outcome.violations.some(({harm}) => harm === 'loss' || harm === 'wrong-data')
-}
-
-function isTimeout(outcome: CheckOutcome): boolean {
-  return outcome.result === 'fail' && outcome.violations.every(({anomalies}) => anomalies?.includes('hang'))
 }

@@ -175,7 +175,7 @@ export class StateJobs {
     const run = async (task: Task): Promise<undefined> => {
       if (!ledger.isWaiting(task.key) || (await screen.startsAlone(group, task)) !== false) return
       if (!ledger.claim(task.key)) return
-      const ending = this.#recorded(task.key, group, task, await this.#full.run(group, task, true))
+      const ending = this.#recorded(task.key, group, task, await this.#full.run(group, task, true, {mayReuse: false}))
       if (ending) ledger.end(task.key, ending)
       if (ending?.result === 'pass') screen.noteNeededPeers(task)
     }

@@ -135,7 +135,7 @@ export class Worker {
 
   async #runJob(source: JobSource, job: Job): Promise<void> {
     const {ledger, shared} = this.#search
-    const mayReuse = this.#subject.stopReusedProcesses && source.group && shared.reuse.isTrusted
+    const mayReuse = this.#subject.stopReusedProcesses && !source.traces && shared.reuse.isTrusted
     const ending = await job.run()
     if (!ending || source.claimedIn !== 'ledger') return
     ledger.end(job.key, ending)

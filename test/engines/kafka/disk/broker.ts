@@ -8,7 +8,7 @@ import {takeAny} from '../../../../src/cluster/supervisor/files/ports.ts'
 import type {KafkaInstall} from '../../../../src/engines/kafka/find.ts'
 import {PORT_TAKEN} from '../../../../src/engines/kafka/log.ts'
 import {LOG4J2} from '../../../../src/engines/kafka/logging.ts'
-import {SharedJvm} from '../../../../src/engines/kafka/lone/shared-jvm.ts'
+import {SharedJvm} from '../../../../src/engines/kafka/warm-jvm.ts'
 
 export const CLUSTER_ID = 'Y2hyb25pay1maXh0dXJlcw'
 const JVM = ['-Xmx768m', '-XX:TieredStopAtLevel=1', '-XX:+UseSerialGC', '-XX:-UsePerfData']
@@ -142,10 +142,10 @@ export class RealKafka {
     withinMs = WARM_START_MS,
   ): Promise<WarmBroker & {stop(): Promise<void>}> {
     const home = join(packageRoot(), 'java')
-    const classPath = [join(this.#install.jars, '*'), join(home, 'lone-nodes.jar')].join(delimiter)
+    const classPath = [join(this.#install.jars, '*'), join(home, 'warm-nodes.jar')].join(delimiter)
     const logging = [`-Dlog4j2.configurationFile=${join(home, 'log4j2.xml')}`, '-Dlog4j2.enableDirectEncoders=false']
-    const args = [...JVM, ...this.#archive(), ...logging, '-cp', classPath, 'LoneNodes']
-    this.#jvm ??= new SharedJvm({command: this.#install.java, args})
+    const args = [...JVM, ...this.#archive(), ...logging, '-cp', classPath, 'WarmNodes']
+    this.#jvm ??= new SharedJvm({command: this.#install.java, args, env: process.env})
     const {text, address} = await this.#configure(logDir, {...WARM, ...settings})
     const lines: string[] = []
     const events = new Set<string>()

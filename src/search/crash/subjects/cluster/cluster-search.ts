@@ -3,6 +3,7 @@
 import type {Continuation} from '../../../../base/contracts/crash-search.ts'
 import {ChronikError, EXIT, UsageError} from '../../../../base/errors.ts'
 import type {About} from '../../../../checks/evidence.ts'
+import {engineOf} from '../../../../engines/index.ts'
 import type {CrashSelector, CrashStates} from '../../../../lab/crash-states-api.ts'
 import type {NewCluster} from '../../../../lab/new-cluster.ts'
 import {loadWorkload} from '../../../../lab/own-workload.ts'
@@ -13,6 +14,7 @@ import {identityOf} from './identity.ts'
 import {type ClosableLoneNodes, loneNodesOf} from './lone/index.ts'
 import {onSingleNode} from './one-replica.ts'
 import {programOf} from './program.ts'
+import {ReusedNodes} from './reused-nodes.ts'
 import {type ClusterVariant, RoutedSubject} from './routed-subject.ts'
 import {allScripts, EVENT_SCRIPTS} from './scripts.ts'
 import {TraceExits} from './trace-exits.ts'
@@ -100,7 +102,9 @@ export class LabCrashStates implements CrashStates {
     this.#loneNodes.add(alone)
     const isSingleNode = variant === 'single node'
     const workloads = this.#context.workloads.map(({definition}) => definition)
+    const {reusable} = (await engineOf(cluster.lab.snapshot())).definition
     const options = {
+      reused: reusable && new ReusedNodes(cluster, reusable.backgroundMs),
       about: isSingleNode ? onSingleNode(about(), cluster.lab) : about(),
       signal,
       noShortcuts,

@@ -35,6 +35,7 @@ import {limitsOfCluster} from './limits.ts'
 import {withOneReplica} from './one-replica.ts'
 import {recover, recoveryScript} from './recovery.ts'
 import {type ClusterInjection, ClusterReplay, savedMoments} from './replay.ts'
+import type {ReusedNodes} from './reused-nodes.ts'
 import {finishBackgroundWork, firstStart, type Stage, stopCleanly} from './scenario.ts'
 import {allScripts, type ClusterScript, EVENT_SCRIPTS, type Features, scriptsOf} from './scripts.ts'
 import {LARGE_VALUE_BYTES, Session, type SessionOptions, Violated} from './session.ts'
@@ -52,6 +53,8 @@ interface SubjectOptions extends SessionOptions {
   /** What the traces of all clusters have shown about the program. */
   learned: Pick<SessionOptions, 'hasSmallValues'>
   exits: TraceExits
+  /** Present if the engine can run its nodes in reused processes. */
+  reused?: ReusedNodes
 }
 
 const SMALL_VALUES = `no write was acknowledged after a value of ${formatCount(LARGE_VALUE_BYTES)} bytes, so only small values were used; let the program store or refuse such a value`
@@ -89,6 +92,10 @@ export class ClusterSubject implements Subject {
     }))
   }
 
+  get reused(): ReusedNodes | undefined {
+    return this.#options.reused
+  }
+
   get #ownNames(): string[] {
     return this.#options.workloads.map(({name}) => name)
   }
@@ -121,7 +128,7 @@ export class ClusterSubject implements Subject {
 
   async check(state: ClusterState, options: CheckOptions): Promise<CheckOutcome> {
     const session = this.#session(state.timeline.script, state, !options.isThorough, options.keys === 'sample')
-    const outcome = await recover(session, options)
+    const outcome = await recover(session, options, options.reusesProcess ? this.reused : undefined)
     const because = this.#cluster.clients.violation
     return because === undefined ? outcome : {result: 'unknown', because}
   }

@@ -1,5 +1,6 @@
 // Starts a cluster from a crash state, and looks for harm.
 
+import {setTimeout} from 'node:timers/promises'
 import type {NodeId} from '../../../../base/ids.ts'
 import {timeoutClock} from '../../../../base/io/node/timeout-clock.ts'
 import {formatCount} from '../../../../base/units.ts'
@@ -17,12 +18,13 @@ import {contractOf} from '../../../../engines/index.ts'
 import {EvidenceBook} from '../../../../lab/evidence/evidence-book.ts'
 import {ReplicaComparison} from '../../../../lab/replicas/comparison.ts'
 import {kafkaNodeFetcher} from '../../../../workloads/clients/node-reader.ts'
-import type {CheckOptions, CheckOutcome, Violation} from '../../subject.ts'
+import {type CheckOptions, type CheckOutcome, Untraceable, type Violation} from '../../subject.ts'
 import {isCleanStop} from '../../trace/timeline.ts'
 import {idOfValue} from './cluster-timeline.ts'
 import {faultsBefore, permissionsAfter} from './crash-faults.ts'
 import {electAmong} from './events/correlated-crash.ts'
 import {placementsOf} from './one-replica.ts'
+import type {ReusedNodes} from './reused-nodes.ts'
 import type {Script} from './scenario.ts'
 import {type Session, Violated} from './session.ts'
 import {checkTerm} from './term-check.ts'
@@ -45,28 +47,47 @@ export const recoveryScript: Script = async session => {
   await resume(session, WRITES)
 }
 
-/** Restarts, writes, reads, lets background work run, perhaps kills and restarts again, and reads every replica. */
-export async function recover(session: Session, options: CheckOptions): Promise<CheckOutcome> {
+/**
+ * Restarts, writes, reads, lets background work run, perhaps kills and restarts again, and reads every replica.
+ * With `reused`, the nodes run in those processes.
+ */
+export async function recover(session: Session, options: CheckOptions, reused?: ReusedNodes): Promise<CheckOutcome> {
   const {timeline, cluster} = session
   const beganMs = monotonicMs()
+  /** In a new process, the first requests take so long that background work runs meanwhile. */
+  const startAnd = async (write: () => Promise<number>): Promise<number> => {
+    await session.start()
+    const dueAtMs = monotonicMs() + (reused?.backgroundMs ?? 0)
+    reused?.noteProcesses()
+    const last = await write()
+    if (reused) await setTimeout(Math.max(0, dueAtMs - monotonicMs()))
+    return last
+  }
   try {
+    reused?.beginRun()
     session.phase('recovery')
     // The restart after a clean stop keeps its real syncs, so that one traced recovery has the program's own timing.
     if (timeline.origin && !isCleanStop(timeline.origin) && !session.options.noShortcuts)
       cluster.setTracking('trace-only')
     await checkTerm(session)
     const firstLeader = options.startsFirst && (await electAmong(session, options.startsFirst))
-    await session.start()
-    const last = await resume(session, options.writes ?? WRITES)
+    const last = await startAnd(() => resume(session, options.writes ?? WRITES))
     const startMs = monotonicMs() - beganMs
-    cluster.recoveriesMs.push(startMs)
+    if (!reused) cluster.recoveriesMs.push(startMs)
     const ofFirstStart = cluster.lab.has('repeatable-reads') ? await checkRecords(session, last) : undefined
     await session.settle(Math.min(200, startMs / 20), Math.min(1_000, startMs / 4))
     session.requireNoExit()
     const recoveredAtMs = monotonicMs()
     const endTrace = async (): Promise<boolean> => {
+      const killedAtMs = monotonicMs()
       await session.end()
       const whole = {disks: timeline.disks}
+      if (reused) {
+        // The trace decides whether a new process is needed for second crashes, and gives the disks of the kill.
+        const why = cluster.whyIncomplete(whole)
+        if (why !== undefined) throw new Untraceable(why)
+        timeline.endAt(killedAtMs)
+      }
       // A final read may consume what it reads, so no second crash follows one.
       if (options.startsOnce) timeline.endAt(recoveredAtMs)
       return options.wantsTrace?.(timeline) === true && cluster.whyIncomplete(whole) === undefined
@@ -74,12 +95,12 @@ export async function recover(session: Session, options: CheckOptions): Promise<
     let isTraced = false
     if (!options.startsOnce) {
       isTraced = await endTrace()
-      cluster.setTracking('none')
-      await session.start()
+      if (reused) reused.rewindTo(timeline)
+      else cluster.setTracking('none')
     }
     const ofRecords = options.startsOnce
       ? (ofFirstStart ?? (await checkRecords(session, last)))
-      : await checkRecords(session, await session.write(1))
+      : await checkRecords(session, await startAnd(() => session.write(1)))
     await session.requireNoRefusal()
     const ofSample =
       options.keys === 'once' && cluster.forgetMostKeys(timeline) ? [await checkRecords(session, last)] : []
@@ -94,6 +115,7 @@ export async function recover(session: Session, options: CheckOptions): Promise<
     if (result === 'fail') return session.failed(ofWorkloads.flatMap(([name, verdict]) => violationsIn(name, verdict)))
     return {result: 'unknown', because: all.find(one => one.result === 'unknown')?.because ?? ''}
   } catch (error) {
+    if (reused && error instanceof Untraceable) return {result: 'unknown', because: error.message}
     if (!(error instanceof Violated)) throw error
     const {violation} = error
     return session.failed([

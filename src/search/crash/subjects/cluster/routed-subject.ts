@@ -31,6 +31,8 @@ export class RoutedSubject implements Subject {
   readonly planner: Subject['planner']
   readonly program: Program
   readonly alone: Subject['alone']
+  readonly reusesOnlyRuntime = true
+  readonly stopReusedProcesses: Subject['stopReusedProcesses']
   readonly #usual: ClusterSubject
   readonly #create: (variant: ClusterVariant) => Promise<ClusterSubject>
   readonly #others = new Map<ClusterVariant, ClusterSubject>()
@@ -41,6 +43,10 @@ export class RoutedSubject implements Subject {
     this.promise = usual.promise
     this.planner = usual.planner
     this.program = usual.program
+    if (usual.reused)
+      this.stopReusedProcesses = async () => {
+        for (const {reused} of [usual, ...this.#others.values()]) reused?.kill()
+      }
     const {alone} = usual
     this.alone = alone && {
       recover: (...args) => alone.recover(...args),

@@ -235,8 +235,9 @@ export class TracedCluster {
 
   async kill(): Promise<void> {
     await this.lab.actUnrecorded({do: 'kill', who: {role: 'all'}, timeoutMs: 0})
+    const ended = this.nodes.filter(({control, journalDir}) => !control.isReused && hasJournal(journalDir))
     // A tracer outlives its program by a moment, and may still append to the trace.
-    await Promise.all(this.nodes.map(({journalDir}) => hasJournal(journalDir) && writerHasEnded(journalDir)))
+    await Promise.all(ended.map(({journalDir}) => writerHasEnded(journalDir)))
   }
 
   /** Why the running nodes' writes are not all seen; undefined if they are. */

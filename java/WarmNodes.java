@@ -28,15 +28,19 @@ import org.apache.kafka.common.errors.TimeoutException;
 import org.apache.kafka.common.utils.Time;
 
 /**
- * Runs Kafka nodes for src/engines/kafka/lone, several at a time. Run build.sh after a change.
+ * Runs one Kafka node after another, for src/engines/kafka/warm-jvm.ts. Run build.sh after a change.
  *
- * <p>It reads the lines "ID start PROPERTIES_IN_BASE64" and "ID stop", and writes lines "ID EVENT TEXT". The events are
- * described in shared-jvm.ts. It halts when its input ends.
+ * <p>It reads the lines "ID start PROPERTIES", "ID start PROPERTIES LOG_FILE" and "ID stop", whose arguments are in
+ * base64, and writes lines "ID EVENT TEXT". It halts when its input ends.
+ *
+ * <p>Several lone nodes can run at a time. Their output and their exits become events. A node with a log file is a member
+ * of a cluster, and has the JVM to itself: as with kafka.Kafka, all output is its own, and its exit ends the process.
  */
-public final class LoneNodes {
+public final class WarmNodes {
   private static final OutputStream EVENTS = new FileOutputStream(FileDescriptor.out);
-  /** Logging and Kafka's exit procedures are global, so the calling thread tells which node they concern. */
-  private static final ThreadLocal<Node> CURRENT = new InheritableThreadLocal<>();
+  /** Logging and Kafka's exit procedures are global, so the calling thread tells which lone node they concern. */
+  private static final ThreadLocal<LoneNode> CURRENT = new InheritableThreadLocal<>();
+  private static final Output OUTPUT = new Output();
 
   public static void main(String[] args) {
     try {
@@ -49,7 +53,7 @@ public final class LoneNodes {
   }
 
   private static void serve() throws Exception {
-    System.setOut(new PrintStream(new Output(), false, UTF_8));
+    System.setOut(new PrintStream(OUTPUT, false, UTF_8));
     interceptExits();
     // Fails now if this release has other entry points.
     KafkaRaftServer.class.getConstructor(KafkaConfig.class, Time.class);
@@ -62,7 +66,7 @@ public final class LoneNodes {
       if (words[1].equals("start")) {
         Properties properties = new Properties();
         properties.load(new ByteArrayInputStream(Base64.getDecoder().decode(words[2])));
-        Node node = new Node(words[0], properties);
+        Node node = words.length > 3 ? new Member(words[0], properties, words[3]) : new LoneNode(words[0], properties);
         nodes.put(node.id, node);
         node.starter.start();
       } else {
@@ -90,22 +94,21 @@ public final class LoneNodes {
     Class<?> type = Class.forName(exit.getName() + "$Procedure");
     Object procedure = Proxy.newProxyInstance(type.getClassLoader(), new Class<?>[] {type}, (proxy, method, args) -> {
       Node node = CURRENT.get();
-      if (node == null) Runtime.getRuntime().halt(1);
+      if (node == null) Runtime.getRuntime().halt((int) args[0]);
       send(node.id, "exit", args[0].toString());
       throw new IllegalStateException("The node has exited.");
     });
     for (String setter : List.of("setExitProcedure", "setHaltProcedure")) exit.getMethod(setter, type).invoke(null, procedure);
   }
 
-  private static final class Node {
+  private abstract static class Node {
     final String id;
     final Thread starter;
-    private final Properties properties;
+    final Properties properties;
+    final SkippingTime time = new SkippingTime();
+    volatile boolean isStopping;
     private final ThreadGroup threads;
-    private final SkippingTime time = new SkippingTime();
     private volatile KafkaRaftServer server;
-    private volatile boolean isRegistering;
-    private volatile boolean isStopping;
 
     Node(String id, Properties properties) {
       this.id = id;
@@ -114,8 +117,9 @@ public final class LoneNodes {
       starter = new Thread(threads, this::start);
     }
 
-    private void start() {
-      CURRENT.set(this);
+    abstract void startHasFailed(boolean isMisconfigured);
+
+    void start() {
       KafkaConfig config = null;
       try {
         config = KafkaConfig.fromProps(properties, false);
@@ -124,29 +128,11 @@ public final class LoneNodes {
         send(id, "started", "");
       } catch (Throwable error) {
         error.printStackTrace(System.out);
-        // kafka.Kafka exits with this code.
-        send(id, config == null || error instanceof LinkageError ? "misconfigured" : "exit", "1");
+        startHasFailed(config == null || error instanceof LinkageError);
       }
-    }
-
-    /**
-     * A new controller grants each broker a session, and refuses this node's registration until its old one has expired.
-     * The shorter skips bring forward the periodic task that fences the other brokers.
-     */
-    void log(String line) {
-      if (isStopping) return;
-      long sessionMs = Long.parseLong(properties.getProperty("broker.session.timeout.ms"));
-      if (line.contains("Performing controller activation")) {
-        time.skip(sessionMs);
-        isRegistering = true;
-      }
-      if (isRegistering) time.skip(sessionMs / 8);
-      if (line.contains("Successfully registered broker")) isRegistering = false;
-      send(id, "log", line);
     }
 
     void stop() {
-      CURRENT.set(this);
       isStopping = true;
       try {
         starter.interrupt();
@@ -187,9 +173,80 @@ public final class LoneNodes {
     }
   }
 
-  /** Only the monotonic clock skips. Retention and the timestamps of records use the wall clock. */
+  private static final class LoneNode extends Node {
+    private volatile boolean isRegistering;
+
+    LoneNode(String id, Properties properties) {
+      super(id, properties);
+    }
+
+    @Override
+    void start() {
+      CURRENT.set(this);
+      super.start();
+    }
+
+    @Override
+    void startHasFailed(boolean isMisconfigured) {
+      // kafka.Kafka exits with this code.
+      send(id, isMisconfigured ? "misconfigured" : "exit", "1");
+    }
+
+    @Override
+    void stop() {
+      CURRENT.set(this);
+      super.stop();
+    }
+
+    /**
+     * A new controller grants each broker a session, and refuses this node's registration until its old one has expired.
+     * The shorter skips bring forward the periodic task that fences the other brokers.
+     */
+    void log(String line) {
+      if (isStopping) return;
+      long sessionMs = Long.parseLong(properties.getProperty("broker.session.timeout.ms"));
+      if (line.contains("Performing controller activation")) {
+        time.skip(sessionMs);
+        isRegistering = true;
+      }
+      if (isRegistering) time.skip(sessionMs / 8);
+      if (line.contains("Successfully registered broker")) isRegistering = false;
+      send(id, "log", line);
+    }
+  }
+
+  /** Its clocks skip nothing while it runs. Its stop stands for a kill, and the caller discards what that writes. */
+  private static final class Member extends Node {
+    Member(String id, Properties properties, String logFile) throws IOException {
+      super(id, properties);
+      properties.setProperty("controlled.shutdown.enable", "false");
+      OUTPUT.sendTo(new FileOutputStream(new String(Base64.getDecoder().decode(logFile), UTF_8), true));
+      System.setErr(System.out);
+    }
+
+    @Override
+    void startHasFailed(boolean isMisconfigured) {
+      if (!isStopping) Runtime.getRuntime().halt(1);
+    }
+
+    @Override
+    void stop() {
+      OUTPUT.sendTo(null);
+      time.hurry();
+      super.stop();
+    }
+  }
+
+  /** A skip moves only the monotonic clock. Retention and the timestamps of records use the wall clock. */
   private static final class SkippingTime implements Time {
+    private static final int HURRY = 1_000;
     private final AtomicLong skippedNs = new AtomicLong();
+    private volatile long hurriesFromMs = Long.MAX_VALUE;
+
+    /** Speeds up the wall clock, because the quorum's leader would wait 5 s for a successor. */
+    void hurry() {
+      hurriesFromMs = System.currentTimeMillis();
+    }
 
     void skip(long ms) {
       skippedNs.addAndGet(ms * 1_000_000);
@@ -200,7 +257,8 @@ public final class LoneNodes {
     }
 
     public long milliseconds() {
-      return System.currentTimeMillis();
+      long nowMs = System.currentTimeMillis();
+      return nowMs > hurriesFromMs ? nowMs + HURRY * (nowMs - hurriesFromMs) : nowMs;
     }
 
     public void sleep(long ms) {
@@ -218,19 +276,35 @@ public final class LoneNodes {
     }
   }
 
-  /** Passes each line to the node whose thread has written it. */
+  /** Writes to the log file of the member, or passes each line to the lone node whose thread has written it. */
   private static final class Output extends OutputStream {
     private final ThreadLocal<ByteArrayOutputStream> unfinished = ThreadLocal.withInitial(ByteArrayOutputStream::new);
+    private OutputStream file;
+
+    synchronized void sendTo(OutputStream next) {
+      try (OutputStream last = file) {
+        file = next;
+      } catch (IOException ignored) {
+        // Nothing is buffered.
+      }
+    }
+
+    private synchronized void writeToFile(byte[] bytes, int from, int length) throws IOException {
+      if (file != null) file.write(bytes, from, length);
+    }
 
     @Override
-    public void write(int value) {
+    public void write(int value) throws IOException {
       write(new byte[] {(byte) value}, 0, 1);
     }
 
     @Override
-    public void write(byte[] bytes, int from, int length) {
-      Node node = CURRENT.get();
-      if (node == null) return;
+    public void write(byte[] bytes, int from, int length) throws IOException {
+      LoneNode node = CURRENT.get();
+      if (node == null) {
+        writeToFile(bytes, from, length);
+        return;
+      }
       ByteArrayOutputStream line = unfinished.get();
       int end = from + length;
       for (int at = from; at < end; at++) {

@@ -1,21 +1,18 @@
-// The JVM in which the lone nodes of one process run. Its program is java/LoneNodes.java.
+// A JVM that runs one node after another, so that classes are loaded and compiled only once. Its program is
+// java/WarmNodes.java.
 import {Buffer} from 'node:buffer'
+import {readFileSync} from 'node:fs'
 import {createInterface} from 'node:readline'
 import type {Writable} from 'node:stream'
 import {execa, type Subprocess} from 'execa'
-import {GUARD_DISMISSED, guarded} from '../../../base/io/node/guarded.ts'
-import {timeoutClock} from '../../../base/io/node/timeout-clock.ts'
+import {GUARD_DISMISSED, guarded} from '../../base/io/node/guarded.ts'
+import {timeoutClock} from '../../base/io/node/timeout-clock.ts'
+import type {Program, ReusableProcess} from '../engine.ts'
 
 const READY_MS = 30_000
 const STOP_MS = 5_000
 /** Kafka does not release everything at a shutdown, and least after a failed start. */
 const REPLACED_AFTER = {starts: 500, exits: 50}
-
-export interface JvmCommand {
-  command: string
-  args: readonly string[]
-  env?: Record<string, string>
-}
 
 /**
  * `log`: a line of the node's output. `started`: its startup has returned. `exit`: it would have ended its process,
@@ -30,13 +27,38 @@ export interface NodeEvent {
 /** Resolves when nothing uses the node's directory or ports any more. */
 type Stop = () => Promise<void>
 
-/** Replaces its process when necessary, and never has two, which bounds the memory. */
+/** The JVM of one member of a cluster. */
+export function memberJvm(program: Program, configFile: string): ReusableProcess {
+  const jvm = new JvmProcess(program)
+  return {
+    pid: jvm.pid,
+    isUsable: () => jvm.acceptsNodes,
+    run(logFile) {
+      const stop = jvm.start(readFileSync(configFile, 'latin1'), () => undefined, logFile)
+      let stopping: Promise<void> | undefined
+      let hasStopped = (): void => undefined
+      const stopped = new Promise<string>(resolve => {
+        hasStopped = () => resolve('SIGKILL')
+      })
+      return {
+        // Once it is being stopped, no exit of the JVM is a failure of the node.
+        ended: Promise.race([stopped, jvm.ended.then(how => (stopping ? stopped : how))]),
+        stop() {
+          stopping ??= stop().then(hasStopped)
+        },
+      }
+    },
+    kill: () => jvm.kill(),
+  }
+}
+
+/** The JVM of the lone nodes. It replaces its process when necessary, and never has two, which bounds the memory. */
 export class SharedJvm {
-  readonly #command: JvmCommand
+  readonly #command: Program
   #process: JvmProcess
   #isClosed = false
 
-  constructor(command: JvmCommand) {
+  constructor(command: Program) {
     this.#command = command
     this.#process = new JvmProcess(command)
   }
@@ -65,7 +87,9 @@ export class SharedJvm {
 
 class JvmProcess {
   readonly ready: Promise<boolean>
-  readonly ended: Promise<void>
+  readonly pid: number | undefined
+  /** `exit 1`, or the name of a signal. */
+  readonly ended: Promise<string>
   /** Once this is false, the process is killed as soon as its other nodes have stopped. */
   acceptsNodes = true
   readonly #child: Pick<Subprocess, 'stdin' | 'kill' | 'exitCode' | 'signalCode'>
@@ -74,16 +98,19 @@ class JvmProcess {
   #starts = 0
   #exits = 0
 
-  constructor(command: JvmCommand) {
+  constructor(command: Program) {
     // Detached, so that Ctrl-C does not end it while its parent still waits for a result.
     const child = execa(...guarded(command), {
       stdio: ['pipe', 'pipe', 'ignore', 'pipe'],
+      cwd: command.cwd,
       env: command.env,
+      extendEnv: false,
       detached: true,
       buffer: false,
       reject: false,
     })
     this.#child = child
+    this.pid = child.pid
     const input = child.stdin
     const guard = child.stdio[3] as unknown as Writable
     for (const pipe of [input, guard]) pipe.on('error', () => undefined)
@@ -95,18 +122,21 @@ class JvmProcess {
       this.acceptsNodes = false
       guard.end(GUARD_DISMISSED)
       for (const listener of this.#listeners.values()) listener('lost', '')
+      return child.signalCode ?? `exit ${child.exitCode}`
     })
     this.ready = this.#awaits(0, 'ready', READY_MS)
   }
 
-  start(properties: string, listener: (event: NodeEvent) => void): Stop {
+  /** With `logFile`, the node is a member of a cluster, and the only one in this JVM. */
+  start(properties: string, listener: (event: NodeEvent) => void, logFile?: string): Stop {
     const id = ++this.#starts
     if (id >= REPLACED_AFTER.starts) this.acceptsNodes = false
     this.#listeners.set(id, (event, text) => {
       if (event === 'exit' && ++this.#exits >= REPLACED_AFTER.exits) this.acceptsNodes = false
       listener({event, text} as NodeEvent)
     })
-    this.#child.stdin?.write(`${id} start ${Buffer.from(properties).toString('base64')}\n`)
+    const words = [properties, ...(logFile ? [logFile] : [])].map(word => Buffer.from(word).toString('base64'))
+    this.#child.stdin?.write(`${id} start ${words.join(' ')}\n`)
     return async () => {
       if (this.#child.exitCode !== null || this.#child.signalCode !== null) return
       this.#child.stdin?.write(`${id} stop\n`)
@@ -114,9 +144,9 @@ class JvmProcess {
     }
   }
 
-  kill(): Promise<void> {
+  async kill(): Promise<void> {
     this.#child.kill('SIGKILL')
-    return this.ended
+    await this.ended
   }
 
   /** `stopped`: the node's threads have ended and its directory is unlocked. `leaked`: they have not, or it is not. */
