@@ -1,6 +1,6 @@
 // Finds and installs a broker that is one Go program.
 import {spawnSync} from 'node:child_process'
-import {existsSync, mkdirSync, mkdtempSync, readdirSync, renameSync, rmSync, writeFileSync} from 'node:fs'
+import {existsSync, mkdirSync, mkdtempSync, readdirSync, renameSync, rmSync, statSync, writeFileSync} from 'node:fs'
 import {dirname, join} from 'node:path'
 import {ChronikError, EXIT} from '../base/errors.ts'
 import {isProgram, onPath} from '../base/io/node/on-path.ts'
@@ -9,6 +9,9 @@ import {cacheDir, type EngineOptions, type InstallContext, isOlder} from './api.
 
 const VERSION_MS = 20_000
 const BUILD_MS = 20 * 60_000
+
+/** By executable and the time of its last change. Each start of a node may ask for it. */
+const releases = new Map<string, string>()
 
 export interface GoProgram {
   /** As in `--engine`. */
@@ -38,10 +41,13 @@ export function findProgram(program: GoProgram, {binary, release}: EngineOptions
 
 export function releaseOfProgram(program: GoProgram, options: EngineOptions): string {
   const path = findProgram(program, options)
-  const {stdout} = spawnSync(path, ['--version'], {encoding: 'utf8', timeout: VERSION_MS})
-  const release = program.version.exec(stdout)?.[1]
+  const file = `${program.engine} ${path} ${statSync(path).ctimeMs}`
+  const release =
+    releases.get(file) ??
+    program.version.exec(spawnSync(path, ['--version'], {encoding: 'utf8', timeout: VERSION_MS}).stdout)?.[1]
   if (!release)
     throw unavailable(`${path} is not ${program.executable}: its --version names no ${program.title} release.`)
+  releases.set(file, release)
   requireSupported(program, release)
   return release
 }
