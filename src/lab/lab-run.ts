@@ -80,6 +80,8 @@ export interface LabRunOptions extends Omit<StepRecorderOptions, 'now'> {
   leaderChanges?: number
   newRapidFaults?: () => RapidFaults
   deadline?: Deadline
+  /** If present, the deadline holds only for the steps with these titles, and the lab goes on without the late ones. */
+  timedSteps?: readonly string[]
   beforeStep?: () => void
   stepOver?: (step: {passed: boolean}) => void
 }
@@ -150,6 +152,8 @@ export class LabRun extends StepRecorder implements LabContext {
   readonly #workloadChecks: () => readonly CheckDefinition[]
   readonly #stepOver: ((step: {passed: boolean}) => void) | undefined
   readonly #deadline: Deadline | undefined
+  readonly #timedSteps: readonly string[] | undefined
+  #isLate = false
   readonly #newRapidFaults: (() => RapidFaults) | undefined
   readonly #beforeStep: (() => void) | undefined
   #only: readonly string[] | undefined
@@ -178,6 +182,7 @@ export class LabRun extends StepRecorder implements LabContext {
     this.leaderChanges = o.leaderChanges
     this.#newRapidFaults = o.newRapidFaults
     this.#deadline = o.deadline
+    this.#timedSteps = o.timedSteps
     this.#beforeStep = o.beforeStep
     this.#book = o.book
     this.#exits = new UnexpectedExits(o.book.evidence, () => this.#addFailed(['no-unexpected-exit']))
@@ -210,7 +215,10 @@ export class LabRun extends StepRecorder implements LabContext {
     this.#beforeStep?.()
     const unmet = unmetNeed(this.#about().lacks, needs)
     if (unmet) return this.skip(name, unmet)
-    if (!isFinalRead) this.#requireTimeFor(name)
+    if (!isFinalRead && !this.#hasTimeFor(name)) {
+      if (this.#timedSteps) return
+      throw new OutOfTime()
+    }
     if (this.#limits?.isStalled && needsLeader) return this.#skipAsUnknown(name, 'the step was skipped', STALLED)
     const failed =
       this.#continueOnFailure && (this.#lastRun?.result === 'fail' || this.#limits?.isStalled)
@@ -238,11 +246,14 @@ export class LabRun extends StepRecorder implements LabContext {
     }
   }
 
-  #requireTimeFor({title}: StepName): void {
+  /** Leaves the rest open at the first step that is late. */
+  #hasTimeFor({title}: StepName): boolean {
+    if (!this.#deadline || this.#timedSteps?.includes(title) === false) return true
     const tookMs = this.finishedSteps.flatMap(step => (step.checks.every(c => c.lacks) ? [] : step.tookMs))
-    if (!this.#deadline || this.#deadline.allowsStep(tookMs)) return
+    if (this.#isLate || this.#deadline.allowsStep(tookMs)) return !this.#isLate
+    this.#isLate = true
     this.outOfTime(`stopped before step ${this.stepNumber} (${title})`)
-    throw new OutOfTime()
+    return false
   }
 
   fitting(wanted: number, eachMs: number): number {

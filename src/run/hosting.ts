@@ -35,6 +35,12 @@ export function now(): number {
   return timeoutClock.now()
 }
 
+/** When a run with a time limit has to end. For the crash search, `--for` counts from the start of the run. */
+export function endOfRun({endsAtWallMs, lab, request, startedWallMs}: HostedRun): number | undefined {
+  if (endsAtWallMs !== undefined || !lab.isCrashSearch || request.for === undefined) return endsAtWallMs
+  return startedWallMs + parseDuration(request.for)
+}
+
 /** Connects a search to its run. `recorder` is a function, because a lab's context is built after its search. */
 export function searchHostOf(
   run: HostedRun,
@@ -42,12 +48,12 @@ export function searchHostOf(
   recorder: () => StepRecorder,
   command?: CrashProgram,
 ): SearchHost {
-  const {request, runDir, endsAtWallMs, jobs, shard, failFast, passedSearches} = run
+  const {request, runDir, jobs, shard, failFast, passedSearches} = run
   return {
     signal,
     runDir,
     forMs: request.for === undefined ? undefined : parseDuration(request.for),
-    endsAtWallMs,
+    endsAtWallMs: endOfRun(run),
     fileSystem: request.fileSystem,
     allowsDataLoss: request.allowDataLoss,
     sameFileSystem: request.sameFileSystem,

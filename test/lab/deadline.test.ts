@@ -152,3 +152,16 @@ it('excuses no missing evidence in a run that has had its time', async () => {
     'no-transaction-hangs',
   ])
 })
+
+it('leaves out only the timed steps that are late, and goes on with the others', async () => {
+  let nowMs = 0
+  const run = fakeRun({deadline: new Deadline(HOUR_MS, () => nowMs), timedSteps: ['a', 'b', 'c']})
+  const done: string[] = []
+  for (const name of ['a', 'b', 'c', 'search'])
+    await run.step(name, async () => {
+      done.push(name)
+      nowMs = HOUR_MS
+    })
+  expect(done).toEqual(['a', 'search'])
+  expect(run.leftOpen).toMatchObject([{kind: 'suite', reason: 'out of time'}])
+})

@@ -28,7 +28,7 @@ import type {ClusterVariant} from '../../search/crash/subjects/cluster/routed-su
 import {CallHistory} from '../../workloads/calls/call-history.ts'
 import {Throttle} from '../../workloads/throttle.ts'
 import {whyWritesAreUntracked} from '../disks.ts'
-import {emit, now, searchHostOf} from '../hosting.ts'
+import {emit, endOfRun, now, searchHostOf} from '../hosting.ts'
 import {promiseOf} from '../promise.ts'
 import type {HostedRun} from '../resolved-run.ts'
 import {searchSettings} from '../settings-in-force.ts'
@@ -84,9 +84,7 @@ export class LabParts {
     this.lateRequests = this.#newLateRequests()
     this.crashStates = this.#newCrashStates(workloads)
     this.#logs = new LabLogs({...clients, cluster, reader: () => cluster.nodeDisks.reader, now, signal})
-    // The crash search keeps to its time by itself.
-    const endsAtWallMs = run.lab.isCrashSearch ? undefined : run.endsAtWallMs
-    this.#deadline = endsAtWallMs === undefined ? undefined : new Deadline(endsAtWallMs)
+    this.#deadline = deadlineOf(run)
     this.context = this.#newContext()
     timeoutClock.waitsFor(snapshot.supervisorPid)
     this.evidenceRecorder = new EvidenceRecorder(run.runDir, {evidence: book.evidence, judged: this.context.judged})
@@ -316,6 +314,7 @@ export class LabParts {
       leaderChanges: run.request.leaderChanges,
       newRapidFaults: () => this.#newRapidFaults(),
       deadline: this.#deadline,
+      timedSteps: run.lab.isCrashSearch ? cluster.crashPoints.map(({name}) => name) : undefined,
       beforeStep: () => this.ruleOutUntrackedPowerLoss(),
       waits: cluster.waits,
       replicas: this.#newReplicaComparison(),
@@ -345,4 +344,10 @@ export class LabParts {
     }
     emit(line)
   }
+}
+
+/** The crash search keeps to its time by itself. The crashes at named points, which precede it, get half of that. */
+function deadlineOf(run: HostedRun): Deadline | undefined {
+  const endMs = endOfRun(run)
+  return endMs === undefined ? undefined : new Deadline(run.lab.isCrashSearch ? (run.startedWallMs + endMs) / 2 : endMs)
 }

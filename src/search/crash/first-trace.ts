@@ -2,6 +2,7 @@
 
 import type {CrashSelector} from '../../base/contracts/crash-search.ts'
 import {ChronikError} from '../../base/errors.ts'
+import {realMs} from '../../base/io/node/real-time.ts'
 import {count} from '../../base/plural.ts'
 import {notApplicable, pass, unknown} from '../../checks/verdict.ts'
 import {nameOfSite} from '../../disk/power-loss/states/power-loss.ts'
@@ -29,11 +30,11 @@ export async function traceFirst(
   script?: string,
 ): Promise<FirstTrace | undefined> {
   host.emit({say: 'extend', ms: TRACE_MS})
-  const beganMs = performance.now()
+  const beganMs = realMs()
   try {
     const subject = await newSubject()
     const timeline = await subject.trace(script)
-    const tookMs = performance.now() - beganMs
+    const tookMs = realMs() - beganMs
     reportTrace(timeline, host)
     return {subject, timeline, tookMs}
   } catch (error) {

@@ -1,5 +1,6 @@
 // What the workers of one search share. Each part has one job, and guards its own state.
 
+import {realMs} from '../../base/io/node/real-time.ts'
 import {CheckResults} from './check/check-results.ts'
 import type {SharedChecks} from './check/checker.ts'
 import {EventLog} from './check/event-log.ts'
@@ -65,7 +66,7 @@ export class SearchState {
   #isStopped = false
 
   /** `spentMs`: the time that the first trace has taken. */
-  constructor(plan: SearchPlan, options: SearchOptions, spentMs = 0, now = (): number => performance.now()) {
+  constructor(plan: SearchPlan, options: SearchOptions, spentMs = 0, now = realMs) {
     this.plan = plan
     this.options = options
     this.budget = new Budget({forMs: options.forMs, optional: plan.work.optional}, spentMs, now)

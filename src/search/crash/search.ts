@@ -1,6 +1,8 @@
 // The entry point of the crash search. docs/internals/crash-search.md explains its stages.
+
 import {createHash} from 'node:crypto'
 import type {Continuation, CrashSelector} from '../../base/contracts/crash-search.ts'
+import {realWallMs} from '../../base/io/node/real-time.ts'
 import {earlierProgress} from './continuation/earlier-runs.ts'
 import type {Identity} from './continuation/progress-file.ts'
 import {SearchRecord} from './continuation/search-record.ts'
@@ -80,7 +82,8 @@ export class CrashSearch {
   #optionsFor(first: FirstTrace, selector: CrashSelector | undefined): SearchOptions {
     const {signal, endsAtWallMs, shard, failFast, accepted, allowsDataLoss, noShortcuts} = this.#host
     // The time limit includes the first trace.
-    const forMs = endsAtWallMs === undefined ? this.#host.forMs : first.tookMs + Math.max(0, endsAtWallMs - Date.now())
+    const forMs =
+      endsAtWallMs === undefined ? this.#host.forMs : first.tookMs + Math.max(0, endsAtWallMs - realWallMs())
     return {
       ...first.subject.promise,
       ...fileSystemOptions(this.#host.fileSystem, selector),

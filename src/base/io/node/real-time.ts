@@ -33,3 +33,13 @@ export function afterRealMs(ms: number, run: () => void): () => void {
   let timer = wait(ms)
   return () => clearTimeout(timer)
 }
+
+/** Calls `run` after each `ms` of real time. Returns a function that cancels the timer. */
+export function everyRealMs(ms: number, run: () => void): () => void {
+  const due = (): void => {
+    cancel = afterRealMs(ms, due)
+    run()
+  }
+  let cancel = afterRealMs(ms, due)
+  return () => cancel()
+}

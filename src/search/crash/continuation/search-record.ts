@@ -8,6 +8,7 @@ import {join} from 'node:path'
 import type {AcceptedList} from '../../../base/contracts/accepted-findings.ts'
 import {type CrashCoverage, PROGRESS_FILE} from '../../../base/contracts/crash-search.ts'
 import {systemCode} from '../../../base/errors.ts'
+import {realMs} from '../../../base/io/node/real-time.ts'
 import {count} from '../../../base/plural.ts'
 import {covers, isOfRestart, withAcceptance} from '../../../checks/accepted-findings.ts'
 import {fail, unknown} from '../../../checks/verdict.ts'
@@ -90,7 +91,7 @@ export class SearchRecord {
 
   /** Saves a new finding at once, and other progress from time to time. */
   update(coverage: CrashCoverage, findings: readonly TitledJudgement[]): void {
-    if (this.#failuresOf(findings).length !== this.#saved.findings || performance.now() > this.#saved.atMs + SAVE_MS)
+    if (this.#failuresOf(findings).length !== this.#saved.findings || realMs() > this.#saved.atMs + SAVE_MS)
       this.save(coverage, findings)
   }
 
@@ -99,7 +100,7 @@ export class SearchRecord {
     const failures = this.#failuresOf(findings)
     const own = {identity, runs: [{id: this.#id, states, screened}], failures, tasks: [...this.#tasks]}
     this.#write(addProgress(identity, [{...this.#earlier, tasks: []}, own]))
-    this.#saved = {atMs: performance.now(), findings: failures.length}
+    this.#saved = {atMs: realMs(), findings: failures.length}
   }
 
   #write(progress: Progress): void {

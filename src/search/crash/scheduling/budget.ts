@@ -1,4 +1,4 @@
-// Says which work still fits the time of a search.
+// Says which work still fits the time of a search. All its times are real time.
 import type {WorkPolicy} from '../plan/search-plan.ts'
 
 /** Without a limit from the user, required work may take this long. */
@@ -7,7 +7,7 @@ const DEFAULT_LIMIT_MS = 90 * 60_000
  * Without a limit from the user, the optional tasks for call paths and faults that a site has not had yet get this
  * share of the time of the required work, or at least the minimum.
  */
-const UNTRIED = {share: 0.2, minMs: 60_000}
+const UNTRIED = {share: 0.2, minMs: 15_000}
 /** A diagnosis may exceed the time limit by this share of the limit. */
 const OVERTIME_SHARE = 0.25
 /** The run that finds the source lines of a finding may end this much later than a diagnosis. */

@@ -1,5 +1,6 @@
 // Tells the host about a search: its progress and each finding while it runs, and then its verdict.
 
+import {everyRealMs} from '../../../base/io/node/real-time.ts'
 import {type Entry, FindingReporter} from '../finding/reporter.ts'
 import type {TitledJudgement} from '../finding/verdict.ts'
 import type {SearchHost} from '../host.ts'
@@ -37,9 +38,9 @@ export class SearchReport {
   /** Shows the progress of the work, and reports the findings however it ends. */
   async follow(work: () => Promise<void>): Promise<void> {
     const {signal} = this.#host
-    const timer = setInterval(() => this.#showProgress(), PROGRESS_MS)
+    const stopProgress = everyRealMs(PROGRESS_MS, () => this.#showProgress())
     const end = (): void => {
-      clearInterval(timer)
+      stopProgress()
       this.#reportFindings()
     }
     // An interrupted lab takes no verdict once its abort listeners have run.

@@ -36,10 +36,13 @@ it('begins after the last first crash and its diagnosis, and then keeps its choi
   expect(second.belongsTo('key', long)).toBe(true)
 })
 
-it('leaves a minute for what is new after required work that was slow', () => {
+it.each([
+  [20_000, 15_000],
+  [120_000, 24_000],
+])('after required work of %d ms, leaves %d ms for what is new', (doneMs, leftMs) => {
   const clock = {ms: 0}
   const budget = new Budget({optional: 'untried'}, 0, () => clock.ms)
-  budget.requiredDoneMs = 120_000
+  budget.requiredDoneMs = doneMs
   const allowedAt = (ms: number) => Object.assign(clock, {ms}) && [budget.allows('untried'), budget.allows('optional')]
-  expect([...allowedAt(170_000), ...allowedAt(190_000)]).toEqual([true, false, false, false])
+  expect([...allowedAt(doneMs + leftMs), ...allowedAt(doneMs + leftMs + 1)]).toEqual([true, false, false, false])
 })

@@ -17,6 +17,7 @@ import {programOf} from './program.ts'
 import {ReusedNodes} from './reused-nodes.ts'
 import {type ClusterVariant, RoutedSubject} from './routed-subject.ts'
 import {allScripts, EVENT_SCRIPTS} from './scripts.ts'
+import type {Learned} from './session.ts'
 import {TraceExits} from './trace-exits.ts'
 import {TracedCluster} from './traced-cluster.ts'
 
@@ -46,7 +47,7 @@ export class LabCrashStates implements CrashStates {
   readonly #search: CrashSearch
   readonly #exits: TraceExits
   readonly #clusters = new Set<TracedCluster>()
-  readonly #learned = {hasSmallValues: false}
+  readonly #learned: Learned = {hasSmallValues: false, recoveriesWithoutTerm: 0}
   readonly #loneNodes = new Set<ClosableLoneNodes | undefined>()
 
   constructor(context: CrashStatesContext) {

@@ -50,8 +50,6 @@ function durabilityOf({promise, engine, replicas}: About): PromisedDurability {
 interface SubjectOptions extends SessionOptions {
   /** It is the single node that runs the scripts with one replica of a larger cluster. */
   isSingleNode?: boolean
-  /** What the traces of all clusters have shown about the program. */
-  learned: Pick<SessionOptions, 'hasSmallValues'>
   exits: TraceExits
   /** Present if the engine can run its nodes in reused processes. */
   reused?: ReusedNodes
@@ -164,8 +162,9 @@ export class ClusterSubject implements Subject {
     const usesShortTimeout = mayEndWaits && !this.#options.noShortcuts
     const hasOneReplica = this.#requireScript(script).oneReplicaOf !== undefined
     const about = hasOneReplica ? withOneReplica(this.#options.about) : this.#options.about
-    const {learned, ...options} = this.#options
-    const session = new Session(this.#cluster, origin, {...options, ...learned, about, usesShortTimeout, isSampled})
+    const {hasSmallValues} = this.#options.learned
+    const options = {...this.#options, hasSmallValues, about, usesShortTimeout, isSampled}
+    const session = new Session(this.#cluster, origin, options)
     session.timeline.script = script
     if (hasOneReplica) session.timeline.replicas = 1
     return session

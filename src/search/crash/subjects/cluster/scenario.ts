@@ -4,9 +4,11 @@ import {setTimeout} from 'node:timers/promises'
 import {utf8} from '../../../../base/bytes.ts'
 import {brokersOf} from '../../../../base/contracts/layout.ts'
 import {clientPorts} from '../../../../base/io/node/client-ports.ts'
-import {timeoutClock} from '../../../../base/io/node/timeout-clock.ts'
 import {nameOfSite} from '../../../../disk/power-loss/states/power-loss.ts'
+import {monotonicMs} from '../../../../disk/tracer/records.ts'
 import {TOPIC_TAG} from '../../../../disk/tracer/sites.ts'
+import {contractOf} from '../../../../engines/index.ts'
+import {leaderOf} from '../../../../lab/leaders.ts'
 import {makeTopic, removeTopic} from '../../../../protocol/client/admin.ts'
 import {KafkaCluster} from '../../../../protocol/client/metadata.ts'
 import {Producer} from '../../../../protocol/client/producer.ts'
@@ -70,9 +72,17 @@ export async function finishBackgroundWork(session: Session): Promise<void> {
   session.requireNoExit()
 }
 
+/**
+ * The leader stops last, or it would wait for a follower that is stopping to take over. A broker with an ISR needs the
+ * quorum for its own shutdown, so such nodes stop together.
+ */
 export async function stopCleanly(session: Session): Promise<void> {
+  const {lab} = session.cluster
   session.phase('clean stop')
-  await session.cluster.lab.act({do: 'stop', who: {role: 'all'}})
+  const isOrdered = lab.has('failover') && lab.has('raft-state') && !contractOf(lab.snapshot()).rules.acksFromIsr
+  const leader = isOrdered && (await lab.seen(seen => leaderOf(seen.readings, lab.snapshot().group), {withinMs: 0}))
+  if (leader) await lab.act({do: 'stop', who: {nodes: lab.nodes.flatMap(({id}) => (id === leader ? [] : id))}})
+  await lab.act({do: 'stop', who: {role: 'all'}})
 }
 
 /** The number of sites that the run has had so far. */
@@ -85,20 +95,20 @@ export function countSites({cluster, timeline}: Session): number {
 
 /** Rolls and merges come after many writes, and background work after some time. */
 async function writeWhileSitesAreNew(session: Session, source: ClusterTimeline | undefined): Promise<void> {
-  const beganMs = timeoutClock.now()
+  const beganMs = monotonicMs()
   let wanted = source?.mainWrites ?? WRITES.min
   let sites = 0
   for (let writes = BATCH; writes <= wanted; writes += BATCH) {
     // A node's exit may end the trace within this batch.
     session.timeline.mainWrites = writes
-    const isSlow = timeoutClock.now() - beganMs > SLOW_WRITES.afterMs
+    const isSlow = monotonicMs() - beganMs > SLOW_WRITES.afterMs
     await session.write(BATCH, {writers: isSlow ? SLOW_WRITES.writers : 1})
     if (source) continue
     const known = sites
     sites = countSites(session)
     if (sites > known) wanted = Math.min(Math.max(wanted, 2 * writes), WRITES.max)
   }
-  if (!source) await setTimeout(Math.max(0, beganMs + WRITES_MS_MIN - timeoutClock.now()))
+  if (!source) await setTimeout(Math.max(0, beganMs + WRITES_MS_MIN - monotonicMs()))
 }
 
 /**
@@ -196,7 +206,7 @@ export async function catchUp(session: Session): Promise<void> {
   session.phase('catch-up')
   await session.start([leader.id])
   await session.write(5)
-  await lab.seen(leader.caughtUp, {withinMs: lab.failoverTimeoutMs})
+  await session.awaitCatchUp(leader.id)
   await session.write(5)
   await observeTerms(session)
 }

@@ -44,7 +44,16 @@ export class Violated extends Error {
 /** Ends a script early, because the fault that it was run for has been injected. */
 class FaultReached extends Error {}
 
+/** What the sessions of all clusters of a search have shown about the program. */
+export interface Learned {
+  /** It stalls after a large value. */
+  hasSmallValues: boolean
+  /** In how many recoveries no node has reported its term without its peers. -Infinity once one has. */
+  recoveriesWithoutTerm: number
+}
+
 export interface SessionOptions {
+  learned: Learned
   about: About
   signal: AbortSignal
   /** The user's own. */
@@ -55,7 +64,7 @@ export interface SessionOptions {
   usesShortTimeout?: boolean
   /** It knows only a sample of the keys that were written before its origin. */
   isSampled?: boolean
-  /** The program stalls after a large value. */
+  /** It sends no large value. */
   hasSmallValues?: boolean
 }
 
@@ -275,6 +284,14 @@ export class Session {
     this.cluster.collect(this.timeline)
     do await setTimeout(quietMs, undefined, {signal: this.options.signal})
     while (this.cluster.collect(this.timeline) > 0 && monotonicMs() < untilMs && !this.hasReachedFault())
+  }
+
+  /** Waits until a node has caught up, but not beyond an injected fault or an exit, which may keep it from that. */
+  async awaitCatchUp(node: NodeId): Promise<void> {
+    const {lab} = this.cluster
+    const {caughtUp} = lab.node(node)
+    const isInVain = (): boolean => this.hasReachedFault() || lab.snapshot().nodes.some(({failure}) => failure)
+    await lab.seen(seen => isInVain() || caughtUp(seen), {withinMs: lab.failoverTimeoutMs})
   }
 
   /** Waits for work that does not notice an injected fault or an exit by itself. */

@@ -6,8 +6,6 @@ import {contractOf} from '../../../../engines/index.ts'
 import {permissionsAfter} from './crash-faults.ts'
 import {type Session, Violated} from './session.ts'
 
-/** Some programs respond only with a quorum. After `first` lone starts in vain, one recovery in `every` has one. */
-const LONE_STARTS = {first: 3, every: 10}
 const LONE_RESPONSE_MS = 1_500
 
 export async function checkTerm(session: Session): Promise<void> {
@@ -27,12 +25,13 @@ export async function checkTerm(session: Session): Promise<void> {
 }
 
 async function reportedAlone(session: Session, node: NodeId): Promise<HardState | undefined> {
-  const {cluster} = session
-  const earlier = cluster.recoveriesWithoutTerm++
-  if (earlier >= LONE_STARTS.first && earlier % LONE_STARTS.every !== 0) return undefined
+  const {cluster, options} = session
+  // Some programs respond only with a quorum. While no lone node has responded, the gap between two attempts doubles.
+  const recoveries = ++options.learned.recoveriesWithoutTerm
+  if (recoveries > 0 && !Number.isInteger(Math.log2(recoveries))) return undefined
   await session.start([node])
   const state = await cluster.lab.seen(seen => seen.of(node), {withinMs: LONE_RESPONSE_MS})
-  if (state) cluster.recoveriesWithoutTerm = -Infinity
+  if (state) options.learned.recoveriesWithoutTerm = -Infinity
   return state
 }
 

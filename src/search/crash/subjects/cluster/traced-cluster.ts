@@ -57,8 +57,6 @@ export class TracedCluster {
   readonly storeCopies: StoreCopies | undefined
   readonly hasOwnClient: boolean
   timeouts: AdaptiveTimeouts
-  /** In how many recoveries no node has reported its term without its peers. -Infinity once one has. */
-  recoveriesWithoutTerm = 0
   /** For each check, the time from its start to its first writes. */
   readonly recoveriesMs: number[] = []
   readonly #supervisor: SupervisorClient

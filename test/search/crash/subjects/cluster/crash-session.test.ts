@@ -29,6 +29,7 @@ function failingWith(error: string, node: object = {state: 'up'}) {
   const session = (usesShortTimeout: boolean) =>
     new Session(cluster as never, undefined, {
       about: {} as never,
+      learned: {} as never,
       workloads: [],
       signal: new AbortController().signal,
       usesShortTimeout,
