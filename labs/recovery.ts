@@ -96,9 +96,7 @@ async function killLeader(run: Run): Promise<void> {
   const {check, cluster, load, note, time, within} = run
   const old = await cluster.leader()
   const killed = await old.kill()
-  // The kill has already waited for the election.
-  const withinMs = Math.max(1_000, cluster.failoverTimeoutMs - (killed.doneAtMs - killed.atMs))
-  const elected = cluster.has('raft-state') ? await cluster.seen(electedAfter(killed, [old.id]), {withinMs}) : undefined
+  const elected = cluster.has('raft-state') ? await cluster.seen(electedAfter(killed, [old.id]), within) : undefined
   const mayServe = elected || !cluster.has('raft-state')
   if (mayServe) await writes(run, 'under the new leader')
   await old.disk()

@@ -1,5 +1,4 @@
 import {EXIT, messageOf} from '../base/errors.ts'
-import {timeoutClock} from '../base/io/node/timeout-clock.ts'
 import {untilAborted, type Workload} from '../workloads/workload.ts'
 import {accountsOf, missingOn} from './checks/account.ts'
 import type {AppCase} from './checks/app-case.ts'
@@ -128,7 +127,7 @@ export class AppWorkload implements Workload {
     }
     progress.acceptsDeadLetters = false
     for (const account of accounts) if (missingOn(account) !== undefined) this.#reported.add(account.input.number)
-    this.#fromMs = timeoutClock.now()
+    this.#fromMs = performance.now()
     this.#first = seen.inputs.findLastIndex(input => input.sentAtMs <= (end.untilMs ?? this.#fromMs)) + 1
     return about
   }
@@ -189,7 +188,7 @@ export class AppWorkload implements Workload {
       await session.waits.until('a repeatable baseline', () => typeof learn() !== 'string', spec.graceMs)
     const baseline = learn()
     if (typeof baseline === 'string') throw session.untestable(baseline)
-    this.#fromMs = timeoutClock.now()
+    this.#fromMs = performance.now()
     return baseline
   }
 
@@ -205,7 +204,7 @@ export class AppWorkload implements Workload {
     const isSame = inputs.every(({number, result}) => result !== 'ok' || session.seen.inputs[number].result === 'ok')
     if (!isFinished || !isSame || session.seen.lives.some(incarnation => incarnation.alone))
       throw session.untestable('it did not process all inputs in a second run without faults')
-    this.#fromMs = timeoutClock.now()
+    this.#fromMs = performance.now()
     return session.outputs.finalValues(baseline.aggregates)
   }
 
@@ -214,7 +213,7 @@ export class AppWorkload implements Workload {
     const values = ((await sent?.read()) ?? [])
       .map(row => this.#o.serde.comparable(row))
       .filter(value => !this.#reportedValues.has(value))
-    const untilMs = timeoutClock.now()
+    const untilMs = performance.now()
     await drainWrites(this.session, untilMs, values)
     const unsent = values.filter(value => !outputs.arrived.has(value))
     for (const value of unsent) this.#reportedValues.add(value)

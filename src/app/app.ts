@@ -43,8 +43,6 @@ export interface LabAppContext {
   contract: EngineContract
   runDir: string
   snapshot(): ClusterSnapshot
-  /** Converts a time of the lab's clock to milliseconds since the start of the run. */
-  sinceRunBegan(atMs: number): number
   /** The broker faults so far. */
   faults(): readonly FaultRecord[]
   judged(title: string, judgement: Judgement): void
@@ -154,7 +152,7 @@ export class LabApp implements App {
 
   async start(): Promise<void> {
     const spec = this.#spec
-    const {contract, runDir, snapshot, sinceRunBegan, note, onWaiting} = this.#context
+    const {contract, runDir, snapshot, note, onWaiting} = this.#context
     const lacking = contract.lacks?.['kafka-protocol']
     if (lacking !== undefined) throw cannotTest(`it needs an engine with Kafka's protocol (${lacking})`, EXIT.usage)
     const functions = await loadFunctions(spec)
@@ -176,7 +174,7 @@ export class LabApp implements App {
       partitionOf: key => partitionOfKey(Buffer.from(key), PARTITIONS),
     })
     await this.#started.setup()
-    this.#session.seen.sinceRunBegan = sinceRunBegan
+    this.#session.seen.cpuWaits = timeoutClock.cpuWaits()
     for (const text of this.#learned) note(text)
   }
 
@@ -193,7 +191,7 @@ export class LabApp implements App {
     const stop = new AbortController()
     const running = workload.run(stop.signal)
     await workload.processed(workload.few, spec.standsMs)
-    const faultMs = timeoutClock.now()
+    const faultMs = performance.now()
     await run()
     stop.abort()
     await running

@@ -38,7 +38,7 @@ export async function crash(session: Session, instance: number, moment: CommitMo
   const [writes, reads] = [seen.writes.length, seen.reads.length]
   const hasWritten = (): boolean => seen.writes.slice(writes).some(w => w.instance === instance)
   const hasRead = (): boolean => seen.reads.slice(reads).some(r => r.instance === instance)
-  let heldSinceMs = timeoutClock.now()
+  let heldSinceMs = performance.now()
   let isFrozen = false
   running.proxy.holdsWrites = moment === 'after' && seen.source !== 'none'
   observer.onCommit = (who, now) => {
@@ -58,8 +58,8 @@ export async function crash(session: Session, instance: number, moment: CommitMo
   if (running.proxy.hasHeldWrites) {
     // It is waiting for one of its writes, but may not wait for all. Repeated releases let it reach its commit.
     const moreMs = accountsOf(seen).some(isCommittedEarly) ? TAKEOVER_MS : 0
-    for (const endMs = timeoutClock.now() + waitMs + moreMs; !isDue() && timeoutClock.now() < endMs; ) {
-      heldSinceMs = timeoutClock.now()
+    for (const timeout = timeoutClock.start(waitMs + moreMs); !isDue() && !timeout.isOver; ) {
+      heldSinceMs = performance.now()
       running.proxy.releaseWrites()
       await session.waits.until(awaited, isDue, HOLD_MS)
     }
@@ -137,7 +137,7 @@ export async function failWrites(
 ): Promise<void> {
   const {progress, seen, service, spec, waits} = session
   for (const proxy of service.proxies) proxy.fail({api: 'Produce', error, topic})
-  const blockedAtMs = timeoutClock.now()
+  const blockedAtMs = performance.now()
   session.recordFault(topic === undefined ? 'writes refused' : `writes to ${topic} refused`)
   const known = seen.writes.length
   const hasWritten = (): boolean => seen.writes.slice(known).some(w => topic === undefined || w.topic === topic)

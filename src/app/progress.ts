@@ -1,3 +1,4 @@
+import {timeoutClock} from '../base/io/node/timeout-clock.ts'
 import {type Account, expectedOf, isRecurring, lacksWrites, missingOn, needsCommit} from './checks/account.ts'
 import {type Copy, deadLetterKind} from './checks/dead-letters.ts'
 import {
@@ -154,6 +155,14 @@ export class Progress {
   /** Restarts the time for which the service has made no progress. */
   touch(): void {
     this.#movedAtMs = this.#now()
+  }
+
+  get movedAtMs(): number {
+    return this.#movedAtMs
+  }
+
+  hasStalledFor(limitMs: number): boolean {
+    return timeoutClock.countedSince(this.#movedAtMs) > limitMs
   }
 
   get stalledMs(): number {

@@ -1,5 +1,4 @@
 // Writes that fail with an error that clients do not retry. The service may retry, stop, or write dead letters.
-import {timeoutClock} from '../base/io/node/timeout-clock.ts'
 import {type Account, awaitsRetry, isAcknowledged} from './checks/account.ts'
 import {isRejected, REJECTION} from './checks/dead-letters.ts'
 import type {Write} from './checks/evidence.ts'
@@ -41,7 +40,7 @@ function rejectableTopics({progress, seen}: Session): string[] {
  */
 async function restartStopped(session: Session, instances: readonly number[], rejected: Write[]): Promise<void> {
   const {progress, service, spec, waits} = session
-  const healedAtMs = timeoutClock.now()
+  const healedAtMs = performance.now()
   const startAll = (): Promise<unknown> => Promise.all(instances.map(instance => add(session, instance)))
   const stopped = (): number[] => stoppedInstances(session, rejected, healedAtMs)
   await startAll()

@@ -1,6 +1,5 @@
 import {mkdirSync} from 'node:fs'
 import {join} from 'node:path'
-import {timeoutClock} from '../base/io/node/timeout-clock.ts'
 import type {Incarnation} from './checks/evidence.ts'
 import {Instance} from './instance.ts'
 import {fill} from './placeholders.ts'
@@ -73,11 +72,11 @@ export class Service {
     const command = spec.command.map(word => fill(word, values))
     const logStart = logSize(log)
     const running: Running = {process: new Instance({command, cwd: spec.cwd, env, log}), proxy, isStopping: false}
-    const incarnation: Incarnation = {instance, beganAtMs: timeoutClock.now()}
+    const incarnation: Incarnation = {instance, beganAtMs: performance.now()}
     lives.push(incarnation)
     this.#running.set(instance, running)
     void running.process.ended.then(how => {
-      incarnation.endedAtMs = timeoutClock.now()
+      incarnation.endedAtMs = performance.now()
       proxy.close()
       this.#running.delete(instance)
       if (running.isStopping) return

@@ -1,7 +1,6 @@
 import type {ChronikError} from '../base/errors.ts'
 import {nodeClock} from '../base/io/node/clock.ts'
 import {nodeNetwork} from '../base/io/node/network.ts'
-import {timeoutClock} from '../base/io/node/timeout-clock.ts'
 import {count} from '../base/plural.ts'
 import {KafkaCluster} from '../protocol/client/metadata.ts'
 import type {Codecs} from '../protocol/kafka/codecs.ts'
@@ -64,7 +63,7 @@ export class Session {
   constructor(o: SessionOptions, prefix: string) {
     const {spec} = o
     const {signal} = this.#running
-    const now = (): number => timeoutClock.now()
+    const now = (): number => performance.now()
     const onError = (error: unknown): void => this.#running.abort(error)
     const source = spec.inputs.length > 0 ? 'topics' : spec.kinds.length > 0 ? 'feed' : 'none'
     const outputTopics = spec.done === undefined ? spec.outputs : [...spec.outputs, DONE_ROWS]
@@ -120,7 +119,7 @@ export class Session {
   }
 
   get isStalled(): boolean {
-    return this.service.instances.length === 0 || this.progress.stalledMs > this.spec.standsMs
+    return this.service.instances.length === 0 || this.progress.hasStalledFor(this.spec.standsMs)
   }
 
   /** Reads every output to its current end, so that nothing counts as missing because it was not read yet. */
@@ -140,7 +139,7 @@ export class Session {
   }
 
   recordFault(text: string, more: Omit<AppFault, 'text' | 'atMs'> = {}): void {
-    this.seen.faults.push({text, atMs: timeoutClock.now(), ...more})
+    this.seen.faults.push({text, atMs: performance.now(), ...more})
   }
 
   expel(instance: number): Promise<void> {

@@ -18,7 +18,7 @@ export async function quiesce(session: Session): Promise<boolean> {
   await settle(session, 'the service to finish', () => isQuiet(session) || session.isStalled)
   const isFinished = inputs.areSettled && progress.isFinished
   const busy = seen.outputTopics.find(
-    topic => timeoutClock.now() - (outputs.changedAtMs.get(topic) ?? -QUIET_MS) < QUIET_MS,
+    topic => timeoutClock.countedSince(outputs.changedAtMs.get(topic) ?? -Infinity) < QUIET_MS,
   )
   if (isFinished && busy !== undefined)
     throw session.untestable(
@@ -35,10 +35,9 @@ function isQuiet({inputs, outputs, progress, seen, spec}: Session): boolean {
   const willCommit = seen.baseline?.commitsAll ?? true
   if (!isCommitted && mayBuffer && willCommit) return false
   if (outputs.changedAtMs.size === 0)
-    return progress.stalledMs > (seen.outputTopics.length > 0 ? spec.graceMs : QUIET_MS)
+    return progress.hasStalledFor(seen.outputTopics.length > 0 ? spec.graceMs : QUIET_MS)
   const quietMs = isCommitted && seen.source === 'topics' ? QUIET_MS : QUIET_UNCOMMITTED_MS
-  if (Math.min(progress.stalledMs, timeoutClock.now() - Math.max(...outputs.changedAtMs.values())) <= quietMs)
-    return false
+  if (timeoutClock.countedSince(Math.max(progress.movedAtMs, ...outputs.changedAtMs.values())) <= quietMs) return false
   return isCommitted || !progress.accounts.some(account => awaitsRetry(account, seen))
 }
 
@@ -65,7 +64,7 @@ export async function drain(session: Session): Promise<number | undefined> {
   const {inputs, progress, seen, spec} = session
   const mayBeBlocked = seen.writes.some(write => write.transaction === 'open')
   const areAllPassed = (): boolean =>
-    progress.stalledMs > spec.graceMs &&
+    progress.hasStalledFor(spec.graceMs) &&
     progress.open.length > 0 &&
     progress.open.every(a => seen.commits.length === 0 || progress.committedBy(a.input)) &&
     progress.open.every(overtakenAmong(progress.accounts)) &&

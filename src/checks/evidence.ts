@@ -6,6 +6,7 @@ import type {Layout} from '../base/contracts/layout.ts'
 import type {GroupChange} from '../base/contracts/node-state.ts'
 import type {Removed} from '../base/contracts/power-loss.ts'
 import type {NodeReading} from '../base/contracts/supervisor-protocol.ts'
+import {type CpuWaits} from '../base/cpu-waits.ts'
 import type {GroupName, NodeId, Offset} from '../base/ids.ts'
 
 export type {GroupReading, HardStateFound, Place, RecordFound}
@@ -318,6 +319,8 @@ export interface Evidence extends EvidenceSet {
   runFaults?: FaultRecord[]
   /** Likewise for `starts`. */
   runStarts?: StartRecord[]
+  /** They extend every limit that a check compares with recorded times. Absent: the run never waited for a CPU. */
+  cpuWaits?: CpuWaits
 }
 
 /** What an acknowledgement promises. With no field set: acks=all means fsynced on a majority of the replicas. */

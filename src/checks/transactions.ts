@@ -1,4 +1,5 @@
-import type {Operation} from './evidence.ts'
+import {endOfLimit} from '../base/cpu-waits.ts'
+import type {Evidence, Operation} from './evidence.ts'
 
 /** The transaction timeout of the workload's abandoned transactions. */
 export const LEFT_OPEN_MS = 1_500
@@ -55,7 +56,7 @@ function placesOf(values: readonly string[]): Map<string, number[]> {
  * in the group's last response if that came `settleMs` or more after the commit.
  */
 export function offsetsApartFromOutput(
-  history: readonly Operation[],
+  {history, cpuWaits = []}: Pick<Evidence, 'history' | 'cpuWaits'>,
   settleMs: number,
 ): Array<{value: string; text: string}> {
   const read = new Set(history.flatMap(o => (o.final ? (o.records ?? []).map(r => r.value) : [])))
@@ -79,7 +80,8 @@ export function offsetsApartFromOutput(
     }
     const later = others.filter(o => o.invokedAtMs > commit.invokedAtMs)
     const isSettled = (r: Operation): boolean =>
-      r.transaction === value || (r === responses.at(-1) && r.invokedAtMs >= endOf(commit) + settleMs)
+      r.transaction === value ||
+      (r === responses.at(-1) && r.invokedAtMs >= endOfLimit(cpuWaits, endOf(commit), settleMs))
     const stale = responses.find(r => isSettled(r) && r.offset !== offset && !later.some(other => explains(other, r)))
     const text = `the output of ${value} is committed, but ${group} has offset ${stale?.offset ?? 'none'}, not ${offset}`
     return stale ? [{value, text}] : []

@@ -136,7 +136,7 @@ export interface ClusterState {
 /** A condition to wait for. It is met when it returns anything other than `undefined` or `false`. */
 export type Condition<T> = (state: ClusterState) => T | undefined | false
 
-/** The result of an action, with timestamps from the lab's clock. */
+/** The result of an action, with times on the run's time axis. */
 export interface CompletedAction extends ActionResult {
   /** When the action was requested. */
   atMs: number
@@ -581,6 +581,6 @@ export interface LabContext {
   impact(measured: Impact): void
   /** Records a duration in the report. */
   time(name: string, ms: number | undefined): void
-  /** Reads the lab's monotonic clock, in milliseconds. */
+  /** The time on the run's time axis, in milliseconds. It includes waits for a CPU. */
   now(): number
 }

@@ -4,6 +4,7 @@ import {hasCommitIndex} from '../base/contracts/reported-indexes.ts'
 import type {ClusterSnapshot, NodeReading, NodeView} from '../base/contracts/supervisor-protocol.ts'
 import {ChronikError, EXIT} from '../base/errors.ts'
 import type {NodeId} from '../base/ids.ts'
+import {timeoutClock} from '../base/io/node/timeout-clock.ts'
 import {some} from '../base/lists.ts'
 import type {MetadataReading} from '../checks/evidence.ts'
 import {disagreements, notCarriedOut, wasDeleted} from '../checks/topic-orders.ts'
@@ -151,10 +152,10 @@ export class ClusterObserver {
     orderedAtMs: number,
   ): Promise<void> {
     let open = nodes.filter(n => this.#snapshot.nodes.some(v => v.id === n && v.state !== 'stopped'))
-    const untilMs = this.#book.now() + RESPONSE_WITHIN_MS
+    const timeout = timeoutClock.start(RESPONSE_WITHIN_MS)
     for (let isLast = false; open.length > 0 && !isLast && !this.#signal.aborted; ) {
       const readings = await this.ask(open)
-      isLast = this.#book.now() >= untilMs
+      isLast = timeout.isOver
       const left: NodeId[] = []
       for (const node of open) {
         const reading = readings.find(r => r.node === node)
@@ -190,7 +191,12 @@ export class ClusterObserver {
         const differences = notCarriedOut(orders, responses).length + disagreements(orders, responses).length
         const isSettled = differences === 0 && !readings.some(r => r.live?.topicsUnknown)
         // A node learns of a change shortly after another one has acknowledged it. Only a longer difference is checked.
-        if (isSettled || this.#book.now() >= askedAtMs + limit.ms || limit.whyImpossible() || this.#signal.aborted) {
+        if (
+          isSettled ||
+          timeoutClock.countedSince(askedAtMs) >= limit.ms ||
+          limit.whyImpossible() ||
+          this.#signal.aborted
+        ) {
           this.#book.topics(responses)
           return isSettled
         }
@@ -240,13 +246,13 @@ export class ClusterObserver {
   }
 
   async #poll<T>(condition: Condition<T>, limit: Limit): Promise<Outcome<T>> {
-    const untilMs = this.#book.now() + limit.ms
+    const timeout = timeoutClock.start(limit.ms)
     for (;;) {
       const last = await this.#sharedQuery()
       const found = condition(last)
       if (found !== undefined && found !== false) return {found, last}
       const impossible = limit.whyImpossible()
-      const left = untilMs - this.#book.now()
+      const left = timeout.leftMs
       if (left <= 0 || impossible !== undefined || this.#signal.aborted) return {last, impossible}
       const restMs = this.#isPushed ? 0 : Math.min(REST.queries * this.#queryMs, REST.msMax)
       await this.#pause(Math.min(left, Math.max(POLL_MS, restMs)))

@@ -363,9 +363,9 @@ export class LabCluster implements Cluster {
     if (!isFilePoint(at) && !this.crashPoints.some(p => p.name === at))
       throw new ChronikError('CHRONIK_LAB', EXIT.usage, `there is no point ${at}`)
     const loss = powerLoss && {powerLoss, seed: this.#random.u32().toString(16)}
-    const untilMs = this.#book.now() + waitMs
-    // The supervisor waits by the wall clock, which runs ahead of the lab's clock on a busy machine.
-    for (let leftMs = waitMs; leftMs > POLL_MS; leftMs = Math.round(untilMs - this.#book.now()))
+    const timeout = timeoutClock.start(waitMs)
+    // The supervisor does not extend this wait on a busy machine.
+    for (let leftMs = waitMs; leftMs > POLL_MS; leftMs = Math.round(timeout.leftMs))
       try {
         return await this.act({do: 'kill', who, at, waitMs: leftMs, ...loss})
       } catch (error) {
@@ -420,7 +420,7 @@ export class LabCluster implements Cluster {
     const driver = {
       act: (action: Action) => this.act(action),
       // Only elections need the CPU time that a busy machine withholds.
-      now: nodes.length > 1 ? this.#book.now : () => performance.now(),
+      now: nodes.length > 1 ? () => timeoutClock.countedSince(0) : this.#book.now,
       sleep: (ms: number) => after(ms, this.#signal),
       signal: this.#signal,
     }
@@ -497,11 +497,10 @@ export class LabCluster implements Cluster {
     if (!this.waits.hasFailed || (action.do !== 'kill' && action.do !== 'restart') || action.timeoutMs === 0)
       return this.#client.act(action)
     const send = async ({ms: timeoutMs}: Limit): Promise<{result: ActionResult; isLate: boolean}> => {
-      const beganMs = this.#book.now()
+      const timeout = timeoutClock.start(timeoutMs)
       const result = await this.#client.act({...action, timeoutMs})
-      const tookMs = this.#book.now() - beganMs
       const hasSlowNode = action.do === 'kill' || result.did.some(d => (d.afterMs ?? 0) >= timeoutMs)
-      return {result, isLate: tookMs >= timeoutMs && hasSlowNode}
+      return {result, isLate: timeout.isOver && hasSlowNode}
     }
     return (await this.waits.wait(action.timeoutMs ?? this.failoverTimeoutMs, send, done => !done.isLate)).result
   }

@@ -32,7 +32,7 @@ const REPORTED_MS = 300
 /** Limits exclude the time spent waiting for a CPU. */
 export const givenClock: Clock = {
   ...nodeClock,
-  monotonicMs: () => timeoutClock.now(),
+  monotonicMs: () => timeoutClock.countedSince(0),
   after: (ms, run) => ({cancel: timeoutClock.after(ms, run)}),
 }
 
@@ -112,7 +112,7 @@ export class LabConformanceClient implements ConformanceClient {
       differences: cluster.differsFromKafka,
     })
     const topic = `visited-${++this.#runs}`
-    const beganMs = timeoutClock.now()
+    const beganMs = performance.now()
     try {
       const wrong = await runTestCase(asker, testCase, {
         topic,

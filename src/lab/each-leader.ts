@@ -1,5 +1,7 @@
 // Makes each replica of a partition its leader in turn, so that a workload can read the copy of each.
+
 import type {GroupName, NodeId, Term} from '../base/ids.ts'
+import {timeoutClock} from '../base/io/node/timeout-clock.ts'
 import {replicasOf} from '../checks/replicas.ts'
 import {findLeader, termOf} from '../cluster/faults/leader.ts'
 import type {Cluster, ClusterState} from './api.ts'
@@ -14,7 +16,6 @@ export interface EachLeaderContext {
   group: GroupName
   failoverTimeoutMs: number
   transferTo(node: NodeId): Promise<TransferResult>
-  now(): number
   signal: AbortSignal
 }
 
@@ -47,9 +48,9 @@ export async function* eachLeader(
 }
 
 async function* untilLedThroughout(context: EachLeaderContext, node: NodeId): AsyncGenerator<NodeId, TransferResult> {
-  const {cluster, group, failoverTimeoutMs, now, signal} = context
+  const {cluster, group, failoverTimeoutMs, signal} = context
   const within = {withinMs: failoverTimeoutMs}
-  const untilMs = now() + RETRY_FAILOVERS * failoverTimeoutMs
+  const timeout = timeoutClock.start(RETRY_FAILOVERS * failoverTimeoutMs)
   do {
     const transfer = await context.transferTo(node)
     if (transfer === 'unsupported') return transfer
@@ -63,7 +64,7 @@ async function* untilLedThroughout(context: EachLeaderContext, node: NodeId): As
     const after = await cluster.seen(state => leadershipOf(state, group), within)
     // In a later term, another node may have led in between.
     if (after?.leader === node && after.term === before.term) return 'done'
-  } while (now() < untilMs && !signal.aborted)
+  } while (!timeout.isOver && !signal.aborted)
   return 'failed'
 }
 

@@ -267,7 +267,6 @@ export class LabRun extends StepRecorder implements LabContext {
     if (unmet || !this.#newRapidFaults) throw lacks(unmet?.reason ?? 'rapid faults need a cluster')
     const rapid = this.#newRapidFaults()
     this.rapidRuns.push(rapid)
-    if (this.openStep) this.openStep.notesWallTimes = true
     return rapid.run(spec)
   }
 

@@ -35,16 +35,16 @@ export async function watchForLeader(
   traffic: () => Promise<LinkTraffic[]>,
   o: {nodes: readonly NodeId[]; accepts(node: NodeId): boolean; withinMs: number; signal: AbortSignal},
 ): Promise<NodeId | undefined> {
-  let window = {fromMs: timeoutClock.now(), links: await traffic()}
+  let window = {fromMs: performance.now(), links: await traffic()}
   let seen: NodeId[] = []
-  for (const untilMs = timeoutClock.now() + o.withinMs; timeoutClock.now() < untilMs; ) {
+  for (const timeout = timeoutClock.start(o.withinMs); !timeout.isOver; ) {
     await setTimeout(SAMPLE_MS, undefined, {signal: o.signal})
     const links = await traffic()
     const leader = leaderBetween(window.links, links, o.nodes)
-    if (leader === undefined && timeoutClock.now() - window.fromMs < WINDOW_MS) continue
+    if (leader === undefined && timeoutClock.countedSince(window.fromMs) < WINDOW_MS) continue
     seen = leader === undefined ? [] : [...seen.filter(one => one === leader), leader]
     if (leader !== undefined && seen.length >= WINDOWS && o.accepts(leader)) return leader
-    window = {fromMs: timeoutClock.now(), links}
+    window = {fromMs: performance.now(), links}
   }
   return undefined
 }

@@ -1,5 +1,6 @@
 import {ChronikError, EXIT, messageOf} from '../base/errors.ts'
 import type {GroupName, NodeId} from '../base/ids.ts'
+import {timeoutClock} from '../base/io/node/timeout-clock.ts'
 import {SeededRandom} from '../base/random.ts'
 import type {Check} from '../checks/check.ts'
 import type {Call, FaultRecord, Operation, WindowRecord} from '../checks/evidence.ts'
@@ -524,10 +525,10 @@ export class LabLoad implements Load {
       const look = (): void => {
         if (done() || this.#stopping) end()
       }
-      // The lab's clock may run slower than timers.
-      const untilMs = this.#context.now() + limit.ms
+      // Waits for a CPU may extend the limit.
+      const timeout = timeoutClock.start(limit.ms)
       const late = (): void => {
-        const leftMs = untilMs - this.#context.now()
+        const leftMs = timeout.leftMs
         if (leftMs <= 0 || limit.whyImpossible()) end()
         else timer = setTimeout(late, Math.min(leftMs, POLL_MS))
       }

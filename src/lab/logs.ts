@@ -2,6 +2,7 @@ import {brokersOf} from '../base/contracts/layout.ts'
 import type {LogAddress} from '../base/contracts/log-client.ts'
 import {type GroupName, type NodeId, type Offset, splitGroupName} from '../base/ids.ts'
 import {type Access, clientPorts} from '../base/io/node/client-ports.ts'
+import {timeoutClock} from '../base/io/node/timeout-clock.ts'
 import {findLeader} from '../cluster/faults/leader.ts'
 import type {DiskReader} from '../engines/disk/reader.ts'
 import {deleteTopic, makeTopic, reassign} from '../protocol/client/admin.ts'
@@ -77,11 +78,11 @@ export class LabLogs implements Logs {
     failoverTimeoutMs: number,
     onUnread?: (node: NodeId) => void,
   ): AsyncGenerator<NodeId> {
-    const {cluster, now, signal} = this.#context
+    const {cluster, signal} = this.#context
     if (!cluster.has('partition-leaders') || !cluster.has('peers')) return
     const group = `${topic}/${partition}`
     const transferTo = (node: NodeId): Promise<TransferResult> => this.#transfer(group, node, failoverTimeoutMs)
-    yield* eachLeader({cluster, group, failoverTimeoutMs, transferTo, now, signal}, onUnread)
+    yield* eachLeader({cluster, group, failoverTimeoutMs, transferTo, signal}, onUnread)
   }
 
   async #transfer(group: GroupName, node: NodeId, withinMs: number): Promise<TransferResult> {
@@ -109,9 +110,13 @@ export class LabLogs implements Logs {
     node: NodeId,
     withinMs: number,
   ): Promise<TransferResult> {
-    const {cluster, now, signal} = this.#context
+    const {cluster, signal} = this.#context
     try {
-      for (const untilMs = now() + withinMs; now() < untilMs && !signal.aborted; await after(STEP_DOWN_MS, signal)) {
+      for (
+        const timeout = timeoutClock.start(withinMs);
+        !timeout.isOver && !signal.aborted;
+        await after(STEP_DOWN_MS, signal)
+      ) {
         const leader = await cluster.seen(s => findLeader(s.readings, group, 'metadata'), {withinMs: 0})
         if (leader === node) return 'done'
         if (leader !== undefined && (await client.stepDown(splitGroupName(group))) === false) return 'unsupported'
@@ -146,11 +151,11 @@ export class LabLogs implements Logs {
 
   /** Repeats an attempt until it returns a value. */
   async #retry<T>(withinMs: number, attempt: (client: KafkaCluster) => Promise<T | undefined>): Promise<T | undefined> {
-    const {access, cluster, now, signal} = this.#context
+    const {access, cluster, signal} = this.#context
     const addresses = brokersOf(cluster.snapshot()).flatMap(n => (n.state === 'up' ? [n.kafka] : []))
     if (addresses.length === 0) return undefined
     const client = new KafkaCluster(clientPorts(access), addresses, 'chronik-verify')
-    const untilMs = now() + withinMs
+    const timeout = timeoutClock.start(withinMs)
     try {
       do {
         try {
@@ -160,7 +165,7 @@ export class LabLogs implements Logs {
           if (!(error instanceof NoResponse)) throw error
         }
         await after(RETRY_MS, signal)
-      } while (now() < untilMs && !signal.aborted)
+      } while (!timeout.isOver && !signal.aborted)
       return undefined
     } finally {
       client.close()

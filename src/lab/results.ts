@@ -15,13 +15,11 @@ export interface StepReport {
   id?: string
   title: string
   result: Result
-  /** When it began: milliseconds of the lab's clock, as in history.jsonl. */
+  /** When it began: milliseconds on the run's time axis, as in history.jsonl. */
   atMs?: number
   tookMs: number
   /** Shown after the step's result: `election 158 ms, writes blocked 190 ms`. */
   note: string
-  /** How long it waited for a CPU. Present if `note` has times that leave out those waits. */
-  withheldMs?: number
   /** Present if its fault came at another moment than it intended. */
   missed?: string
   checks: NumberedVerdict[]

@@ -75,7 +75,6 @@ export class StepRecorder {
   readonly #now: () => number
   readonly #emit: (line: HostLine) => void
   readonly #beganMs: number
-  readonly #beganWallMs = performance.now()
   /** Notes made between steps. They belong to the checks made there, if there are any. */
   #notesBetweenSteps: string[] = []
 
@@ -159,7 +158,6 @@ export class StepRecorder {
   /** Adds the verdict of a search. A search starts programs of its own, so the lab's cluster cannot explain it. */
   foundElsewhere(title: string, judgement: Judgement, number?: string): void {
     this.add({...this.ownFields(title), ...judgement, number, onAnyMachine: true})
-    if (this.openStep) this.openStep.notesWallTimes = true
   }
 
   /** Prints a verdict that a search will add later, and returns the number to add it with. */
@@ -303,7 +301,6 @@ export class StepRecorder {
       numbered: 0,
       betweenSteps,
       beganMs: beganWithLab ? this.#beganMs : this.now(),
-      beganWallMs: beganWithLab ? this.#beganWallMs : performance.now(),
     }
     this.#notesBetweenSteps = []
     this.openStep = step

@@ -2,6 +2,7 @@ import {utf8} from '../base/bytes.ts'
 import type {NodeId} from '../base/ids.ts'
 import {clientPorts} from '../base/io/node/client-ports.ts'
 import {nodeClock} from '../base/io/node/clock.ts'
+import {timeoutClock} from '../base/io/node/timeout-clock.ts'
 import type {Address, Clock} from '../base/io/ports.ts'
 import type {TopicOrder} from '../checks/evidence.ts'
 import {addPartitions, createTopic, deleteRecords, deleteTopic, isDefiniteFailure} from '../protocol/client/admin.ts'
@@ -162,7 +163,7 @@ export class LabTopics implements Topics {
     if (this.#clients.unsupported.offsets) return this.#writeUnordered(name, {records, tracked, withinMs})
     if (this.#clients.unsupported.idempotence) return this.#writeSingly(name, {records, tracked, withinMs})
     // The limit excludes the time spent waiting for a CPU.
-    const clock: Clock = {...nodeClock, monotonicMs: this.#now}
+    const clock: Clock = {...nodeClock, monotonicMs: () => timeoutClock.countedSince(0)}
     const cluster = this.#cluster(this.nodes().map(this.#addressOf), clock)
     const value = utf8('.'.repeat(BATCH_VALUE_BYTES))
     try {
@@ -206,7 +207,7 @@ export class LabTopics implements Topics {
     const appender = new Appender(clients, o.tracked ? history : new Recorder(this.#now), spec)
     let first: number | undefined
     let left = o.records
-    for (let untilMs = this.#now() + o.withinMs; left > 0 && this.#now() < untilMs && !signal.aborted; ) {
+    for (let timeout = timeoutClock.start(o.withinMs); left > 0 && !timeout.isOver && !signal.aborted; ) {
       const offset = (await appender.append(this.#nextValue(topic)))?.offset
       if (offset === undefined) {
         await after(RETRY_MS)
@@ -215,7 +216,7 @@ export class LabTopics implements Topics {
       first ??= offset
       if (o.tracked) this.#track(topic, offset)
       // As with batches, the time limit applies to each hundred records.
-      if (--left % RECORDS === 0) untilMs = this.#now() + o.withinMs
+      if (--left % RECORDS === 0) timeout = timeoutClock.start(o.withinMs)
     }
     await appender.close()
     return left === 0 ? first : undefined

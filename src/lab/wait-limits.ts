@@ -82,7 +82,7 @@ export class WaitLimits {
     const share = this.#isStalled && !this.#wasRestarted ? SHORT_WAIT : 1
     const limitMs = this.#hasFailed ? Math.min(wantedMs, share * this.#electionMs) : wantedMs
     this.#wasRestarted = false
-    const began = {ms: timeoutClock.now(), wallMs: performance.now()}
+    const beganMs = performance.now()
     let wasSlow = false
     const result = await run({
       ms: limitMs,
@@ -91,9 +91,10 @@ export class WaitLimits {
         wasSlow = true
       },
     })
-    const [clockMs, tookMs] = [timeoutClock.now() - began.ms, performance.now() - began.wallMs]
-    const wasStarved = clockMs >= limitMs && clockMs < STARVED_BELOW * tookMs
-    if (!isMet(result) && limitMs > 0) this.#busy = wasStarved ? describeCpuShare(tookMs, tookMs - clockMs) : undefined
+    const [countedMs, tookMs] = [timeoutClock.countedSince(beganMs), performance.now() - beganMs]
+    const wasStarved = countedMs >= limitMs && countedMs < STARVED_BELOW * tookMs
+    if (!isMet(result) && limitMs > 0)
+      this.#busy = wasStarved ? describeCpuShare(tookMs, tookMs - countedMs) : undefined
     if (!isMet(result) && limitMs > 0 && !this.#isStalled) await this.onTimeout?.({wasSlow})
     if (!this.#hasFailed || isMet(result)) return result
     this.ranOut[limitMs < wantedMs ? 'shortened' : 'full']++
@@ -117,7 +118,7 @@ function lasting(whyImpossible: WhyImpossible): WhyImpossible {
   let sinceMs: number | undefined
   return () => {
     const why = whyImpossible()
-    sinceMs = why === undefined ? undefined : (sinceMs ?? timeoutClock.now())
-    return timeoutClock.now() - (sinceMs ?? Infinity) >= IMPOSSIBLE_FOR_MS ? why : undefined
+    sinceMs = why === undefined ? undefined : (sinceMs ?? performance.now())
+    return timeoutClock.countedSince(sinceMs ?? Infinity) >= IMPOSSIBLE_FOR_MS ? why : undefined
   }
 }

@@ -6,10 +6,11 @@ import type {Need} from '../base/contracts/capabilities.ts'
 import type {CrashCoverage, CrashFinding} from '../base/contracts/crash-search.ts'
 import {DEFAULT_FILE_SYSTEM} from '../base/contracts/power-loss.ts'
 import type {WorkItem} from '../base/contracts/work.ts'
+import {formatDuration} from '../base/units.ts'
 import {nameOfStoredCheck} from '../checks/short-ids.ts'
 import {siteName} from '../disk/tracer/sites.ts'
 import {type RunRequest, rerunCommand} from '../lab/request.ts'
-import type {BeforeAfter, NumberedVerdict} from '../lab/results.ts'
+import type {BeforeAfter, NumberedVerdict, StepReport} from '../lab/results.ts'
 import {isCovered} from '../search/crash/check/coverage.ts'
 import {type Report, verdictsOf} from './report.ts'
 import {concludeRun} from './run-work.ts'
@@ -22,11 +23,17 @@ export function migrateReport(stored: Report): Report {
     ...stored,
     again,
     request,
-    steps: stored.steps.map(step => ({...step, checks: step.checks.map(migrateVerdict)})),
+    steps: stored.steps.map(migrateStep),
     table: stored.table.map(migrateRow),
     ...(stored.basis && {basis: {...stored.basis, lacks: stored.basis.lacks?.map(need => migrateNeed(need))}}),
     coverage: stored.coverage && migrateCoverage(stored.coverage, request),
   })
+}
+
+/** Up to 0.6.0, the times in a step's note left out its waits for a CPU, which were stored in `withheldMs`. */
+function migrateStep({withheldMs = 0, ...step}: StepReport & {withheldMs?: number}): StepReport {
+  const leftOut = withheldMs > step.tookMs / 10 ? ` (without ${formatDuration(withheldMs)} of waits for a CPU)` : ''
+  return {...step, note: step.note + leftOut, checks: step.checks.map(migrateVerdict)}
 }
 
 /** Up to 0.6.0, `conformance` was also called `answers`, and `scenarios/votes` was also `trials/votes`. */

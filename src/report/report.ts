@@ -64,7 +64,7 @@ export interface Report {
   plant?: string
   /** Every kill was a power loss. */
   powerLoss?: true
-  /** `withheldMs`: how long the run's processes waited for a CPU. Limits exclude that time. */
+  /** `withheldMs`: how long the run's processes waited for a CPU. Limits are extended by that time. */
   machine: {platform: string; arch: string; node: string; cpus: number; withheldMs?: number}
   steps: StepReport[]
   /** Each node's metadata HardState in its latest disk copy, and as it was recovered. */

@@ -154,15 +154,15 @@ export function machineWords({machine, tookMs}: Pick<Report, 'machine' | 'tookMs
   return `Node.js ${machine.node}, ${machine.platform} ${machine.arch}, ${machine.cpus} CPUs${busy}`
 }
 
-/** The share of a step or a run that it waited for a CPU, such as `70 %`. Undefined: too little to matter. */
-export function waitedShare(tookMs: number, withheldMs = 0): string | undefined {
+/** The share of a run that it waited for a CPU, such as `70 %`. Undefined: too little to matter. */
+function waitedShare(tookMs: number, withheldMs = 0): string | undefined {
   return withheldMs > tookMs / 10 ? `${Math.min(100, Math.round((100 * withheldMs) / tookMs))} %` : undefined
 }
 
 /** The row that follows the times of several runs in a table. Undefined: no run has waited much. */
 export function waitedRow(reports: ReadonlyArray<Pick<Report, 'machine' | 'tookMs'>>): string[] | undefined {
   const shares = reports.map(({machine, tookMs}) => waitedShare(tookMs, machine.withheldMs))
-  return shares.some(Boolean) ? ['CPU waits left out of times', ...shares.map(share => share ?? '-')] : undefined
+  return shares.some(Boolean) ? ['waited for a CPU', ...shares.map(share => share ?? '-')] : undefined
 }
 
 /** What a run has tested: `a temporary cluster`, `3 nodes`, `embedded`. */

@@ -29,7 +29,6 @@ import {
   openWorkList,
   resultLine,
   seconds,
-  waitedShare,
 } from './text.ts'
 
 /** The characters of detail that are shown for each failure after the first. */
@@ -160,9 +159,6 @@ export function stepLines(step: StepReport, look: Look, earlier: readonly StepRe
     ? besideOrBelow(head + totals, rest, look)
     : besideOrBelow(head, totals + rest, look)
   const removed = describeRemoved(step.powerLosses)
-  const waited = rest && !notPassed && waitedShare(step.tookMs, step.withheldMs)
-  if (waited)
-    lines.push(...hanging(INDENT, `these times leave out waits for a CPU: ${waited} of the step`, look.columns))
   return [...lines, ...loss, ...(removed ? hanging(INDENT, oneLine(removed), look.columns) : [])]
 }
 

@@ -3,7 +3,6 @@ import {writeSync} from 'node:fs'
 import type {AcceptedList} from '../base/contracts/accepted-findings.ts'
 import type {CrashProgram} from '../base/contracts/crash-search.ts'
 import {ChronikError, EXIT} from '../base/errors.ts'
-import {timeoutClock} from '../base/io/node/timeout-clock.ts'
 import {echoRedactor} from '../base/secrets.ts'
 import {parseDuration} from '../base/units.ts'
 import {hasCommand, rerunCommand} from '../lab/request.ts'
@@ -30,9 +29,9 @@ const SET_BY_LAB = {
   allowDataLoss: undefined,
 }
 
-/** All times and limits of a run use this clock, which excludes the time spent waiting for a CPU. */
+/** The time axis of a run: milliseconds since its host started. Limits are measured with `timeoutClock`. */
 export function now(): number {
-  return timeoutClock.now()
+  return performance.now()
 }
 
 /** When a run with a time limit has to end. For the crash search, `--for` counts from the start of the run. */

@@ -168,7 +168,7 @@ class DirectoryRun {
     const report = this.#report(dir, cluster, {about, again})
     const failure = verdictsOf(report).find(({result}) => result === 'fail')
     captureCopies(dir, evidence, {metadata, failure})
-    new EvidenceWriter(dir, {evidence, judged: this.#judged, clock: [[0, performance.timeOrigin]]}).add()
+    new EvidenceWriter(dir, {evidence, judged: this.#judged, cpuWaits: []}, performance.timeOrigin).add()
     const plan = {suite: 'recovery', engine: cluster.engine, ...cluster.directories, logs: [...o.logs.values()]}
     writeFileSync(join(dir, 'plan.json'), `${JSON.stringify(plan, null, 2)}\n`, {mode: 0o600})
     writeReports(dir, report)

@@ -14,7 +14,7 @@ const WITHHELD_REPORT_MS = 1_000
 
 /** Runs one lab to its end, and writes its events to file descriptor 3. Never rejects. */
 export async function runSuite(run: HostedRun, signal: AbortSignal): Promise<void> {
-  timeoutClock.watch()
+  timeoutClock.record()
   const withheldTimer = setInterval(
     () => emit({say: 'withheld', ms: Math.round(timeoutClock.withheldMs)}),
     WITHHELD_REPORT_MS,

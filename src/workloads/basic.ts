@@ -1,4 +1,5 @@
 import type {Offset} from '../base/ids.ts'
+import {timeoutClock} from '../base/io/node/timeout-clock.ts'
 import {after} from './after.ts'
 import {Appender} from './appender.ts'
 import {classifyFailure} from './clients/classify.ts'
@@ -99,7 +100,6 @@ export class BasicWorkload implements Workload {
   }
 
   async #produce(appender: Appender, place: number, stop: AbortSignal): Promise<void> {
-    const {now} = this.#context
     const {producers, progressed, rate, throttle} = this.spec
     const {acks, kind, partition} = appender.spec
     const everyMs = (1_000 * this.#appenders.length) / rate
@@ -107,18 +107,18 @@ export class BasicWorkload implements Workload {
       if (acks === -1) this.tried++
       progressed()
     }
-    for (let next = now() + (1_000 * place) / rate; ; ) {
+    for (let next = timeoutClock.start((1_000 * place) / rate); ; ) {
       // A client may respond without any I/O, and timers must still get their turn.
-      await (next > now() ? after(next - now()) : new Promise(setImmediate))
+      await (next.isOver ? new Promise(setImmediate) : after(next.leftMs))
       if (stop.aborted) return
-      next = Math.max(now(), next + everyMs / throttle.share)
+      next = timeoutClock.start(Math.max(0, next.leftMs + everyMs / throttle.share))
       if (this.#unpaced[place] > 0) {
         this.#unpaced[place]--
-        next = now()
+        next = timeoutClock.start(0)
       }
       const value = this.nextValue(partition, kind)
       const sent = await throttle.write(partition, () => appender.append(value, invoked), stop)
-      if (!sent) next = Math.max(now() + SEND_RETRY_MS, throttle.isLowered ? next : 0)
+      if (!sent) next = timeoutClock.start(Math.max(SEND_RETRY_MS, throttle.isLowered ? next.leftMs : 0))
       else if (acks !== 0 && acks === producers[0].acks) this.acknowledged[partition]++
       progressed()
     }

@@ -1,4 +1,5 @@
 import type {GroupName, Offset} from '../base/ids.ts'
+import {type Timeout, timeoutClock} from '../base/io/node/timeout-clock.ts'
 import {formatDuration} from '../base/units.ts'
 import type {Operation} from '../checks/evidence.ts'
 import {after} from './after.ts'
@@ -48,14 +49,14 @@ export async function drain(
   {withinMs, committed, table}: {withinMs: number; committed?: true; table?: true},
 ): Promise<void> {
   const {availability, history, clients, now, signal} = context
-  let untilMs = now() + withinMs
+  let timeout = timeoutClock.start(withinMs)
   const own = history.operations.filter(o => o.topic === topic && o.partition === partition)
   const expectedEnd = own.reduce((end, o) => Math.max(end, endShownBy(o)), 0)
   const what = {process: `final-${partition}`, do: 'read', topic, partition, final: true, table} as const
   let reassigned = own.some(o => o.final) || undefined
   let reader: LogReader | undefined
   let from: number | undefined
-  let lagsUntilMs: number | undefined
+  let lag: Timeout | undefined
   let error: string | undefined
   let missingSinceMs: number | undefined
   const isMissing = async (): Promise<boolean> =>
@@ -63,12 +64,14 @@ export async function drain(
   let failingSinceMs: number | undefined
   /** The reads fail on a healed cluster, which has not yet had its full time. */
   const mayRecover = async (): Promise<boolean> => {
-    const dueMs = (failingSinceMs ?? -Infinity) + (availability?.withinMs ?? 0)
-    if (now() >= dueMs || (await servedPartition(context, topic, partition)) === undefined) return false
-    untilMs = dueMs
+    const due = timeoutClock.start(
+      (availability?.withinMs ?? 0) - timeoutClock.countedSince(failingSinceMs ?? -Infinity),
+    )
+    if (due.isOver || (await servedPartition(context, topic, partition)) === undefined) return false
+    timeout = due
     return true
   }
-  while (!signal.aborted && (now() < untilMs || (await mayRecover()))) {
+  while (!signal.aborted && (!timeout.isOver || (await mayRecover()))) {
     let operation: Operation | undefined
     try {
       reader ??= await clients.reader(what.process)
@@ -82,8 +85,8 @@ export async function drain(
       const endsEarly = next >= highWatermark && highWatermark < expectedEnd
       let end = highWatermark
       if (endsEarly && reader.endMayLag) {
-        lagsUntilMs ??= now() + Math.min(LAG_MS, withinMs / 2)
-        if (now() < lagsUntilMs) end = expectedEnd
+        lag ??= timeoutClock.start(Math.min(LAG_MS, withinMs / 2))
+        if (!lag.isOver) end = expectedEnd
       } else if (endsEarly) end = await reader.logEnd(topic, partition)
       const skips = table || (records.length === 0 && next > from)
       history.read(
@@ -92,7 +95,7 @@ export async function drain(
         highWatermark,
         committed ? {next, lastStable} : skips ? {next} : {},
       )
-      if (next > from && from < expectedEnd) untilMs = now() + withinMs
+      if (next > from && from < expectedEnd) timeout = timeoutClock.start(withinMs)
       from = next
       reassigned = undefined
       error = undefined
@@ -109,7 +112,7 @@ export async function drain(
       failingSinceMs = availability?.isHealed() ? (failingSinceMs ?? now()) : undefined
       if (context.missingForMs !== undefined) {
         missingSinceMs = (await isMissing()) ? (missingSinceMs ?? now()) : undefined
-        if (now() - (missingSinceMs ?? Infinity) >= context.missingForMs) break
+        if (timeoutClock.countedSince(missingSinceMs ?? Infinity) >= context.missingForMs) break
       }
       await after(missingSinceMs === undefined ? RETRY_MS : MISSING_RETRY_MS)
     }
@@ -122,8 +125,9 @@ export async function drain(
     history.read(read, [], 0, committed && {next: 0, lastStable: 0})
   }
   if (await isMissing()) return recordAsEmpty({topicMissing: true})
-  const failedMs = now() - (failingSinceMs ?? now())
-  if (!availability || failedMs < availability.withinMs) return
+  if (!availability || failingSinceMs === undefined) return
+  if (timeoutClock.countedSince(failingSinceMs) < availability.withinMs) return
+  const failedMs = now() - failingSinceMs
   const served = await servedPartition(context, topic, partition)
   if (served !== undefined && availability.isHealed())
     recordAsEmpty({unreadable: `for ${formatDuration(failedMs)} (${error}) on a healed cluster that serves ${served}`})

@@ -9,10 +9,10 @@ import {after} from './after.ts'
  * `timeoutClock.after` is for timeouts: it would report an extended pause as a wait affected by CPU starvation.
  */
 export async function rest(ms: number, signal?: AbortSignal): Promise<void> {
-  const untilMs = timeoutClock.now() + ms
+  const timeout = timeoutClock.start(ms)
   let leftMs = ms
   for (let prolonged = 0; prolonged <= WITHHELD_TIMES_MAX && leftMs >= 1 && !signal?.aborted; prolonged++) {
     await after(leftMs, signal)
-    leftMs = untilMs - timeoutClock.now()
+    leftMs = timeout.leftMs
   }
 }

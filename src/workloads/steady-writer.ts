@@ -1,4 +1,5 @@
 import type {NodeId, Offset} from '../base/ids.ts'
+import {timeoutClock} from '../base/io/node/timeout-clock.ts'
 import {GroupOffsets} from '../protocol/client/group-offsets.ts'
 import type {KafkaCluster} from '../protocol/client/metadata.ts'
 import {Producer} from '../protocol/client/producer.ts'
@@ -89,7 +90,6 @@ export class SteadyWriter {
       this.#count++
       this.#end = sent.offset + 1
       onAcknowledged(sent.offset)
-      // The lab's clock would understate it: a broker's timeouts keep running while it waits for a CPU.
       const atMs = performance.now()
       this.#longestGapMs = Math.max(this.#longestGapMs, atMs - (lastMs ?? atMs))
       lastMs = atMs
@@ -99,10 +99,10 @@ export class SteadyWriter {
   }
 
   async #poll<T>(withinMs: number, attempt: () => Promise<T | undefined>): Promise<T | undefined> {
-    const {now, signal} = this.#context
-    for (const untilMs = now() + withinMs; ; await after(POLL_MS, signal)) {
+    const {signal} = this.#context
+    for (const timeout = timeoutClock.start(withinMs); ; await after(POLL_MS, signal)) {
       const found = await attempt()
-      if (found !== undefined || now() >= untilMs || signal.aborted) return found
+      if (found !== undefined || timeout.isOver || signal.aborted) return found
     }
   }
 }

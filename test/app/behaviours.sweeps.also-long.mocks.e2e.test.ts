@@ -8,7 +8,7 @@ import type {AppOptions} from '../../src/cli/verify/app/config-file.ts'
 import {appSpecOf} from '../../src/cli/verify/app/spec.ts'
 import {sized} from '../helpers/sized.ts'
 import {type Behaviour, ROUTES} from './simulation/service.ts'
-import {logs, timeoutClock} from './simulation/world.ts'
+import {logs} from './simulation/world.ts'
 
 vi.mock('../../src/base/io/node/timeout-clock.ts', () => import('./simulation/world.ts'))
 vi.mock('../../src/app/readers.ts', () => import('./simulation/world.ts'))
@@ -41,11 +41,11 @@ async function verify(behaviour: Partial<Behaviour>, steps: Step[], input = ['or
   const options = {command, input, output: ['invoices'], instances: 1, rate: 12, duplicates: 'allowed', order: 'any'}
   const judgements: Judgement[] = []
   const shownAtMs = [0]
-  const show = (): unknown => shownAtMs.push(timeoutClock.now())
+  const show = (): unknown => shownAtMs.push(performance.now())
   const outcome = (result: Outcome['result'], notes: string[]): Outcome => ({
     result,
     text: [...judgements.flatMap(j => j.lines.map(line => `${line.label} ${line.text}`)), ...notes].join('\n'),
-    silenceMs: Math.max(...shownAtMs.map((atMs, n) => (shownAtMs[n + 1] ?? timeoutClock.now()) - atMs)),
+    silenceMs: Math.max(...shownAtMs.map((atMs, n) => (shownAtMs[n + 1] ?? performance.now()) - atMs)),
   })
   const app = new LabApp({
     spec: appSpecOf({...options, ...flags} as AppOptions),

@@ -1,5 +1,6 @@
 import {describe, expect, it} from 'vitest'
 import {type EachLeaderContext, eachLeader, type TransferResult} from '../../src/lab/each-leader.ts'
+import {fakeTime} from '../helpers/fake-time.ts'
 
 const FAILOVER_MS = 1_000
 
@@ -18,6 +19,7 @@ class Partition {
   }
 
   context(): EachLeaderContext {
+    fakeTime(() => this.nowMs)
     const readings = () => {
       const {leader, epoch, replicas} = this
       const partitions = [{topic: 't', partition: 0, leader, epoch, replicas}]
@@ -31,7 +33,6 @@ class Partition {
       cluster: cluster as unknown as EachLeaderContext['cluster'],
       group: 't/0',
       failoverTimeoutMs: FAILOVER_MS,
-      now: () => this.nowMs,
       signal: new AbortController().signal,
       transferTo: async node => {
         const result = this.resultOfTransfer(node)

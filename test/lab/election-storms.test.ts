@@ -38,7 +38,8 @@ function clusterOf({
     throttle,
     pausablePartitions: () => 1,
     signal: never,
-    clock: {now: () => nowMs, until},
+    now: () => nowMs,
+    clock: {cpuWaits: () => [], until},
   })
   return {watch, throttle, elect}
 }

@@ -2,12 +2,13 @@ import {describe, expect, it, vi} from 'vitest'
 import {timeoutClock} from '../../src/base/io/node/timeout-clock.ts'
 import {awaitedBy, SlowCalls} from '../../src/lab/slow-calls.ts'
 import {WaitLimits} from '../../src/lab/wait-limits.ts'
+import {fakeTime} from '../helpers/fake-time.ts'
 
 describe('a wait', () => {
   /** The second at which a wait of a minute ends, if it polls once a second. */
   async function endOf(limits: WaitLimits, whyImpossible: (second: number) => string | undefined) {
     let second = 0
-    vi.spyOn(timeoutClock, 'now').mockImplementation(() => 1_000 * second)
+    fakeTime(() => 1_000 * second)
     await limits.wait(
       60_000,
       async limit => {
@@ -33,7 +34,7 @@ describe('a wait', () => {
     [1_500, false, false],
     [3_000, true, false],
   ])('of 1 s that took %d ms (met: %s) blames the machine: %s', async (wallMs, isMet, isBusy) => {
-    vi.spyOn(timeoutClock, 'now').mockReturnValueOnce(0).mockReturnValue(1_000)
+    vi.spyOn(timeoutClock, 'countedSince').mockReturnValue(1_000)
     vi.spyOn(performance, 'now').mockReturnValueOnce(0).mockReturnValue(wallMs)
     const limits = new WaitLimits(5_000)
     await limits.wait(1_000, async () => isMet, Boolean)

@@ -17,7 +17,7 @@ describe('verify recovery', () => {
     expect(done.code).toBe(0)
     expect(withoutProgress(done.stderr)).toBe('')
     const printed = done.stdout.trimEnd().split('\n')
-    const lines = printed.filter(line => !/leave out waits for a CPU|power losses? removed/.test(line))
+    const lines = printed.filter(line => !/power losses? removed/.test(line))
     expect(lines[0]).toBe(`recovery on a temporary cluster: 3 nodes, embedded, seed ${SEED} (default is not touched)`)
     expect(lines[1]).toMatch(/^PASS {2}1 {2}follower killed, rejoins {6}\d+ checks +\d+\.\d s +rejoin \d+\.\d s$/)
     expect(lines[2]).toMatch(

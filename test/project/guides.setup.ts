@@ -47,7 +47,7 @@ class Shell {
     return stdout
       .replaceAll(this.home.dir, '~')
       .replaceAll(cacheDir(), '~/.cache/chronik')
-      .replace(/^(this machine is busy| +these times leave out waits).*\n/gm, '')
+      .replace(/^this machine is busy.*\n/gm, '')
   }
 
   #keepVariable(command: string): void {

@@ -73,11 +73,15 @@ function hostileRun(): Report {
   mkdirSync(join(dir, 'nodes'))
   writeFileSync(join(dir, 'nodes', 'n2.log'), `2026-01-31T12:40:58.600Z INFO ${HOSTILE[1]}\n${HOSTILE[0]}\n`)
   const none = countsOfKinds(emptyEvidence())
-  new EvidenceWriter(dir, {
-    evidence,
-    judged: [{number: '1.1', check: 'hard-state-recovered', from: none, to: none, atMs: 800, about}],
-    clock: [[0, Date.parse(report.startedAt)]],
-  }).add()
+  new EvidenceWriter(
+    dir,
+    {
+      evidence,
+      judged: [{number: '1.1', check: 'hard-state-recovered', from: none, to: none, atMs: 800, about}],
+      cpuWaits: [],
+    },
+    Date.parse(report.startedAt),
+  ).add()
   return report
 }
 

@@ -2,9 +2,10 @@ import {mkdirSync, readdirSync, readFileSync} from 'node:fs'
 import {join} from 'node:path'
 import {beforeAll, describe, expect, it} from 'vitest'
 import type {CrashCoverage, CrashFinding} from '../../src/base/contracts/crash-search.ts'
+import {formatDuration} from '../../src/base/units.ts'
 import {CHECKS} from '../../src/checks/definitions/index.ts'
 import {rerunCommand} from '../../src/lab/request.ts'
-import type {NumberedVerdict} from '../../src/lab/results.ts'
+import type {NumberedVerdict, StepReport} from '../../src/lab/results.ts'
 import {migrateReport} from '../../src/report/migration.ts'
 import {type Report, verdictsOf} from '../../src/report/report.ts'
 import {mergeShards} from '../../src/run/batch/merge.ts'
@@ -38,7 +39,14 @@ it.each(RELEASES)('the run of %s keeps all that it has, and gains its request an
   const withoutCheck = ({check, ...verdict}: NumberedVerdict) => verdict
   expect(report).toMatchObject({
     ...old,
-    steps: old.steps.map(step => ({...step, checks: step.checks.map(withoutCheck)})),
+    steps: old.steps.map(({withheldMs = 0, ...step}: StepReport & {withheldMs?: number}) => ({
+      ...step,
+      note:
+        withheldMs > step.tookMs / 10
+          ? `${step.note} (without ${formatDuration(withheldMs)} of waits for a CPU)`
+          : step.note,
+      checks: step.checks.map(withoutCheck),
+    })),
   })
   const names = [...CHECKS.keys(), 'lab-assertion', 'history']
   const isName = (check: string) => names.includes(check) || check.startsWith('workload-')

@@ -254,7 +254,6 @@ const step = z.strictObject({
   atMs: ms.optional(),
   tookMs: ms,
   note: z.string(),
-  withheldMs: z.number().optional(),
   missed: z.string().optional(),
   checks: z.array(check),
   powerLosses: z

@@ -29,11 +29,9 @@ describe('a consumer group of the load', {timeout: 60_000}, () => {
       const producer = await clients.producer('test', true)
       const messages = ['a', 'b', 'c'].map(value => ({value, partition: 0}))
       await producer.send({topic: 'grouped', acks: -1, messages})
-      const now = (): number => performance.now()
       const group = new GroupWorkload('the-group', {
         history,
         clients,
-        now,
         topic: 'grouped',
         partitions: 1,
         fromBeginning: true,
@@ -88,8 +86,7 @@ describe('a consumer group of the load', {timeout: 60_000}, () => {
     const admin = async () => ({fetchOffsets: async () => [{partitions: []}]})
     const history = new HistoryFile(join(dir, 'history.jsonl'), () => performance.now())
     const clients = {consumer, admin, drop: async () => undefined} as unknown as KafkaClients
-    const now = (): number => performance.now()
-    const group = new GroupWorkload('g', {history, clients, now, topic: 't', partitions: 1, fromBeginning: true})
+    const group = new GroupWorkload('g', {history, clients, topic: 't', partitions: 1, fromBeginning: true})
     try {
       await group.setup()
       expect(made).toEqual(['closed', 'runs'])

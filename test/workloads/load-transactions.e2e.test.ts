@@ -1,13 +1,13 @@
-import {performance} from 'node:perf_hooks'
 import {expect, it, vi} from 'vitest'
 import {LEFT_OPEN_MS} from '../../src/checks/transactions.ts'
 import {WaitLimits} from '../../src/lab/wait-limits.ts'
 import {type TransactionsContext, TransactionWorkload} from '../../src/workloads/transactions/transactions.ts'
+import {fakeTime} from '../helpers/fake-time.ts'
 import {useFakeTimers} from './fake-timers.ts'
 
 it('the final reads wait for the timeout of a transaction that was left open while the machine was busy', async () => {
   useFakeTimers(40_000)
-  vi.spyOn(performance, 'now').mockImplementation(() => Date.now())
+  fakeTime(Date.now, 0.25)
   let abortedAtMs = Number.POSITIVE_INFINITY
   const readAtMs: number[] = []
   const clients = {
@@ -28,13 +28,13 @@ it('the final reads wait for the timeout of a transaction that was left open whi
     clients,
     waits: new WaitLimits(1_000),
     history: {operations: [], invoke: vi.fn(), ended: vi.fn(), read: vi.fn()},
-    // The machine gave a quarter of the first 40 s, and gives all the time after them.
-    now: () => Date.now() - 30_000,
+    now: Date.now,
     signal: new AbortController().signal,
     output: {topic: 'moved', partitions: 1},
   } as unknown as TransactionsContext)
   expect(await load.leaveOpen()).toBe(true)
   expect(abortedAtMs).toBe(40_000 + 4 * LEFT_OPEN_MS)
+  fakeTime(Date.now)
   await Promise.all([load.finalRead(1_000), vi.runAllTimersAsync()])
   expect(readAtMs).toEqual([abortedAtMs])
 })

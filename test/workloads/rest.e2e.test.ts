@@ -1,11 +1,11 @@
 import {beforeEach, describe, expect, it, vi} from 'vitest'
-import {timeoutClock} from '../../src/base/io/node/timeout-clock.ts'
 import {rest} from '../../src/workloads/rest.ts'
+import {fakeTime} from '../helpers/fake-time.ts'
 import {useFakeTimers} from './fake-timers.ts'
 
 /** How long a rest of 200 ms takes on the wall when the machine gives the run this share of its time. */
 async function tookMs(share: number, signal?: AbortSignal): Promise<number> {
-  vi.spyOn(timeoutClock, 'now').mockImplementation(() => Date.now() * share)
+  fakeTime(Date.now, share)
   const ended = rest(200, signal).then(() => Date.now())
   await vi.runAllTimersAsync()
   return ended

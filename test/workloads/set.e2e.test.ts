@@ -1,5 +1,4 @@
 import {describe, expect, it, onTestFinished, vi} from 'vitest'
-import {timeoutClock} from '../../src/base/io/node/timeout-clock.ts'
 import {readHistory} from '../../src/checks/history.ts'
 import {Appender} from '../../src/workloads/appender.ts'
 import {LogClientSource} from '../../src/workloads/clients/checked-client.ts'
@@ -11,6 +10,7 @@ import {setsInQueue} from '../../src/workloads/set/in-queue.ts'
 import {setsInStore} from '../../src/workloads/set/in-store.ts'
 import {StoreReader} from '../../src/workloads/set/store-reader.ts'
 import {ValueSets} from '../../src/workloads/set/value-set.ts'
+import {fakeTime} from '../helpers/fake-time.ts'
 
 const LOG = {topic: 't', partition: 0}
 
@@ -38,7 +38,7 @@ async function written(kind: string) {
   const open = () => (kind === 'queue' ? setsInQueue : setsInStore)(client, sets)
   const source = new LogClientSource(open, () => [{id: 1, host: '', port: 0}])
   const clients = new LogClientDriver(source, 1_000)
-  const now = () => timeoutClock.now()
+  const now = () => performance.now()
   const history = new Recorder(now)
   const appender = new Appender(clients, history, {name: 'writer', kind: 'plain', acks: -1, ...LOG})
   await appender.connect()
@@ -184,10 +184,7 @@ it('gives all pages of a read one grace period, and the next read another', asyn
   const set = (await written('store')).sets.of(LOG)
   set.visibleWithinMs = 3_000
   let nowMs = 0
-  for (const clock of [timeoutClock, performance]) {
-    const spy = vi.spyOn(clock, 'now').mockImplementation(() => nowMs)
-    onTestFinished(() => spy.mockRestore())
-  }
+  fakeTime(() => nowMs)
   /** Each look-up takes so long that it fills a page. */
   const page = (from: number, value: string | null) =>
     set.read(from, async () => {

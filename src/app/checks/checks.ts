@@ -148,9 +148,9 @@ const resumes: AppCheck = about => {
   if (allEnded(seen))
     return fail({expected, seen: `${wait}, and no instance runs`, lines: [...lines, cause(ALL_ENDED)]})
   const last = lastMovedMs(seen, new Set(waiting.map(a => partitionName(a.input))))
-  if (last > 0) lines.push({label: 'last', text: `output or commit for their partitions at ${timeIn(seen, last)}`})
+  if (last > 0) lines.push({label: 'last', text: `output or commit for their partitions at ${timeIn(last)}`})
   const assigned = seen.assignments.find(a => a.atMs >= fromMs && a.atMs > last - IN_FLIGHT_MS)
-  if (assigned) lines.push({label: 'group', text: `rebalanced at ${timeIn(seen, assigned.atMs)}`})
+  if (assigned) lines.push({label: 'group', text: `rebalanced at ${timeIn(assigned.atMs)}`})
   if (assigned && assigned.atMs < last + REBALANCE_MS)
     lines.push(cause('it has not resumed since its group was rebalanced'))
   return fail({expected, seen: `${wait}, with no progress for ${Math.round((stoodMs ?? 0) / 1_000)} s`, lines})
@@ -159,7 +159,7 @@ const resumes: AppCheck = about => {
 function droppedOut({instances, waitedMs}: NonNullable<AppCase['dropouts']>, seen: AppEvidence): Judgement {
   const lines = instances.map(({instance, group}) => {
     const read = seen.reads.findLast(r => r.instance === instance)
-    const last = read ? `last read an input at ${timeIn(seen, read.atMs)}` : 'never read an input'
+    const last = read ? `last read an input at ${timeIn(read.atMs)}` : 'never read an input'
     const text = `${last}. Others took over in group ${group}, and it did not rejoin within ${Math.round(waitedMs / 1_000)} s (--within)`
     return {label: `instance ${instance}`, text}
   })
@@ -202,7 +202,7 @@ export const staysUp: AppCheck = ({seen, fromMs, hadRejection}) => {
   const lines = ended
     .slice(0, SHOWN_MAX)
     .flatMap(({instance, endedAtMs = 0, alone}) => [
-      {label: `instance ${instance}`, text: `ended with ${alone?.how} at ${timeIn(seen, endedAtMs)}`},
+      {label: `instance ${instance}`, text: `ended with ${alone?.how} at ${timeIn(endedAtMs)}`},
       ...(alone?.lastLines ?? []).map(text => ({label: '', text})),
     ])
   return fail({expected, seen: `${ended.length} ended`, lines})

@@ -1,14 +1,15 @@
+import {type CpuWaits} from '../../base/cpu-waits.ts'
 /** The rows that `--done` prints are treated as the records of a topic with this name, which no real topic can have. */
 export const DONE_ROWS = '--done rows'
 
 /**
- * What was observed of a service under test. Times are milliseconds of the lab's clock. Each input has a number, which
+ * What was observed of a service under test. Times are milliseconds on the run's time axis. Each input has a number, which
  * its id encodes.
  */
 export interface AppEvidence {
   beganAtMs: number
-  /** Converts a time to milliseconds since the start of the run, as in its journal and timeline. */
-  sinceRunBegan?(atMs: number): number
+  /** They extend the limits of the checks. */
+  cpuWaits?: CpuWaits
   /** Where inputs come from. With `none`, each distinct record that the service tries to write counts as an input. */
   source: 'topics' | 'feed' | 'none'
   inputTopics: string[]
@@ -168,8 +169,8 @@ export interface AppFault {
 }
 
 /** `1.303 s` */
-export function timeIn(seen: AppEvidence, atMs: number): string {
-  return `${((seen.sinceRunBegan?.(atMs) ?? atMs - seen.beganAtMs) / 1_000).toFixed(3)} s`
+export function timeIn(atMs: number): string {
+  return `${(atMs / 1_000).toFixed(3)} s`
 }
 
 export function emptyAppEvidence(

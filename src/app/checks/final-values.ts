@@ -49,7 +49,7 @@ export function finalValuesMatch({seen, initial, actual, references}: FinalValue
   if (again)
     lines.push({
       label: 'read',
-      text: `instance ${again.instance} read ${partitionName(again)} again from offset ${again.from} at ${timeIn(seen, again.atMs)}`,
+      text: `instance ${again.instance} read ${partitionName(again)} again from offset ${again.from} at ${timeIn(again.atMs)}`,
     })
   const areHigher = keys.every(key => Number(actual.get(key)) > Number(reference.get(key)))
   const isAtLeastOnce = again && seen.writes.some(w => isAcknowledged(w) && !w.transaction)

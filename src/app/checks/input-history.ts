@@ -34,7 +34,7 @@ function historyOfInput(account: Account, seen: AppEvidence): VerdictLine {
       .filter(f => !f.isEnd && f.atMs >= fromMs && f.atMs <= untilMs && involved.has(f.instance))
       .slice(0, SHOWN_MAX),
   )
-  const words = events.sort((a, b) => a.atMs - b.atMs).map(e => `${e.text} at ${timeIn(seen, e.atMs)}`)
+  const words = events.sort((a, b) => a.atMs - b.atMs).map(e => `${e.text} at ${timeIn(e.atMs)}`)
   if (reads.length === 0 && seen.source === 'topics') words.unshift('never read')
   const topic = missingOn(account)
   if (topic !== undefined) words.push(`${yieldOn(topic, outputs).count > 0 ? 'partly ' : ''}missing from ${topic}`)

@@ -1,4 +1,5 @@
 // Checks for a service without inputs. Each distinct record that it tried to write counts as an input.
+import {endOfLimit} from '../../base/cpu-waits.ts'
 import {formatCount} from '../../base/units.ts'
 import {fail, pass, unknown} from '../../checks/verdict.ts'
 import {type Account, isAcknowledged, isRecurring} from './account.ts'
@@ -51,7 +52,7 @@ export function diedWithIt({writes}: Account, seen: AppEvidence): boolean {
   const last = writes.at(-1)
   if (!last || writes.some(isAcknowledged)) return false
   const incarnation = seen.lives.findLast(l => l.instance === last.instance && l.beganAtMs <= last.askedAtMs)
-  return incarnation?.endedAtMs !== undefined && incarnation.endedAtMs - last.askedAtMs < TIME_TO_RETRY_MS
+  return (incarnation?.endedAtMs ?? Infinity) < endOfLimit(seen.cpuWaits ?? [], last.askedAtMs, TIME_TO_RETRY_MS)
 }
 
 /** A service that writes the same record twice on purpose gets two acknowledgements. */

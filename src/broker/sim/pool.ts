@@ -1,6 +1,6 @@
 import {Worker} from 'node:worker_threads'
 import {messageOf} from '../../base/errors.ts'
-import {type TimeoutClock, timeoutClock} from '../../base/io/node/timeout-clock.ts'
+import {timeoutClock} from '../../base/io/node/timeout-clock.ts'
 import {formatDuration} from '../../base/units.ts'
 import type {Task, TaskDone} from './task.ts'
 
@@ -40,22 +40,15 @@ export class Pool {
   readonly #busy = new Map<Worker, Waiting>()
   readonly #pulses = new Map<Worker, {pulse: Int32Array; seen: number; atMs: number}>()
   readonly #spinsMs: number
-  readonly #clock: Pick<TimeoutClock, 'now' | 'watch'>
   #unwatch: (() => void) | undefined
   readonly size: number
   #number = 0
   #watchdog: NodeJS.Timeout | undefined
 
   /**
-   * `program` is the built sim-worker. An event that takes longer than `spinsMs` by `clock` counts as an endless loop.
+   * `program` is the built sim-worker. An event that takes longer than `spinsMs` counts as an endless loop.
    */
-  constructor(
-    program: string,
-    size: number,
-    spinsMs = SPINS_MS,
-    clock: Pick<TimeoutClock, 'now' | 'watch'> = timeoutClock,
-  ) {
-    this.#clock = clock
+  constructor(program: string, size: number, spinsMs = SPINS_MS) {
     this.#program = program
     this.size = size
     this.#spinsMs = spinsMs
@@ -110,8 +103,8 @@ export class Pool {
     const resourceLimits = {maxYoungGenerationSizeMb: YOUNG_MB, maxOldGenerationSizeMb: HEAP_MB_MAX}
     const worker = new Worker(this.#program, {workerData, resourceLimits})
     this.#all.push(worker)
-    this.#pulses.set(worker, {pulse, seen: 0, atMs: this.#clock.now()})
-    this.#unwatch ??= this.#clock.watch()
+    this.#pulses.set(worker, {pulse, seen: 0, atMs: performance.now()})
+    this.#unwatch ??= timeoutClock.watch()
     this.#watchdog ??= setInterval(() => this.#checkPulses(), this.#spinsMs / 10).unref()
     worker.on('message', (message: FromWorker) => {
       const waiting = this.#busy.get(worker)
@@ -143,7 +136,7 @@ export class Pool {
 
   #beat(worker: Worker): void {
     const known = this.#pulses.get(worker)
-    if (known) Object.assign(known, {seen: Atomics.load(known.pulse, 0), atMs: this.#clock.now()})
+    if (known) Object.assign(known, {seen: Atomics.load(known.pulse, 0), atMs: performance.now()})
   }
 
   /** During an endless loop, no other code of the worker runs, so only this thread can end it. */
@@ -152,7 +145,7 @@ export class Pool {
       const {pulse, seen, atMs} = this.#pulses.get(worker) ?? {}
       if (!pulse || atMs === undefined) continue
       if (Atomics.load(pulse, 0) !== seen) this.#beat(worker)
-      else if (this.#clock.now() - atMs > this.#spinsMs) {
+      else if (timeoutClock.countedSince(atMs) > this.#spinsMs) {
         const waiting = this.#gone(worker)
         void worker.terminate()
         this.#fails(

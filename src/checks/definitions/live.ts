@@ -2,6 +2,7 @@ import {offers} from '../../base/contracts/capabilities.ts'
 import {brokersOf, controllersOf} from '../../base/contracts/layout.ts'
 import {outOfSync} from '../../base/contracts/node-state.ts'
 import {hasCommitIndex, NO_COMMIT_INDEX} from '../../base/contracts/reported-indexes.ts'
+import {endOfLimit} from '../../base/cpu-waits.ts'
 import type {GroupName, NodeId, Term} from '../../base/ids.ts'
 import {distinct, some} from '../../base/lists.ts'
 import {majorityOf} from '../../base/majority.ts'
@@ -244,7 +245,7 @@ export const leaderElected = defineCheck({
   },
 })
 
-function electedAfter(kill: FaultRecord, e: EvidenceSet, about: About): Judgement {
+function electedAfter(kill: FaultRecord, e: Evidence, about: About): Judgement {
   const metadata = metadataGroupOf(about)
   const expected = `a node that was not ${kill.cutOff ? 'cut off' : 'killed'} reports that it leads in a higher term within ${about.leaderWithinMs} ms`
   const of = e.changes.filter(c => c.group === metadata)
@@ -259,9 +260,10 @@ function electedAfter(kill: FaultRecord, e: EvidenceSet, about: About): Judgemen
   const landedMs = kill.landedAtMs ?? kill.atMs
   const again = quorumAgain(deathsOf(e), controllersOf(about), about.quorum, landedMs)
   const fromMs = Math.min(again?.orderedMs ?? landedMs, elected?.atMs ?? Number.POSITIVE_INFINITY)
-  if (elected && elected.atMs - (again?.backMs ?? landedMs) <= about.leaderWithinMs)
+  const beganMs = again?.backMs ?? landedMs
+  if (elected && elected.atMs <= endOfLimit(e.cpuWaits ?? [], beganMs, about.leaderWithinMs))
     return pass({
-      expected,
+      expected: elected.atMs > beganMs + about.leaderWithinMs ? `${expected}, plus the waits for a CPU` : expected,
       seen: `n${elected.node} leads term ${elected.term} after ${Math.round(elected.atMs - fromMs)} ms${all ? ', a new incarnation' : ''}${elected.votes ? `, votes ${nodeWords(elected.votes)}` : ''}`,
       nodes: [elected.node],
       cites: [changeCite(elected)],

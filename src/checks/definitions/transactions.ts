@@ -1,3 +1,4 @@
+import {endOfLimit} from '../../base/cpu-waits.ts'
 import {some} from '../../base/lists.ts'
 import {count} from '../../base/plural.ts'
 import {defineCheck, nothingToCheck} from '../check.ts'
@@ -67,14 +68,14 @@ export const transactionsAtomic = defineCheck({
   source: 'client history',
   needs: ['transactions'],
   evidence: ['history'],
-  judge: ({history}, about) => {
+  judge: ({history, cpuWaits}, about) => {
     const expected =
       'the final read has a committed transaction once in each of its partitions, an aborted one in none, and an indeterminate one in all or none, together with its offsets'
     const topics = [...transactionsIn(history)]
     const all = topics.flatMap(([, {written}]) => written)
     const torn = [
       ...topics.flatMap(([, seen]) => tornTransactions(seen)),
-      ...offsetsApartFromOutput(history, about.leaderWithinMs),
+      ...offsetsApartFromOutput({history, cpuWaits}, about.leaderWithinMs),
     ]
     const unread = unreadPartitions(history)
     if (all.length === 0)
@@ -113,7 +114,7 @@ export const noTransactionHangs = defineCheck({
   source: 'client history',
   needs: ['transactions'],
   evidence: ['history'],
-  judge: ({history}, about) => {
+  judge: ({history, cpuWaits = []}, about) => {
     const limitMs = LEFT_OPEN_MS + about.leaderWithinMs
     const expected = `read_committed consumers reach the high watermark within ${limitMs / 1_000} s of the last transaction`
     const partitions = finalReads(history)
@@ -125,12 +126,15 @@ export const noTransactionHangs = defineCheck({
       const [first, last] = [reads[0], reads[reads.length - 1]]
       if ((last.lastStable ?? 0) >= (last.highWatermark ?? 0)) return []
       const text = `${partition}: the last stable offset stays at ${last.lastStable}, the high watermark is ${last.highWatermark}`
-      return [{last, text, forMs: (last.endedAtMs ?? 0) - first.invokedAtMs}]
+      const toMs = last.endedAtMs ?? 0
+      return [
+        {last, text, forMs: toMs - first.invokedAtMs, isLate: toMs >= endOfLimit(cpuWaits, first.invokedAtMs, limitMs)},
+      ]
     })
     const [one] = stuck
     if (!one) return pass({expected, seen: `reached in ${count(partitions.size, 'partition')}`})
     const seen = some(stuck.map(s => s.text))
-    if (stuck.every(s => s.forMs < limitMs))
+    if (!stuck.some(s => s.isLate))
       return unknown({expected, seen, because: `the wait was too short: ${Math.round(one.forMs)} ms`})
     return fail({
       expected,

@@ -1,6 +1,7 @@
 // The part of `Permissions` that counts copies: which faults can have destroyed which replica's copy of a write.
 
 import {removedAnything} from '../../base/contracts/power-loss.ts'
+import {endOfLimit, startOfLimit} from '../../base/cpu-waits.ts'
 import type {NodeId} from '../../base/ids.ts'
 import {majorityOf} from '../../base/majority.ts'
 import {isDamage} from '../damage.ts'
@@ -89,7 +90,7 @@ export class Copies {
    * have become, without comparing logs (PartitionChangeBuilder.canElectLastKnownLeader).
    */
   #crashStateLoses({atMs, kept = [], removed = []}: FaultRecord, committedMs: number): 'yes' | 'no' | 'if others lag' {
-    const {replicas} = this.#timeline
+    const {cpuWaits, replicas} = this.#timeline
     const lacking = kept.filter(({node, untilMs}) => replicas.includes(node) && untilMs < Math.min(committedMs, atMs))
     const byPowerLoss = lacking.filter(({node}) => removed.some(r => r.node === node && removedAnything(r)))
     if (byPowerLoss.length < (this.#promise.survivesOneNode ? 2 : 1)) return 'no'
@@ -97,7 +98,7 @@ export class Copies {
     if (this.#hasIsr || lacking.length >= majority) return 'yes'
     const unproven = kept.filter(one => one.isUnlocated && replicas.includes(one.node) && !lacking.includes(one))
     const wasAway = (f: FaultRecord): boolean => f.atMs <= committedMs && committedMs <= (f.healedAtMs ?? -Infinity)
-    const mayLag = committedMs > atMs - FOLLOWER_LAG_MS || this.#timeline.faults.some(wasAway)
+    const mayLag = committedMs > startOfLimit(cpuWaits, atMs, FOLLOWER_LAG_MS) || this.#timeline.faults.some(wasAway)
     const lagging = mayLag ? Math.min(unproven.length, replicas.length - majority) : 0
     return lacking.length + lagging >= majority ? 'if others lag' : 'no'
   }
@@ -119,8 +120,8 @@ export class Copies {
     if (!this.#destroys(fault)) return 'kept'
     // Without a list of what it has removed, a fault may have removed everything.
     if (!fault.removed) return 'removed'
-    const writtenMs =
-      this.#timeline.wroteCopyBy(node, committedMs, fault, f => isDamage(f) || this.#destroys(f)) + WRITE_LAG_MS
+    const receivedMs = this.#timeline.wroteCopyBy(node, committedMs, fault, f => isDamage(f) || this.#destroys(f))
+    const writtenMs = endOfLimit(this.#timeline.cpuWaits, receivedMs, WRITE_LAG_MS)
     const reaches = fault.removed.some(
       r => r.node === node && removedAnything(r) && writtenMs >= fault.atMs - (r.ageMs ?? Infinity),
     )

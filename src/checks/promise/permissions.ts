@@ -3,6 +3,7 @@
 
 import {brokersOf} from '../../base/contracts/layout.ts'
 import {removedAnything} from '../../base/contracts/power-loss.ts'
+import {endOfLimit, startOfLimit} from '../../base/cpu-waits.ts'
 import {type GroupName, type NodeId, OFFSETS_TOPIC} from '../../base/ids.ts'
 import {lastingDamage} from '../damage.ts'
 import {
@@ -356,7 +357,10 @@ export class Permissions {
     if (this.#promise.coversAcks1 || timeline.replicas.length === 1) return VIOLATION
     if (this.#about.faultsUnrecorded) return {is: 'undecided', why: 'acks=1, and the faults were not recorded'}
     const {leaderWithinMs} = this.#about
-    const around = {fromMs: send.invokedAtMs - OBSERVATION_LAG_MS, toMs: endedAt(send) + leaderWithinMs}
+    const around = {
+      fromMs: startOfLimit(timeline.cpuWaits, send.invokedAtMs, OBSERVATION_LAG_MS),
+      toMs: endOfLimit(timeline.cpuWaits, endedAt(send), leaderWithinMs),
+    }
     const faults = timeline.faultsIn(around)
     // Until the followers can fetch again, the leader's copy stays the only one.
     const isAlone = timeline.inSyncAt(endedAt(send)) <= 1
@@ -397,8 +401,8 @@ export class Permissions {
     if (!isSentToAnyNode || linearizableReads || differsFromKafka?.includes('leader-only-reads')) return undefined
     // A follower may apply an entry before its leader does.
     if (engine.rules.localReads) return LOCAL_READ
-    const period = {fromMs: earlier.invokedAtMs - leaderWithinMs, toMs: endedAt(stale)}
     const timeline = this.#timeline(partition)
+    const period = {fromMs: startOfLimit(timeline.cpuWaits, earlier.invokedAtMs, leaderWithinMs), toMs: endedAt(stale)}
     const isFromLeader =
       stale.node === undefined ? !timeline.leaderDisturbed(period) : timeline.ledUndisturbed(stale.node, period)
     if (isFromLeader) return undefined
@@ -414,11 +418,10 @@ export class Permissions {
   #mayLag(partition: GroupName, earlier: Operation, stale: Operation, sinceMs = 0): boolean {
     const timeline = this.#timeline(partition)
     const isUnderMinIsr = timeline.inSyncAt(stale.invokedAtMs) < this.requiredCopies(timeline.replicas.length)
-    const recently = isUnderMinIsr ? -Infinity : stale.invokedAtMs - this.#about.leaderWithinMs
+    const before = ({invokedAtMs}: Operation, ms: number): number => startOfLimit(timeline.cpuWaits, invokedAtMs, ms)
+    const recently = isUnderMinIsr ? -Infinity : before(stale, this.#about.leaderWithinMs)
     const from = (ms: number): Period => ({fromMs: Math.max(ms, recently), toMs: endedAt(stale)})
-    return (
-      timeline.leaderDisturbed(from(earlier.invokedAtMs)) || timeline.sawElection(from(earlier.invokedAtMs - sinceMs))
-    )
+    return timeline.leaderDisturbed(from(earlier.invokedAtMs)) || timeline.sawElection(from(before(earlier, sinceMs)))
   }
 
   /** A new coordinator serves a request with RequireStable from its log end, so only a former one can be stale. */
@@ -450,10 +453,11 @@ export class Permissions {
       everyMs: LOG_START_CHECKPOINT_MS,
       firstAfterMs: 0,
     }
-    const firstMs = this.#timeline(partition).lastStartedBy(fromMs) + firstAfterMs
-    const period = {fromMs, toMs: Math.min(readAtMs, Math.max(fromMs + everyMs, firstMs))}
+    const timeline = this.#timeline(partition)
+    const firstMs = endOfLimit(timeline.cpuWaits, timeline.lastStartedBy(fromMs), firstAfterMs)
+    const period = {fromMs, toMs: Math.min(readAtMs, Math.max(endOfLimit(timeline.cpuWaits, fromMs, everyMs), firstMs))}
     const isCrash = (f: FaultRecord): boolean => f.what === 'kill' || f.what === 'power loss'
-    const faults = this.#timeline(partition).faultsIn(period)
+    const faults = timeline.faultsIn(period)
     return faults.some(fault => this.#copies(partition).hitsLastCopy(fault, fromMs, isCrash))
   }
 

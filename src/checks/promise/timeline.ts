@@ -1,5 +1,6 @@
 import {brokersOf} from '../../base/contracts/layout.ts'
 import type {PartitionState} from '../../base/contracts/node-state.ts'
+import {type CpuWaits, endOfLimit, startOfLimit} from '../../base/cpu-waits.ts'
 import type {GroupName, NodeId} from '../../base/ids.ts'
 import type {About, Evidence, FaultRecord} from '../evidence.ts'
 import {mayHaveMoved} from '../node-changes.ts'
@@ -8,7 +9,7 @@ import {replicasOf} from '../replicas.ts'
 /** Brokers are polled for their metadata, at worst every 2 s. A change may be observed this much after it happened. */
 export const OBSERVATION_LAG_MS = 3_000
 
-/** A period of the lab's clock, ends included. */
+/** A period of the run, ends included. */
 export interface Period {
   fromMs: number
   toMs: number
@@ -34,6 +35,7 @@ export class PartitionTimeline {
   readonly isReported: boolean
   /** The faults of the whole run that hit a replica. */
   readonly faults: readonly FaultRecord[]
+  readonly cpuWaits: CpuWaits
   readonly #readings: Evidence['readings']
   readonly #starts: Evidence['starts']
   readonly #catchUpMs: number
@@ -48,6 +50,7 @@ export class PartitionTimeline {
   /** `replicas` replaces those that the nodes report. */
   constructor(partition: GroupName, e: Evidence, about: About, replicas?: readonly NodeId[]) {
     this.#starts = e.runStarts ?? e.starts
+    this.cpuWaits = e.cpuWaits ?? []
     this.#readings = e.readings
     this.#catchUpMs = about.leaderWithinMs
     const reported = replicas ?? replicasOf(e.readings, partition)
@@ -76,7 +79,8 @@ export class PartitionTimeline {
 
   /** Was a new leader, or a new leader epoch, observed that may date from this period? */
   sawElection({fromMs, toMs}: Period): boolean {
-    return this.#elections.some(atMs => atMs >= fromMs && atMs - OBSERVATION_LAG_MS <= toMs)
+    const seenByMs = endOfLimit(this.cpuWaits, toMs, OBSERVATION_LAG_MS)
+    return this.#elections.some(atMs => atMs >= fromMs && atMs <= seenByMs)
   }
 
   faultsIn({fromMs, toMs}: Period): FaultRecord[] {
@@ -119,7 +123,10 @@ export class PartitionTimeline {
     const earlier = this.faults.filter(
       f => f.nodes.includes(node) && f.atMs < fault.atMs && (f.atMs <= committedMs || destroys(f)),
     )
-    return Math.max(committedMs, ...earlier.map(f => this.#runsAgainAt(node, f) + this.#catchUpMs))
+    return Math.max(
+      committedMs,
+      ...earlier.map(f => endOfLimit(this.cpuWaits, this.#runsAgainAt(node, f), this.#catchUpMs)),
+    )
   }
 
   #runsAgainAt(node: NodeId, fault: FaultRecord): number {
@@ -202,7 +209,10 @@ export class PartitionTimeline {
       } else if (!isIn && !open) {
         // It did not leave before the fault that made it leave.
         const cause = this.faults.findLast(f => f.nodes.includes(node) && f.atMs <= atMs)
-        open = {fromMs: Math.max(atMs - OBSERVATION_LAG_MS, cause?.atMs ?? -Infinity), toMs: Infinity}
+        open = {
+          fromMs: Math.max(startOfLimit(this.cpuWaits, atMs, OBSERVATION_LAG_MS), cause?.atMs ?? -Infinity),
+          toMs: Infinity,
+        }
         periods.push(open)
       }
     }

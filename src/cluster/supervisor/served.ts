@@ -49,7 +49,7 @@ export async function unserved(cluster: Waiting, withinMs: number): Promise<Grou
 
 /** For engines whose partitions are Raft groups that report every change. */
 async function unservedByGroups(cluster: Waiting, withinMs: number): Promise<GroupName[]> {
-  const untilMs = timeoutClock.now() + withinMs
+  const timeout = timeoutClock.start(withinMs)
   const leader = (): NodeHandle | undefined => cluster.leader(cluster.metadataGroup)?.node
   let reading = await leader()?.ask()
   const topics = reading?.live?.topics ?? []
@@ -67,9 +67,8 @@ async function unservedByGroups(cluster: Waiting, withinMs: number): Promise<Gro
     }
     return true
   }
-  const waitMs = (): number =>
-    Math.min(untilMs - timeoutClock.now(), ASKED_EVERY_MS + LATER_PER_PARTITION_MS * left.length)
-  while (!(await cluster.until(isOver, waitMs())) && timeoutClock.now() < untilMs) {
+  const waitMs = (): number => Math.min(timeout.leftMs, ASKED_EVERY_MS + LATER_PER_PARTITION_MS * left.length)
+  while (!(await cluster.until(isOver, waitMs())) && !timeout.isOver) {
     if (!isOutdated()) continue
     reading = await leader()?.ask()
     left = withoutDeleted(left, reading ? [reading] : [], cluster.metadataGroup)

@@ -122,7 +122,7 @@ export class PollingMonitor implements NodeMonitor {
   }
 
   async #awaitReady(): Promise<void> {
-    const beganMs = timeoutClock.now()
+    const timeout = timeoutClock.start(READY_MS)
     while (!this.#closed) {
       try {
         await this.#probe()
@@ -130,17 +130,15 @@ export class PollingMonitor implements NodeMonitor {
         return this.#process.ready()
       } catch (error) {
         if (this.#isLastingMistake(error)) return this.#process.failed(messageOf(error))
-        if (timeoutClock.now() - beganMs > READY_MS)
-          return this.#process.failed(`not ready within ${READY_MS / 1_000} s: ${messageOf(error)}`)
+        if (timeout.isOver) return this.#process.failed(`not ready within ${READY_MS / 1_000} s: ${messageOf(error)}`)
       }
       await delay(READY_POLL_MS)
     }
   }
 
   #isLastingMistake(error: unknown): boolean {
-    const nowMs = timeoutClock.now()
-    this.#mistakeSinceMs = isMistake(error) ? (this.#mistakeSinceMs ?? nowMs) : undefined
-    return nowMs - (this.#mistakeSinceMs ?? nowMs) > MISTAKE_MS
+    this.#mistakeSinceMs = isMistake(error) ? (this.#mistakeSinceMs ?? performance.now()) : undefined
+    return timeoutClock.countedSince(this.#mistakeSinceMs ?? Infinity) > MISTAKE_MS
   }
 
   async #probe(): Promise<void> {

@@ -1,6 +1,8 @@
 // Lowers the load during an election storm, and finds out whether the load is what stalls the cluster.
+
 import type {GroupChange} from '../../base/contracts/node-state.ts'
 import type {ClusterSnapshot} from '../../base/contracts/supervisor-protocol.ts'
+import {countedBetween, startOfLimit} from '../../base/cpu-waits.ts'
 import {timeoutClock} from '../../base/io/node/timeout-clock.ts'
 import {lastingDamage} from '../../checks/damage.ts'
 import {NOT_HIGHER} from '../../checks/definitions/live.ts'
@@ -24,7 +26,8 @@ export interface StormContext {
   /** The number of partitions that the load writes to. 0: it does not run, or has clients that cannot be paused. */
   pausablePartitions(): number
   signal: AbortSignal
-  clock?: Pick<typeof timeoutClock, 'now' | 'until'>
+  now(): number
+  clock?: Pick<typeof timeoutClock, 'cpuWaits' | 'until'>
 }
 
 /** What happened without the load, after a wait had timed out. */
@@ -63,7 +66,7 @@ export class StormWatch {
 
   observe({group, term}: Pick<GroupChange, 'group' | 'term'>): void {
     if (group !== this.#context.snapshot().group) return
-    this.#rises.observe(term, this.#clock.now())
+    this.#rises.observe(term, this.#context.now())
     const storm = this.#storm()
     this.#first ??= storm
     if (storm && this.#context.pausablePartitions() > 0) this.#context.throttle.lower()
@@ -118,7 +121,8 @@ export class StormWatch {
     await throttle.paused(served => {
       const isOver = (): boolean => {
         trial.isServed = served.size >= partitions
-        trial.isQuiet = storm !== undefined && clock.now() - this.#rises.lastAtMs >= quietMs
+        trial.isQuiet =
+          storm !== undefined && countedBetween(clock.cpuWaits(), this.#rises.lastAtMs, this.#context.now()) >= quietMs
         return (trial.isServed && (trial.isQuiet || !storm)) || signal.aborted
       }
       return clock.until(isOver, {withinMs: DRAIN_MS + failoverTimeoutMs + quietMs, everyMs: POLL_MS})
@@ -131,8 +135,9 @@ export class StormWatch {
     const situation = calmSituation(this.#context.snapshot(), this.#context.evidence)
     if (situation === undefined || situation !== this.#situation) this.#rises.forget()
     this.#situation = situation
-    const nowMs = this.#clock.now()
-    return this.#rises.storm(nowMs - Math.max(WINDOW_MS, this.#context.failoverTimeoutMs), nowMs)
+    const [waits, nowMs] = [this.#clock.cpuWaits(), this.#context.now()]
+    const fromMs = startOfLimit(waits, nowMs, Math.max(WINDOW_MS, this.#context.failoverTimeoutMs))
+    return this.#rises.storm(fromMs, nowMs, waits)
   }
 }
 

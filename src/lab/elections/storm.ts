@@ -1,4 +1,5 @@
 // An election storm: the term keeps rising, although nothing keeps a leader from its quorum.
+import {type CpuWaits, countedBetween, endOfLimit} from '../../base/cpu-waits.ts'
 import {formatCount, formatDuration} from '../../base/units.ts'
 
 /** A failover with a few split votes is neither so long nor has so many. */
@@ -37,12 +38,13 @@ export class TermRises {
   }
 
   /** The storm since `fromMs`, if it still goes on at `nowMs`. */
-  storm(fromMs: number, nowMs: number): Storm | undefined {
+  storm(fromMs: number, nowMs: number, waits: CpuWaits = []): Storm | undefined {
     const rises = this.#rises.slice(this.#rises.findLastIndex(({atMs}) => atMs < fromMs) + 1)
     if (rises.length < RISES_MIN) return undefined
     const tookMs = this.lastAtMs - rises[0].atMs
-    const quietMs = Math.max(QUIET.msMin, (QUIET.intervals * tookMs) / (rises.length - 1))
-    if (tookMs < SPAN_MS_MIN || nowMs - this.lastAtMs > quietMs) return undefined
+    const countedMs = countedBetween(waits, rises[0].atMs, this.lastAtMs)
+    const quietMs = Math.max(QUIET.msMin, (QUIET.intervals * countedMs) / (rises.length - 1))
+    if (countedMs < SPAN_MS_MIN || nowMs > endOfLimit(waits, this.lastAtMs, quietMs)) return undefined
     return {fromTerm: rises[0].from, toTerm: this.#highest ?? 0, tookMs, quietMs}
   }
 }

@@ -2,6 +2,7 @@ import type {ActionResult} from '../../base/contracts/action.ts'
 import type {JournalEvent} from '../../base/contracts/journal.ts'
 import type {GroupChange, NodeLive} from '../../base/contracts/node-state.ts'
 import type {ClusterSnapshot, NodeReading} from '../../base/contracts/supervisor-protocol.ts'
+import {type CpuWaits} from '../../base/cpu-waits.ts'
 import {EXIT} from '../../base/errors.ts'
 import type {NodeId} from '../../base/ids.ts'
 import {merged} from '../../base/merged.ts'
@@ -28,11 +29,12 @@ export type Mark = Record<keyof EvidenceSet, number>
 const DEAD = ['killed', 'stopped', 'CRASHED']
 const STILL: ReadonlySet<string> = new Set([...DEAD, 'paused'])
 
-/** Collects what checks judge. All times are of the lab's monotonic clock. */
+/** Collects what checks judge. All times are on the run's time axis. */
 export class EvidenceBook {
   onChange: EvidenceBook['change'] | undefined
   readonly evidence: EvidenceSet = emptyEvidence()
   readonly now: () => number
+  readonly #cpuWaits: () => CpuWaits
   readonly #crashes = new Set<string>()
   readonly #incarnations = new Map<NodeId, string[]>()
   readonly #firstResponses = new Set<string>()
@@ -47,8 +49,9 @@ export class EvidenceBook {
   /** By incarnation: the leaders and ISRs that it reported last. */
   readonly #replication = new Map<string, string>()
 
-  constructor(now: () => number) {
+  constructor(now: () => number, cpuWaits: () => CpuWaits = () => []) {
     this.now = now
+    this.#cpuWaits = cpuWaits
   }
 
   /** For a cluster that starts again from other disks. All its nodes must be down. */
@@ -342,10 +345,12 @@ export class EvidenceBook {
    * exits and history of the whole run.
    */
   since(mark: Mark | undefined): Evidence {
-    if (!mark) return {...this.evidence}
+    const cpuWaits = this.#cpuWaits()
+    if (!mark) return {...this.evidence, cpuWaits}
     const {disks, faults, starts, windows, metadata, replicas} = this.evidence
     return {
       ...this.evidence,
+      cpuWaits,
       runFaults: faults,
       runStarts: starts,
       disks: disks.slice(mark.disks),

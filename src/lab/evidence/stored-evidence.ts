@@ -1,6 +1,7 @@
 import {existsSync, writeFileSync} from 'node:fs'
 import {join} from 'node:path'
 import type {NodeReading} from '../../base/contracts/supervisor-protocol.ts'
+import {type CpuWaitSample, type CpuWaits} from '../../base/cpu-waits.ts'
 import {
   type About,
   type DiskReading,
@@ -9,10 +10,9 @@ import {
   emptyEvidence,
   type Operation,
 } from '../../checks/evidence.ts'
-import type {ClockPoint} from './clock-track.ts'
 import {EqualParts} from './equal-parts.ts'
 import {decompressedMembers, gzipMember} from './gzip-members.ts'
-import {migrateLine} from './migration.ts'
+import {type ClockPoint, migrateClock, migrateLine} from './migration.ts'
 import {readHistoryFile} from './read-history.ts'
 import {keepShared, listsIn, type Piece, SharedList} from './shared-list.ts'
 import {addLines, linesIn, piecesOf} from './text-files.ts'
@@ -37,8 +37,7 @@ const KINDS = [
 type Kind = (typeof KINDS)[number]
 
 /**
- * The evidence that one verdict used: elements `from` up to but excluding `to` of each kind, as they were at `atMs` on
- * the lab's clock.
+ * The evidence that one verdict used: elements `from` up to but excluding `to` of each kind, as they were at `atMs`.
  */
 export interface Judged {
   number: string
@@ -52,9 +51,12 @@ export interface Judged {
 export interface StoredEvidence {
   evidence: EvidenceSet
   judged: Judged[]
-  /** The mapping from the lab's clock to the wall clock. */
-  clock: readonly ClockPoint[]
+  cpuWaits: CpuWaits
+  /** Where a wall-clock time, such as that of a log line, lies on the run's time axis. */
+  timeOf(wallMs: number): number
 }
+
+type RecordedEvidence = Omit<StoredEvidence, 'timeOf'>
 
 /** The journal of the cluster. */
 const EVENTS_FILE = 'events.jsonl'
@@ -79,17 +81,20 @@ export function countsOfKinds(evidence: EvidenceSet): Record<Kind, number> {
  */
 export class EvidenceWriter {
   readonly #dir: string
-  readonly #stored: StoredEvidence
+  readonly #stored: RecordedEvidence
   readonly #pieces = new Map<Piece<unknown>, number>()
-  readonly #written = {...countsOfKinds(emptyEvidence()), judged: 0, clock: 0}
+  readonly #written = {...countsOfKinds(emptyEvidence()), judged: 0, cpuWaits: 0}
   #failed: unknown
   /** The JSON that was last written for each of them. */
   readonly #changing = new Map<object, string>()
 
-  constructor(dir: string, stored: StoredEvidence) {
+  /** `wallAtZeroMs` is the wall-clock time at which the run's time axis begins. */
+  constructor(dir: string, stored: RecordedEvidence, wallAtZeroMs: number) {
     this.#dir = dir
     this.#stored = stored
-    writeFileSync(join(dir, EVIDENCE_FILE), gzipMember(`${JSON.stringify({evidence: 1})}\n`), {mode: 0o600})
+    writeFileSync(join(dir, EVIDENCE_FILE), gzipMember(`${JSON.stringify({evidence: 1, wallAtZeroMs})}\n`), {
+      mode: 0o600,
+    })
     writeFileSync(join(dir, EVENTS_FILE), '', {mode: 0o600})
   }
 
@@ -108,7 +113,7 @@ export class EvidenceWriter {
   }
 
   *#lines(): Generator<string> {
-    const {evidence, judged, clock} = this.#stored
+    const {evidence, judged, cpuWaits} = this.#stored
     for (const kind of KINDS) {
       if (kind === 'events') continue
       const from = this.#written[kind]
@@ -117,10 +122,11 @@ export class EvidenceWriter {
       if (CHANGING.has(kind)) yield* this.#changed(kind, elements, from)
       else for (const element of elements.slice(from)) yield* this.#element(kind, element)
     }
+    if (cpuWaits.length > this.#written.cpuWaits)
+      yield JSON.stringify({cpuWaits: cpuWaits.slice(this.#written.cpuWaits)})
     yield* inJson(judged.slice(this.#written.judged).map(one => ({judged: one})))
-    yield* inJson(clock.slice(this.#written.clock).map(point => ({clock: point})))
     this.#written.judged = judged.length
-    this.#written.clock = clock.length
+    this.#written.cpuWaits = cpuWaits.length
   }
 
   *#element(kind: Kind, element: object): Generator<string> {
@@ -189,14 +195,23 @@ export function readEvidence(dir: string, o: {history?: boolean; lists?: boolean
   const path = join(dir, EVIDENCE_FILE)
   if (!existsSync(path)) return undefined
   const clock: ClockPoint[] = []
-  const stored: StoredEvidence = {evidence: emptyEvidence(), judged: [], clock}
+  const cpuWaits: CpuWaitSample[] = []
+  let wallAtZeroMs = 0
+  const stored: StoredEvidence = {
+    evidence: emptyEvidence(),
+    judged: [],
+    cpuWaits,
+    timeOf: wallMs => wallMs - wallAtZeroMs,
+  }
   const pieces: Array<Piece<unknown>> = []
   const parts = new EqualParts()
   const take = (value: Record<string, unknown>): void => {
     if (value.clock) clock.push(value.clock as ClockPoint)
+    else if (value.cpuWaits) cpuWaits.push(...(value.cpuWaits as CpuWaits))
     else if (value.judged) stored.judged.push(value.judged as Judged)
     else if (value.piece) pieces.push({name: '', items: value.piece as unknown[]})
-    else if (value.evidence !== 1) {
+    else if (value.evidence === 1) wallAtZeroMs = Number(value.wallAtZeroMs ?? 0)
+    else {
       const kind = KINDS.find(k => value[k] !== undefined)
       if (!kind) throw new Error(`${path}: unknown line type`)
       if (kind === 'readings') parts.share(value.readings as NodeReading)
@@ -209,6 +224,7 @@ export function readEvidence(dir: string, o: {history?: boolean; lists?: boolean
     if (line === '' || (!lists && line.startsWith(PIECE))) continue
     for (const value of migrateLine(JSON.parse(line))) take(value)
   }
+  stored.timeOf = migrateClock(clock) ?? stored.timeOf
   stored.evidence.events = readEvents(dir)
   if (history) stored.evidence.history = readHistory(dir)
   return stored
@@ -228,9 +244,10 @@ function readEvents(dir: string): EvidenceSet['events'] {
 }
 
 /** The evidence as it stood when this verdict was judged. */
-export function asJudged({evidence}: StoredEvidence, judged: Judged): Evidence {
+export function asJudged({evidence, cpuWaits}: RecordedEvidence, judged: Judged): Evidence {
   const then: Evidence = {
     ...emptyEvidence(),
+    cpuWaits,
     runFaults: evidence.faults.slice(0, judged.to.faults),
     runStarts: evidence.starts.slice(0, judged.to.starts),
   }
@@ -243,7 +260,7 @@ export function asJudged({evidence}: StoredEvidence, judged: Judged): Evidence {
     const {awaitedAtMs = Infinity, caughtUpAtMs = Infinity, ...rest} = s
     return {...rest, ...(awaitedAtMs <= atMs && {awaitedAtMs}), ...(caughtUpAtMs <= atMs && {caughtUpAtMs})}
   })
-  // The times of the history are rounded to microseconds, and a busy clock may stand still between two of them.
+  // The times of the history are rounded to microseconds.
   then.history = historyAt(evidence.history, Math.ceil(atMs * 1_000) / 1_000)
   return then
 }

@@ -1,4 +1,5 @@
 // Finds out how a cluster shows its leader, confirms that its links can be cut, and times an election.
+import {endOfLimit} from '../../base/cpu-waits.ts'
 import type {NodeId} from '../../base/ids.ts'
 import {timeoutClock} from '../../base/io/node/timeout-clock.ts'
 import {actionArguments} from '../../cluster/faults/catalogue.ts'
@@ -101,11 +102,12 @@ async function awaitSuccessor(
   old: NodeId,
   signal: AbortSignal,
 ): Promise<boolean> {
-  const cutByMs = timeoutClock.now() + ELECTION_MS_MIN
+  const beganMs = performance.now()
   const isReplaced = async (): Promise<boolean> => {
     if (signal.aborted || watch.source === undefined) return true
     // The traffic of two nodes does not show which of them leads, but an acknowledgement shows that one does.
-    if (watch.source === 'traffic') return watch.newestAcknowledgedMs > cutByMs
+    if (watch.source === 'traffic')
+      return watch.newestAcknowledgedMs > endOfLimit(timeoutClock.cpuWaits(), beganMs, ELECTION_MS_MIN)
     if (watch.source !== 'acknowledgements') await cluster.seen(() => true, {withinMs: 0})
     return (currentLeader(watch) ?? old) !== old
   }

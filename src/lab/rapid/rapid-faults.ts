@@ -6,10 +6,11 @@ import type {EngineRules} from '../../base/contracts/engine.ts'
 import {type RapidCounts, rapidWorkOf} from '../../base/contracts/rapid-faults.ts'
 import {isDown} from '../../base/contracts/supervisor-protocol.ts'
 import type {GroupName} from '../../base/ids.ts'
+import {timeoutClock} from '../../base/io/node/timeout-clock.ts'
 import {nodeNames} from '../../base/node-names.ts'
 import {count} from '../../base/plural.ts'
 import {SeededRandom} from '../../base/random.ts'
-import {describeCpuShare, formatDuration} from '../../base/units.ts'
+import {formatDuration} from '../../base/units.ts'
 import type {CheckName} from '../../checks/definitions/index.ts'
 import type {Evidence} from '../../checks/evidence.ts'
 import type {Verdict, VerdictLine} from '../../checks/verdict.ts'
@@ -222,7 +223,7 @@ export class RapidFaults {
     const hasExited = (): boolean => cluster.snapshot().nodes.some(isDown)
     if (hasExited()) return this.#reportExit()
     const within = {withinMs: 2 * cluster.failoverTimeoutMs}
-    const began = {ms: run.now(), wallMs: performance.now()}
+    const beganMs = run.now()
     const acknowledged = await load.acknowledged(WRITES_AFTER_HEAL, {
       ...within,
       what: 'after healing',
@@ -234,8 +235,7 @@ export class RapidFaults {
     if (hasExited()) return this.#reportExit()
     const behind = cluster.nodes.filter((_, at) => !caughtUp[at]).map(({id}) => id)
     if (behind.length === 0) return 'complete'
-    const tookMs = performance.now() - began.wallMs
-    const busy = describeCpuShare(tookMs, tookMs - (run.now() - began.ms))
+    const busy = timeoutClock.describeBusySince(beganMs)
     run.check.that('all nodes are caught up', busy === undefined ? false : undefined, {
       expected: `every node catches up within ${formatDuration(within.withinMs)} of healing`,
       seen: [`${nodeNames(behind)} did not catch up`, busy].filter(Boolean).join('; '),

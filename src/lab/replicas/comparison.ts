@@ -2,6 +2,7 @@
 
 import type {NodeView} from '../../base/contracts/supervisor-protocol.ts'
 import {type GroupName, type NodeId, splitGroupName} from '../../base/ids.ts'
+import {timeoutClock} from '../../base/io/node/timeout-clock.ts'
 import {lastingDamage} from '../../checks/damage.ts'
 import type {EvidenceSet, ReplicaReading, ReplicaSource} from '../../checks/evidence.ts'
 import {differencesFrom, type FinalLog, finalLogs, isBehind} from '../../checks/history/final-log.ts'
@@ -240,11 +241,11 @@ export class ReplicaComparison {
 
   /** Repeats `attempt` with the items that it returns, while their nodes are up, for the time of a failover. */
   async #retry<T extends {node: NodeId}>(items: readonly T[], attempt: (open: T[]) => Promise<T[]>): Promise<void> {
-    const {now, signal} = this.#context
-    const untilMs = now() + this.#within.withinMs
+    const {signal} = this.#context
+    const timeout = timeoutClock.start(this.#within.withinMs)
     for (let open = items.filter(item => this.#isUp(item.node)); open.length > 0; await after(RETRY_MS, signal)) {
       open = (await attempt(open)).filter(item => this.#isUp(item.node))
-      if (open.length === 0 || now() >= untilMs || signal.aborted) return
+      if (open.length === 0 || timeout.isOver || signal.aborted) return
     }
   }
 

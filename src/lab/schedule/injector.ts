@@ -1,6 +1,7 @@
 import {causesErrors, type DiskFaults} from '../../base/contracts/inside.ts'
 import {isDown} from '../../base/contracts/supervisor-protocol.ts'
 import type {NodeId} from '../../base/ids.ts'
+import {timeoutClock} from '../../base/io/node/timeout-clock.ts'
 import {oneOf, SeededRandom} from '../../base/random.ts'
 import {type Action, changesNodes} from '../../cluster/faults/catalogue.ts'
 import {nodesWithRole} from '../../cluster/faults/roles.ts'
@@ -43,7 +44,9 @@ export class Injector {
     this.#isOver = isOver
     this.#context = context
     const {cluster, now, signal} = context
-    this.#driver = {act: action => cluster.act(action), now, sleep: ms => after(ms, signal), signal}
+    // The pauses between the steps are extended by the waits for a CPU.
+    const countedMs = (): number => timeoutClock.countedSince(0)
+    this.#driver = {act: action => cluster.act(action), now: countedMs, sleep: ms => after(ms, signal), signal}
     this.#monitor = monitor
     this.#number = incident
     this.#withinMs = Math.round(Math.max(TRIGGER_MS_MIN, TRIGGER_SHARE * cluster.failoverTimeoutMs))
@@ -102,7 +105,7 @@ export class Injector {
   }
 
   async #perform(step: ScheduleStep, fired: Fired | undefined): Promise<Effect> {
-    if (step.afterMs) await sleepUntil(this.#context.now() + step.afterMs, this.#driver)
+    if (step.afterMs) await sleepUntil(this.#driver.now() + step.afterMs, this.#driver)
     this.#context.signal.throwIfAborted()
     const who = targetOf(step)
     const nodes = who && this.#resolve(who, step.partition, fired)

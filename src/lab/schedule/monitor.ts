@@ -1,5 +1,6 @@
 import {setTimeout as sleep} from 'node:timers/promises'
 import type {GroupName} from '../../base/ids.ts'
+import {timeoutClock} from '../../base/io/node/timeout-clock.ts'
 import {abstractState, type GroupView, groupView} from '../../cluster/faults/roles.ts'
 import type {ClusterSnapshot, ClusterState, LabContext} from '../api.ts'
 
@@ -80,11 +81,11 @@ export class ScheduleMonitor {
 
   /** Returns undefined on timeout. */
   async until<T>(condition: () => T | undefined | false, withinMs: number): Promise<T | undefined> {
-    const {now, signal} = this.#context
-    for (const untilMs = now() + withinMs; ; await sleep(POLL_MS, undefined, {signal})) {
+    const {signal} = this.#context
+    for (const timeout = timeoutClock.start(withinMs); ; await sleep(POLL_MS, undefined, {signal})) {
       const found = condition()
       if (found !== undefined && found !== false) return found
-      if (now() >= untilMs) return undefined
+      if (timeout.isOver) return undefined
     }
   }
 }

@@ -1,7 +1,7 @@
 import {isDown} from '../../base/contracts/supervisor-protocol.ts'
 import type {NodeId} from '../../base/ids.ts'
+import {timeoutClock} from '../../base/io/node/timeout-clock.ts'
 import {nodeNames} from '../../base/node-names.ts'
-import {describeCpuShare} from '../../base/units.ts'
 import {DISK_CHECKS, HISTORY_CHECKS, TRANSACTION_CHECKS} from '../../checks/check-groups.ts'
 import type {CheckName} from '../../checks/definitions/index.ts'
 import type {ClusterState, LabContext, LoadSpec, Verdict} from '../api.ts'
@@ -106,7 +106,7 @@ class ScheduleRun {
   async #checkRecovery(): Promise<Verdict> {
     const {check, cluster, load, now} = this.#context
     const withinMs = 2 * cluster.failoverTimeoutMs
-    const began = {ms: now(), wallMs: performance.now(), progress: load.progress()}
+    const began = {ms: now(), progress: load.progress()}
     let behind = cluster.nodes.filter(n => !this.damaged.has(n.id)).map(({id, caughtUp}) => ({id, caughtUp}))
     const idle = (): number[] => load.progress().flatMap((n, p) => (n < began.progress[p] + WRITES ? p : []))
     let listedAtMs = began.ms
@@ -117,14 +117,13 @@ class ScheduleRun {
       if (state.snapshot.nodes.some(n => isDown(n) && !this.damaged.has(n.id))) return 'a node exited'
       behind = behind.filter(n => !n.caughtUp(state))
       if (behind.length > 0 || !idle().some(p => this.#isUnlisted(load.group(p), state))) listedAtMs = now()
-      if (now() - listedAtMs > UNLISTED_SHARE * withinMs) return 'no node knows the partition'
+      if (timeoutClock.countedSince(listedAtMs) > UNLISTED_SHARE * withinMs) return 'no node knows the partition'
       return behind.length === 0 && idle().length === 0 && 'recovered'
     }, withinMs)
     const expected = `every node catches up and every partition accepts writes within ${withinMs / 1_000} s`
     // An exit and a lost partition are reported by their own checks.
     if (outcome) return check.that(RECOVERS, outcome === 'recovered' || undefined, {expected, seen: outcome})
-    const tookMs = performance.now() - began.wallMs
-    const excuse = this.damaged.size > 0 ? 'files were damaged' : describeCpuShare(tookMs, tookMs - (now() - began.ms))
+    const excuse = this.damaged.size > 0 ? 'files were damaged' : timeoutClock.describeBusySince(began.ms)
     const seen = [
       behind.length > 0 && `${nodeNames(behind.map(n => n.id))} did not catch up`,
       idle().length > 0 && `no writes to partition ${idle().join(', ')}`,

@@ -11,7 +11,6 @@ const BINS = 240
 /** The timeline lanes of a service under test; empty without one. */
 export function appLanes(
   dir: string,
-  time: (ms: number) => number,
   toMs: number,
 ): Pick<TimelineData, 'instances' | 'faults' | 'sends' | 'acknowledged'> | undefined {
   const path = join(dir, APP_FILE)
@@ -19,16 +18,16 @@ export function appLanes(
   const seen = JSON.parse(readFileSync(path, 'utf8')) as AppEvidence
   const numbers = [...new Set(seen.lives.map(l => l.instance))].sort((a, b) => a - b)
   return {
-    instances: numbers.map(number => ({number, bars: barsOf(number, seen, time, toMs)})),
-    faults: faultsOf(seen, time, toMs),
-    ...flowOf(seen, time, toMs),
+    instances: numbers.map(number => ({number, bars: barsOf(number, seen, toMs)})),
+    faults: faultsOf(seen, toMs),
+    ...flowOf(seen, toMs),
   }
 }
 
 type Bar = NonNullable<TimelineData['instances']>[number]['bars'][number]
 
 /** A bar for each partition assignment of each incarnation, for its pauses, and for an unrequested exit. */
-function barsOf(number: number, seen: AppEvidence, time: (ms: number) => number, toMs: number): Bar[] {
+function barsOf(number: number, seen: AppEvidence, toMs: number): Bar[] {
   return seen.lives
     .filter(l => l.instance === number)
     .flatMap((incarnation, n, incarnations) => {
@@ -47,33 +46,29 @@ function barsOf(number: number, seen: AppEvidence, time: (ms: number) => number,
       if (incarnation.alone) changes.push({atMs: endMs, role: 'down', words: `ENDED: ${incarnation.alone.how}`})
       return changes.map(({atMs, role, words}, i) => {
         const end = changes[i + 1]?.atMs ?? (incarnation.alone ? next : endMs)
-        return {from: time(atMs), to: Number.isFinite(end) ? time(end) : toMs, role, words: cut(words)}
+        return {from: Math.round(atMs), to: Number.isFinite(end) ? Math.round(end) : toMs, role, words: cut(words)}
       })
     })
 }
 
 /** Faults of the service or its network. Broker faults come from the cluster's journal. */
-function faultsOf({faults}: AppEvidence, time: (ms: number) => number, toMs: number): TimelineData['faults'] {
+function faultsOf({faults}: AppEvidence, toMs: number): TimelineData['faults'] {
   return faults.flatMap((fault, i) => {
     if (fault.isEnd || fault.onBroker) return []
     const end = faults.slice(i + 1).find(f => f.isEnd && f.instance === fault.instance)
-    const to = end ? time(end.atMs) : toMs
-    return [{from: time(fault.atMs), to, text: cut(fault.text), nodes: [], landed: true}]
+    const to = end ? Math.round(end.atMs) : toMs
+    return [{from: Math.round(fault.atMs), to, text: cut(fault.text), nodes: [], landed: true}]
   })
 }
 
 /** Outputs per second, and the latency of each input. */
-function flowOf(
-  seen: AppEvidence,
-  time: (ms: number) => number,
-  toMs: number,
-): Pick<TimelineData, 'sends' | 'acknowledged'> {
+function flowOf(seen: AppEvidence, toMs: number): Pick<TimelineData, 'sends' | 'acknowledged'> {
   const everyMs = Math.max(20, Math.ceil(toMs / BINS / 10) * 10)
   const counts = new Array<number>(Math.ceil(toMs / everyMs)).fill(0)
   const first = new Map<number, number>()
   for (const {number, atMs} of seen.outputs) {
     if (!first.has(number)) first.set(number, atMs)
-    const bin = Math.floor(time(atMs) / everyMs)
+    const bin = Math.floor(atMs / everyMs)
     if (bin >= 0 && bin < counts.length) counts[bin]++
   }
   // An input that is filtered or aggregated has no output of its own.
@@ -82,12 +77,12 @@ function flowOf(
   const shown = inputs.filter((input, i) => i % every === 0 || !first.has(input.number))
   const tookMs = shown.map(({number, sentAtMs}) => {
     const atMs = first.get(number)
-    return atMs === undefined ? -1 : Math.max(0, Math.round(time(atMs) - time(sentAtMs)))
+    return atMs === undefined ? -1 : Math.max(0, Math.round(atMs - sentAtMs))
   })
   return {
     acknowledged: {everyMs, counts},
     sends: {
-      at: shown.map(i => time(i.sentAtMs)),
+      at: shown.map(i => Math.round(i.sentAtMs)),
       took: tookMs,
       end: tookMs.map(ms => (ms < 0 ? 2 : 0)),
       total: inputs.length,

@@ -7,7 +7,7 @@ import {readEvidence, type StoredEvidence} from '../../lab/evidence/stored-evide
 import type {NumberedVerdict, StepReport} from '../../lab/results.ts'
 import {type Report, verdictsOf} from '../report.ts'
 import {cut} from '../text.ts'
-import {type LogLine, logsOf, runTime} from './timeline.ts'
+import {axisOf, type LogLine, logsOf, spanOf} from './timeline.ts'
 
 /** An action or observation. `at` is milliseconds since the start of the run. */
 export interface Done {
@@ -38,13 +38,15 @@ export class PageFacts {
   readonly hasEvidence: boolean
   /** False for a store or a queue, whose topics and offsets only chronik knows. */
   readonly hasOffsets: boolean
-  readonly #startWallMs: number
+  readonly #report: Report
+  readonly #timeOf: StoredEvidence['timeOf']
 
   constructor(report: Report, dir: string) {
     this.dir = dir
     this.run = /^\d{4}-\d\d-\d\dT/.test(report.run) ? report.run : `./${report.run}`
-    this.#startWallMs = Date.parse(report.startedAt)
     const stored = readable(dir)
+    this.#report = report
+    this.#timeOf = axisOf(report, stored)
     const verdicts = verdictsOf(report)
     const first =
       verdicts.find(v => v.result === 'fail') ??
@@ -62,12 +64,7 @@ export class PageFacts {
     this.captures = this.isSearchOnly
       ? []
       : readCaptures(dir).filter(({check}) => !verdicts.some(v => v.crash && v.number === check))
-    this.logs = this.isSearchOnly ? new Map() : logsOf(dir, this.#startWallMs)
-  }
-
-  /** From the lab's clock to milliseconds after the run began. */
-  labTime(ms: number): number {
-    return runTime(this.stored, this.#startWallMs)(ms)
+    this.logs = this.isSearchOnly ? new Map() : logsOf(dir, this.#timeOf)
   }
 
   operation(number: number): Operation | undefined {
@@ -76,18 +73,14 @@ export class PageFacts {
 
   judgedAt(v: NumberedVerdict, step: StepReport): number {
     const judged = this.stored?.judged.find(j => j.number === v.number)
-    if (judged) return this.labTime(judged.atMs)
-    return step.atMs === undefined ? Number.POSITIVE_INFINITY : this.labTime(step.atMs) + step.tookMs
+    return judged?.atMs ?? spanOf(this.#report, step)?.to ?? Number.POSITIVE_INFINITY
   }
 
   /** When this node was started again in this step. */
   startOf(node: number, step: StepReport): number | undefined {
     const [from, to] = this.#span(step)
-    const start = this.stored?.evidence.starts.find(s => {
-      const at = this.labTime(s.orderedAtMs)
-      return s.node === node && at >= from && at <= to
-    })
-    return start && this.labTime(start.orderedAtMs)
+    return this.stored?.evidence.starts.find(s => s.node === node && s.orderedAtMs >= from && s.orderedAtMs <= to)
+      ?.orderedAtMs
   }
 
   /** What happened in a step, in order: the journal, and how much was written meanwhile. */
@@ -95,12 +88,12 @@ export class PageFacts {
     const [from, to] = this.#span(step)
     const within = (at: number): boolean => at >= from - 1 && at <= to + 1
     const events = (this.stored?.evidence.events ?? []).map(e => ({
-      at: e.wallMs - this.#startWallMs,
+      at: this.#timeOf(e.wallMs),
       kind: e.kind as string,
       text: cut(e.text),
     }))
     const windows = (this.stored?.evidence.windows ?? []).map(w => ({
-      at: this.labTime(w.toMs),
+      at: w.toMs,
       kind: 'load',
       text: `${w.acknowledged} writes acknowledged ${cut(w.what)} (${w.wanted} required)`,
     }))
@@ -108,9 +101,8 @@ export class PageFacts {
   }
 
   #span(step: StepReport): [number, number] {
-    if (step.atMs === undefined) return [0, -1]
-    const from = this.labTime(step.atMs)
-    return [from, from + step.tookMs]
+    const {from = 0, to = -1} = spanOf(this.#report, step) ?? {}
+    return [from, to]
   }
 }
 

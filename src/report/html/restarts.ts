@@ -22,8 +22,7 @@ ${whyNot ? `<p class="hint">No ${restarts.length > 0 ? 'further ' : ''}replica l
 }
 
 export function figuresOf({before, after}: LogChange, facts: PageFacts): LogFigure[] {
-  const time = ({atMs}: LogCapture): string =>
-    atMs === undefined ? 'as copied' : `at ${inSeconds(facts.labTime(atMs))}`
+  const time = ({atMs}: LogCapture): string => (atMs === undefined ? 'as copied' : `at ${inSeconds(atMs)}`)
   const figures: LogFigure[] = []
   if (before) {
     const {restarts} = before.capture

@@ -5,8 +5,8 @@ import type {Call, EvidenceSet, Operation} from '../../checks/evidence.ts'
 import type {Verdict} from '../../checks/verdict.ts'
 import {isMetadata} from '../../checks/words.ts'
 import {keptLines} from '../../cluster/output/kept-logs.ts'
-import {wallAt} from '../../lab/evidence/clock-track.ts'
 import type {StoredEvidence} from '../../lab/evidence/stored-evidence.ts'
+import {type StepReport} from '../../lab/results.ts'
 import type {Report} from '../report.ts'
 import {cut} from '../text.ts'
 import {appLanes} from './app-lanes.ts'
@@ -26,36 +26,29 @@ export interface LogLine {
 
 /** Builds the timeline from the report and the run folder. Parts whose evidence is missing stay empty. */
 export function timelineOf(report: Report, dir: string, stored: StoredEvidence | undefined): TimelineData {
-  const startWallMs = Date.parse(report.startedAt)
-  const at = runTime(stored, startWallMs)
+  const timeOf = axisOf(report, stored)
   const evidence = stored?.evidence
-  const logs = logsOf(dir, startWallMs)
+  const logs = logsOf(dir, timeOf)
   const nodes = nodesOf(report, evidence)
-  const toMs = Math.max(report.tookMs, 1)
+  const spans = report.steps.map(step => spanOf(report, step))
+  // A cluster's clock may have run ahead of the command's.
+  const ends = [Date.parse(report.startedAt) + report.tookMs, evidence?.events.at(-1)?.wallMs ?? 0].map(timeOf)
+  const toMs = Math.ceil(Math.max(1, ...ends, ...spans.map(span => span?.to ?? 0)))
   const metadataGroup = stored?.judged[0]?.about.engine.metadataGroup
-  const app = appLanes(dir, at, toMs)
+  const app = appLanes(dir, toMs)
   return {
     nodes,
     fromMs: 0,
     toMs,
-    steps: report.steps.flatMap(s =>
-      s.atMs === undefined
-        ? []
-        : [
-            {
-              number: s.number,
-              title: cut(s.title),
-              result: s.result,
-              from: at(s.atMs),
-              to: at(s.atMs) + s.tookMs,
-            },
-          ],
-    ),
-    roles: evidence ? nodes.flatMap(n => rolesOf(n, evidence, {time: at, startWallMs, toMs, metadataGroup})) : [],
-    faults: [...(evidence ? faultsOf(evidence, at, toMs) : []), ...(app?.faults ?? [])],
-    hardStates: hardStatesOf(nodes, logs, evidence, startWallMs),
+    steps: report.steps.flatMap(({number, title, result}, at) => {
+      const span = spans[at]
+      return span ? {number, title: cut(title), result, ...span} : []
+    }),
+    roles: evidence ? nodes.flatMap(n => rolesOf(n, evidence, {timeOf, toMs, metadataGroup})) : [],
+    faults: [...(evidence ? faultsOf(evidence, toMs) : []), ...(app?.faults ?? [])],
+    hardStates: hardStatesOf(nodes, logs, evidence, timeOf),
     events: (evidence?.events ?? []).slice(0, EVENTS_MAX).map(e => ({
-      at: e.wallMs - startWallMs,
+      at: tenth(timeOf(e.wallMs)),
       ...(e.node === undefined ? {} : {node: e.node}),
       kind: cut(e.kind),
       text: cut(e.text),
@@ -68,16 +61,25 @@ export function timelineOf(report: Report, dir: string, stored: StoredEvidence |
     })),
     ...(app
       ? {instances: app.instances, sends: app.sends, acknowledged: app.acknowledged}
-      : operationsOf(evidence?.history ?? [], at, toMs)),
-    marks: marksOf(report, stored, at),
+      : operationsOf(evidence?.history ?? [], toMs)),
+    marks: marksOf(report, stored),
   }
 }
 
-/** From the lab's clock to milliseconds after the run began. */
-type RunTime = (ms: number) => number
+type TimeOf = StoredEvidence['timeOf']
 
-export function runTime(stored: StoredEvidence | undefined, startWallMs: number): RunTime {
-  return ms => tenth(stored && stored.clock.length > 0 ? wallAt(stored.clock, ms) - startWallMs : ms)
+/** Puts wall-clock times on the run's time axis. Without evidence, that begins with the command. */
+export function axisOf(report: Report, stored: StoredEvidence | undefined): TimeOf {
+  const startWallMs = Date.parse(report.startedAt)
+  return stored?.timeOf ?? (wallMs => wallMs - startWallMs)
+}
+
+/** When a step began and ended. It ends when the next one begins, at the latest. */
+export function spanOf({steps}: Report, step: StepReport): {from: number; to: number} | undefined {
+  const {atMs: from, tookMs} = step
+  if (from === undefined) return undefined
+  const nextMs = steps[steps.indexOf(step) + 1]?.atMs ?? Infinity
+  return {from, to: Math.min(from + tookMs, nextMs > from ? nextMs : Infinity)}
 }
 
 function nodesOf(report: Report, evidence: EvidenceSet | undefined): number[] {
@@ -91,29 +93,29 @@ function nodesOf(report: Report, evidence: EvidenceSet | undefined): number[] {
 function rolesOf(
   node: number,
   e: EvidenceSet,
-  o: {time: RunTime; startWallMs: number; toMs: number; metadataGroup?: string},
+  o: {timeOf: TimeOf; toMs: number; metadataGroup?: string},
 ): TimelineData['roles'] {
   const isShown = (group: string): boolean => group === o.metadataGroup || isMetadata(group)
   const points: Array<{at: number; role: string; term?: number}> = []
   for (const c of e.changes)
-    if (c.node === node && isShown(c.group)) points.push({at: c.wallMs - o.startWallMs, role: c.role, term: c.term})
+    if (c.node === node && isShown(c.group)) points.push({at: tenth(o.timeOf(c.wallMs)), role: c.role, term: c.term})
   // The initial role of each incarnation, from its first response.
   for (const r of e.readings) {
     const group = r.live?.groups.find(g => isShown(g.group))
-    if (r.node === node && group) points.push({at: o.time(r.monotonicMs), role: group.role, term: group.term})
+    if (r.node === node && group) points.push({at: tenth(r.monotonicMs), role: group.role, term: group.term})
   }
   for (const f of e.faults) {
     if (!f.nodes.includes(node) || !f.landed) continue
-    const at = o.time(f.landedAtMs ?? f.atMs)
+    const at = tenth(f.landedAtMs ?? f.atMs)
     if (f.what === 'pause') points.push({at, role: 'paused'})
     else if (f.what !== 'restart' && f.ended) points.push({at, role: 'down'})
   }
   for (const x of e.exits)
     if (x.node === node && !x.asked) {
       const event = e.events.find(v => v.number === x.event)
-      if (event) points.push({at: event.wallMs - o.startWallMs, role: 'down'})
+      if (event) points.push({at: tenth(o.timeOf(event.wallMs)), role: 'down'})
     }
-  for (const s of e.starts) if (s.node === node) points.push({at: o.time(s.orderedAtMs), role: 'starting'})
+  for (const s of e.starts) if (s.node === node) points.push({at: tenth(s.orderedAtMs), role: 'starting'})
   points.sort((a, b) => a.at - b.at)
   const found: TimelineData['roles'] = []
   let dead = false
@@ -129,22 +131,18 @@ function rolesOf(
   return found
 }
 
-function faultsOf(e: EvidenceSet, time: RunTime, toMs: number): TimelineData['faults'] {
+function faultsOf(e: EvidenceSet, toMs: number): TimelineData['faults'] {
   return e.faults.map(f => {
     const back = f.nodes.map(node => {
       const start = e.starts.find(s => s.node === node && s.orderedAtMs >= f.atMs)
       return start?.readyAtMs ?? start?.orderedAtMs
     })
     const ends = back.filter(at => at !== undefined)
-    const to = ends.length === f.nodes.length && ends.length > 0 ? time(Math.max(...ends)) : toMs
+    const to = ends.length === f.nodes.length && ends.length > 0 ? tenth(Math.max(...ends)) : toMs
     return {
-      from: time(f.atMs),
+      from: tenth(f.atMs),
       to:
-        f.healedAtMs !== undefined
-          ? time(f.healedAtMs)
-          : f.what === 'pause'
-            ? resumed(e, f.nodes, f.atMs, time, toMs)
-            : to,
+        f.healedAtMs !== undefined ? tenth(f.healedAtMs) : f.what === 'pause' ? resumed(e, f.nodes, f.atMs, toMs) : to,
       text: cut(`${f.what} ${f.nodes.map(n => `n${n}`).join(' ')}${f.landed ? '' : ' (did not take effect)'}`),
       nodes: f.nodes,
       landed: f.landed,
@@ -152,8 +150,8 @@ function faultsOf(e: EvidenceSet, time: RunTime, toMs: number): TimelineData['fa
   })
 }
 
-function resumed(e: EvidenceSet, nodes: readonly number[], atMs: number, time: RunTime, toMs: number): number {
-  for (const c of e.changes) if (nodes.includes(c.node) && c.atMs > atMs + 50) return time(c.atMs)
+function resumed(e: EvidenceSet, nodes: readonly number[], atMs: number, toMs: number): number {
+  for (const c of e.changes) if (nodes.includes(c.node) && c.atMs > atMs + 50) return tenth(c.atMs)
   return toMs
 }
 
@@ -164,7 +162,7 @@ function hardStatesOf(
   nodes: readonly number[],
   logs: ReadonlyMap<number, LogLine[]>,
   e: EvidenceSet | undefined,
-  startWallMs: number,
+  timeOf: TimeOf,
 ): TimelineData['hardStates'] {
   const found: TimelineData['hardStates'] = []
   for (const node of nodes) {
@@ -185,7 +183,7 @@ function hardStatesOf(
       const {commit} = reportedIndexes(c)
       if (c.node !== node || !isMetadata(c.group) || vote === undefined || before === `${term} ${vote}`) continue
       before = `${term} ${vote}`
-      found.push({node, at: c.wallMs - startWallMs, term, vote, commit, ...where(places, term, vote)})
+      found.push({node, at: tenth(timeOf(c.wallMs)), term, vote, commit, ...where(places, term, vote)})
     }
   }
   return found
@@ -205,18 +203,14 @@ function where(places: ReadonlyMap<string, string>, term: number, vote: number):
   return place === undefined ? {} : {where: cut(place)}
 }
 
-function operationsOf(
-  history: readonly Operation[],
-  time: RunTime,
-  toMs: number,
-): Pick<TimelineData, 'sends' | 'acknowledged'> {
+function operationsOf(history: readonly Operation[], toMs: number): Pick<TimelineData, 'sends' | 'acknowledged'> {
   const everyMs = Math.max(20, Math.ceil(toMs / BINS / 10) * 10)
   const counts = new Array<number>(Math.ceil(toMs / everyMs)).fill(0)
   const sends = history.filter(o => o.do === 'send')
   const telling = sends.filter(o => o.result !== 'ok')
   const ok = sends.filter(o => o.result === 'ok')
   for (const o of ok) {
-    const bin = Math.floor(time(o.endedAtMs ?? o.invokedAtMs) / everyMs)
+    const bin = Math.floor(tenth(o.endedAtMs ?? o.invokedAtMs) / everyMs)
     if (bin >= 0 && bin < counts.length) counts[bin]++
   }
   const keep = [...telling.slice(0, SENDS_MAX / 2), ...slowest(ok, SENDS_MAX / 2)].sort(
@@ -225,8 +219,8 @@ function operationsOf(
   return {
     acknowledged: {everyMs, counts},
     sends: {
-      at: keep.map(o => time(o.invokedAtMs)),
-      took: keep.map(o => (o.endedAtMs === undefined ? -1 : tenth(time(o.endedAtMs) - time(o.invokedAtMs)))),
+      at: keep.map(o => tenth(o.invokedAtMs)),
+      took: keep.map(o => (o.endedAtMs === undefined ? -1 : tenth(tenth(o.endedAtMs) - tenth(o.invokedAtMs)))),
       end: keep.map(o => (o.result === 'ok' ? 0 : o.result === 'fail' ? 1 : 2)),
       total: sends.length,
     },
@@ -248,31 +242,31 @@ function slowest(ok: readonly Operation[], most: number): Operation[] {
   return kept
 }
 
-function marksOf(report: Report, stored: StoredEvidence | undefined, time: RunTime): TimelineData['marks'] {
+function marksOf(report: Report, stored: StoredEvidence | undefined): TimelineData['marks'] {
   return report.steps.flatMap(s =>
     s.checks
       .filter(c => !c.crash && (c.result === 'fail' || c.result === 'unknown'))
       .flatMap(c => {
         const judgedAt = stored?.judged.find(j => j.number === c.number)?.atMs
-        const from = s.atMs === undefined ? undefined : time(s.atMs)
-        const at = judgedAt === undefined ? from && from + s.tookMs : time(judgedAt)
+        const from = s.atMs === undefined ? undefined : tenth(s.atMs)
+        const at = judgedAt === undefined ? from && from + s.tookMs : tenth(judgedAt)
         if (at === undefined) return []
-        const calls = citedCalls(c, stored?.evidence.calls ?? [], time)
+        const calls = citedCalls(c, stored?.evidence.calls ?? [])
         return [{number: cut(c.number), title: cut(c.title), result: c.result, at, from: from ?? at, calls}]
       }),
   )
 }
 
-function citedCalls({calls: cited = []}: Verdict, calls: readonly Call[], time: RunTime): CitedCall[] {
+function citedCalls({calls: cited = []}: Verdict, calls: readonly Call[]): CitedCall[] {
   return cited.flatMap(({number, text}) => {
     const call = calls.find(one => one.number === number)
     if (!call) return []
-    return {from: time(call.invokedAtMs), to: time(call.endedAtMs), node: call.node, text: cut(text)}
+    return {from: tenth(call.invokedAtMs), to: tenth(call.endedAtMs), node: call.node, text: cut(text)}
   })
 }
 
 /** The lines of `nodes/nN.log`. A line that has neither a stamp nor a time continues the previous line. */
-export function logsOf(dir: string, startWallMs: number): Map<number, LogLine[]> {
+export function logsOf(dir: string, timeOf: TimeOf): Map<number, LogLine[]> {
   const logs = new Map<number, LogLine[]>()
   const folder = join(dir, 'nodes')
   if (!existsSync(folder)) return logs
@@ -282,7 +276,7 @@ export function logsOf(dir: string, startWallMs: number): Map<number, LogLine[]>
     const lines: LogLine[] = []
     let at: number | undefined
     for (const {text, wallMs} of keptLines(join(folder, name), LOG_BYTES_MAX)) {
-      if (wallMs !== undefined) at = wallMs - startWallMs
+      if (wallMs !== undefined) at = tenth(timeOf(wallMs))
       if (text !== '') lines.push({at, text: cut(text)})
     }
     logs.set(Number(node), lines)

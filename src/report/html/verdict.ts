@@ -176,12 +176,9 @@ function operations(v: NumberedVerdict, facts: PageFacts): string {
 function operationRow(n: number, o: Operation | undefined, facts: PageFacts): string {
   if (!o) return `<tr><td>${text(n)}</td><td colspan="4">not in the run folder</td></tr>`
   const [what, ok] = facts.hasOffsets ? onLog(o) : onValues(o)
-  const took =
-    o.endedAtMs === undefined
-      ? ''
-      : ` after ${(facts.labTime(o.endedAtMs) - facts.labTime(o.invokedAtMs)).toFixed(1)} ms`
+  const took = o.endedAtMs === undefined ? '' : ` after ${(o.endedAtMs - o.invokedAtMs).toFixed(1)} ms`
   const result = o.result === 'ok' ? ok : o.result === 'open' ? 'indeterminate' : `${o.result}: ${o.error ?? ''}`
-  return `<tr><td>${text(n)}</td><td>${inSeconds(facts.labTime(o.invokedAtMs))}</td><td>${text(o.process)}</td><td>${text(what)}</td><td>${text(result)}${text(took)}</td></tr>`
+  return `<tr><td>${text(n)}</td><td>${inSeconds(o.invokedAtMs)}</td><td>${text(o.process)}</td><td>${text(what)}</td><td>${text(result)}${text(took)}</td></tr>`
 }
 
 type OperationWords = [request: string, success: string]

@@ -152,6 +152,7 @@ export class LabParts {
   #newStormWatch(): StormWatch {
     const {book, cluster} = this.opened
     return new StormWatch({
+      now,
       snapshot: () => cluster.snapshot(),
       evidence: book.evidence,
       failoverTimeoutMs: cluster.failoverTimeoutMs,
@@ -197,7 +198,6 @@ export class LabParts {
     const {book, cluster, contract} = this.opened
     const {run} = this
     return new LabApp({
-      sinceRunBegan: atMs => this.evidenceRecorder.wallAt(atMs) - run.startedWallMs,
       spec: run.app,
       contract,
       runDir: run.runDir,

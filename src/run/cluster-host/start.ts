@@ -4,6 +4,7 @@ import {join} from 'node:path'
 import {offers} from '../../base/contracts/capabilities.ts'
 import type {EngineContract, EngineRules} from '../../base/contracts/engine.ts'
 import type {ClusterSnapshot} from '../../base/contracts/supervisor-protocol.ts'
+import {timeoutClock} from '../../base/io/node/timeout-clock.ts'
 import {SeededRandom} from '../../base/random.ts'
 import type {SupervisorClient} from '../../cluster/supervisor/client.ts'
 import {unsyncedDirOf} from '../../cluster/supervisor/files/spec.ts'
@@ -72,7 +73,7 @@ export async function openCluster(
   const inForce = await settingsInForce(snapshot, rules)
   const missingSyncSetting = lackedForSync(rules, inForce.values, inForce.release)
 
-  const book = new EvidenceBook(now)
+  const book = new EvidenceBook(now, () => timeoutClock.cpuWaits())
   const history = new HistoryFile(join(run.runDir, 'history.jsonl'), now)
   const tracesKills = snapshot.disk === 'lossy' && !offers(contract, 'simulated-disk')
   const killTraces = tracesKills ? new KillTraces(node => unsyncedDirOf(snapshot.dir, node)) : undefined

@@ -248,11 +248,11 @@ class Batch {
     if (!copies) return false
     const behind = ({scope}: SequenceRun, state: FlatState): FieldDifference[] =>
       this.#unexplained(copies.behind(state, scope), state, scope)
-    const untilMs = timeoutClock.now() + copies.catchUpMs
+    const timeout = timeoutClock.start(copies.catchUpMs)
     const late = this.#live.filter(run => behind(run, states.get(run) ?? {}).length > 0)
     for (let waiting = late; waiting.length > 0; ) {
       await this.#pause(this.#quietMs)
-      const isLastRead = timeoutClock.now() > untilMs
+      const isLastRead = timeout.isOver
       waiting = await this.#filter(waiting, async run => {
         const state = await this.#read(run.scope)
         if (UNREADABLE in state) run.unknown = `${state[UNREADABLE]}`
@@ -411,9 +411,9 @@ class Batch {
 
   /** On a busy machine it waits longer, but at most three times as long. */
   async #pause(ms: number): Promise<void> {
-    const untilMs = timeoutClock.now() + ms
+    const timeout = timeoutClock.start(ms)
     await setTimeout(ms, undefined, {signal: this.#signal})
-    await setTimeout(Math.min(2 * ms, Math.max(0, untilMs - timeoutClock.now())), undefined, {signal: this.#signal})
+    await setTimeout(Math.min(2 * ms, Math.max(0, timeout.leftMs)), undefined, {signal: this.#signal})
   }
 }
 

@@ -30,11 +30,11 @@ export async function retried<T>(
   work: (signal: AbortSignal) => Promise<T>,
   failed?: () => Promise<void>,
 ): Promise<T> {
-  for (const untilMs = timeoutClock.now() + ms; ; await setTimeout(RETRY_MS, undefined, {signal}))
+  for (const timeout = timeoutClock.start(ms); ; await setTimeout(RETRY_MS, undefined, {signal}))
     try {
       return await limited(ms, signal, work)
     } catch (error) {
       await failed?.()
-      if (timeoutClock.now() > untilMs) throw error
+      if (timeout.isOver) throw error
     }
 }

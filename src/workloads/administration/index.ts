@@ -1,6 +1,8 @@
 // Creates, reconfigures, deletes and recreates topics and their consumers, through every node.
+
 import * as z from 'zod/mini'
 import type {ReadResult} from '../../base/contracts/log-client.ts'
+import {timeoutClock} from '../../base/io/node/timeout-clock.ts'
 import type {BuiltInWorkload} from '../calls/built-in-workload.ts'
 import type {WorkloadContext} from '../calls/definition.ts'
 import {READ_RESULT, readEachReplica, readWhole} from '../calls/whole-reads.ts'
@@ -96,9 +98,9 @@ async function awaitState(
   const nodes = isHealed ? context.brokers() : [undefined]
   const accepts = (state: TopicDescription | null | undefined): boolean =>
     state !== undefined && !problemOf(expected, state, isHealed ? 0 : Infinity)
-  const untilMs = context.now() + 2 * context.failoverTimeoutMs
+  const timeout = timeoutClock.start(2 * context.failoverTimeoutMs)
   let exists = false
-  for (; context.now() < untilMs && !context.signal.aborted; await context.pause(POLL_MS)) {
+  for (; !timeout.isOver && !context.signal.aborted; await context.pause(POLL_MS)) {
     const request = {topic, consumers: CONSUMERS}
     const calls = await Promise.all(
       nodes.map(node => context.process(topic, {node}).retry('describe', request, accepts)),

@@ -1,3 +1,4 @@
+import {timeoutClock} from '../../base/io/node/timeout-clock.ts'
 import type {Call} from '../../checks/evidence.ts'
 import {brief, type ClientSource, fieldsOf, type GuardedClient, InvalidResult} from '../clients/guarded-client.ts'
 import {rest} from '../rest.ts'
@@ -45,16 +46,17 @@ export class RecordingProcess {
   async retry(f: string, request: unknown, accepts = (_value: unknown): boolean => true): Promise<Call> {
     const {history, retryMs, source, signal, isFinal} = this.#context
     const beganMs = history.now()
+    const timeout = timeoutClock.start(retryMs)
     let wasHealed = true
     for (; ; await rest(RETRY_MS, signal)) {
       let isOver = false
       const call = await this.#record(f, request, completion => {
-        const tookMs = history.now() - beganMs
+        const isLate = timeout.isOver
         const isDone = completion.unsupported || (completion.result === 'ok' && accepts(completion.value))
         wasHealed &&= this.#context.isHealed()
-        isOver = isDone || tookMs >= retryMs || signal.aborted || source.violation !== undefined
-        const isUnavailable = isFinal && wasHealed && completion.result !== 'ok' && !isDone && tookMs >= retryMs
-        return isUnavailable ? {...completion, unavailableMs: Math.round(tookMs)} : completion
+        isOver = isDone || isLate || signal.aborted || source.violation !== undefined
+        const isUnavailable = isFinal && wasHealed && completion.result !== 'ok' && !isDone && isLate
+        return isUnavailable ? {...completion, unavailableMs: Math.round(history.now() - beganMs)} : completion
       })
       if (isOver) return call
     }

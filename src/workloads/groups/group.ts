@@ -1,5 +1,6 @@
 import type {Consumer} from 'kafkajs'
 import type {NodeId} from '../../base/ids.ts'
+import {timeoutClock} from '../../base/io/node/timeout-clock.ts'
 import {classifyFailure} from '../clients/classify.ts'
 import type {KafkaClients} from '../clients/kafkajs.ts'
 import {connectWithRetry} from '../connect-with-retry.ts'
@@ -14,7 +15,6 @@ const REST_MS = 100
 export interface GroupContext {
   history: Recorder
   clients: KafkaClients
-  now(): number
   topic: string
   partitions: number
   /** It also reads the records that existed before it joined. */
@@ -121,6 +121,6 @@ export class GroupWorkload implements Workload {
   }
 
   finalRead(withinMs: number): Promise<void> {
-    return this.#reader.stop(this.#context.now() + withinMs)
+    return this.#reader.stop(timeoutClock.start(withinMs))
   }
 }

@@ -1,4 +1,5 @@
 import type {Admin} from 'kafkajs'
+import {type Timeout} from '../../base/io/node/timeout-clock.ts'
 import type {GroupOffsets} from '../../protocol/client/group-offsets.ts'
 import {after} from '../after.ts'
 import {classifyFailure} from '../clients/classify.ts'
@@ -17,7 +18,6 @@ type Fetched = {offsets: number[]} | {error: string}
 interface OffsetReaderContext {
   history: Recorder
   clients: KafkaClients
-  now(): number
   topic: string
   partitions: readonly number[]
   /** Sets RequireStable. Not for offsets that transactions commit: the broker would refuse while one is open. */
@@ -91,11 +91,10 @@ export class GroupOffsetReader {
   }
 
   /** Makes a final fetch, retrying until it gets a response. */
-  async stop(untilMs: number): Promise<void> {
-    const {now} = this.#context
+  async stop(timeout: Timeout): Promise<void> {
     this.#stop.abort()
-    await Promise.race([this.#polling, after(untilMs - now())])
-    while (now() < untilMs && !(await this.#fetchAndRecord())) await after(RETRY_MS)
+    await Promise.race([this.#polling, after(timeout.leftMs)])
+    while (!timeout.isOver && !(await this.#fetchAndRecord())) await after(RETRY_MS)
   }
 }
 

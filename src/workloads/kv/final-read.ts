@@ -1,5 +1,7 @@
 // Writes one more key, and then reads the keys through every node until the nodes have caught up.
+
 import type {NodeId} from '../../base/ids.ts'
+import {timeoutClock} from '../../base/io/node/timeout-clock.ts'
 import {isLinearizable, STATES_MAX} from '../../checks/linearizability.ts'
 import {ensureBucket} from '../calls/ensure-bucket.ts'
 import {type Context, hasStaleReads, type KvCall, newKeys, onlyValueOf, pageOf, supports} from './bucket.ts'
@@ -40,14 +42,18 @@ async function sourcesOf(context: Context, newest: string): Promise<Source[]> {
 }
 
 async function probe(context: Context, node: NodeId, key: string): Promise<Probed> {
-  const {now, pause, prefix: bucket, replicas} = context
+  const {pause, prefix: bucket, replicas} = context
   const prober = context.process(PROBE, {node})
-  for (const untilMs = now() + Math.min(PROBE_MS, context.failoverTimeoutMs); ; await pause(POLL_MS.first)) {
+  for (
+    const timeout = timeoutClock.start(Math.min(PROBE_MS, context.failoverTimeoutMs));
+    ;
+    await pause(POLL_MS.first)
+  ) {
     const copy = await prober.call('readReplica', {bucket, prefix: pageOf(key)})
     const got = copy.unsupported && (await prober.call('get', {bucket, key}))
     if (copy.value?.[key] || got?.value) return 'current'
     const declines = got ? got.result === 'fail' : copy.value === null && replicas < context.brokers().length
-    if (now() >= untilMs) return declines ? 'declines' : (got || copy).result === 'ok' ? 'behind' : 'fails'
+    if (timeout.isOver) return declines ? 'declines' : (got || copy).result === 'ok' ? 'behind' : 'fails'
   }
 }
 
@@ -65,17 +71,17 @@ class FinalRead {
   }
 
   async run(): Promise<void> {
-    const {calls, failoverTimeoutMs, now, pause} = this.#context
+    const {calls, failoverTimeoutMs, pause} = this.#context
     const lagMs = this.#readsPages || hasStaleReads(calls) ? CATCH_UP_FAILOVERS * failoverTimeoutMs : 0
     let unsettled = await this.#read(this.#keysToRead())
-    let untilMs = now() + lagMs
+    let timeout = timeoutClock.start(lagMs)
     // Even linearizable reads are repeated once: a write with an unknown outcome may take effect between two of them.
     for (let pollMs = POLL_MS.first; unsettled.length > 0; pollMs = Math.min(2 * pollMs, POLL_MS.max)) {
       await pause(pollMs)
       const before = unsettled.length
       unsettled = await this.#read(unsettled)
-      if (unsettled.length < before) untilMs = now() + lagMs
-      else if (now() >= untilMs) return
+      if (unsettled.length < before) timeout = timeoutClock.start(lagMs)
+      else if (timeout.isOver) return
     }
   }
 

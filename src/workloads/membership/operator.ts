@@ -1,3 +1,4 @@
+import {timeoutClock} from '../../base/io/node/timeout-clock.ts'
 import type {Process, WorkloadContext} from '../calls/definition.ts'
 import type {MembershipCalls, ReplicaSet} from './client.ts'
 import {type Change, isChange, isReached} from './target.ts'
@@ -40,10 +41,10 @@ export class Operator {
   }
 
   async #awaitCompletion(): Promise<void> {
-    const {failoverTimeoutMs, now, signal} = this.#context
+    const {failoverTimeoutMs, signal} = this.#context
     const last = this.#changes.findLast(call => call.result !== 'fail')
-    const untilMs = now() + REPLACED_AFTER * failoverTimeoutMs
-    while (now() < untilMs && !signal.aborted) {
+    const timeout = timeoutClock.start(REPLACED_AFTER * failoverTimeoutMs)
+    while (!timeout.isOver && !signal.aborted) {
       const state = await this.#describe()
       const isInSync = state?.replicas.every(
         node => state.inSync.includes(node) || state.available?.includes(node) === false,

@@ -1,3 +1,4 @@
+import {timeoutClock} from '../../base/io/node/timeout-clock.ts'
 import {QueueHistory} from './queue-history.ts'
 import type {Context, Queue} from './queues.ts'
 
@@ -30,7 +31,7 @@ export async function drain(context: Context, queue: Queue): Promise<void> {
     if (seen.size > before) waitedMs = 0
     else {
       await context.pause(POLL_MS)
-      waitedMs += context.now() - invokedAtMs
+      waitedMs += timeoutClock.countedSince(invokedAtMs)
     }
   }
 }

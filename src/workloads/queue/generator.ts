@@ -1,5 +1,6 @@
 // Each queue has a publisher, competing consumers, a subscriber, an operator, and a process that retries
 // acknowledgements.
+import {timeoutClock} from '../../base/io/node/timeout-clock.ts'
 import {oneOf} from '../../base/random.ts'
 import type {Process} from '../calls/definition.ts'
 import {largeBytes} from '../large-records.ts'
@@ -150,13 +151,13 @@ async function reply(
 async function retryAcknowledgements(context: Context, {name: queue}: Queue, {unacknowledged}: Shared): Promise<void> {
   const retrier = context.process(`${queue} retrier`)
   let deliveries: Delivery[] = []
-  let untilMs = 0
+  let timeout = timeoutClock.start(0)
   for (; !context.signal.aborted; await context.pause(RETRY_MS)) {
-    if (unacknowledged.length > 0) untilMs = context.now() + context.failoverTimeoutMs
+    if (unacknowledged.length > 0) timeout = timeoutClock.start(context.failoverTimeoutMs)
     const byValue = new Map([...deliveries, ...unacknowledged.splice(0)].map(delivery => [delivery.value, delivery]))
     deliveries = [...byValue.values()].slice(-RETRIED_MAX)
     if (deliveries.length === 0) continue
     const {result} = await retrier.call('acknowledge', {queue, deliveries, confirm: true})
-    if (result === 'ok' || context.now() > untilMs) deliveries = []
+    if (result === 'ok' || timeout.isOver) deliveries = []
   }
 }

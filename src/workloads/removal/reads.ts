@@ -1,3 +1,4 @@
+import {timeoutClock} from '../../base/io/node/timeout-clock.ts'
 import type {Process} from '../calls/definition.ts'
 import type {RemovalClient} from './client.ts'
 import {READS_TO_CONFIRM, type Read, type TopicChecker} from './topic-checker.ts'
@@ -71,7 +72,7 @@ async function readReplica(context: Context, checker: TopicChecker, reader: Proc
     if (last.value.end > end) [end, sinceMs] = [last.value.end, now()]
     await pause(READ_EVERY_MS)
     if (!isHealed() || signal.aborted) break
-    if (now() - sinceMs >= CATCH_UP_FAILOVERS * failoverTimeoutMs) {
+    if (timeoutClock.countedSince(sinceMs) >= CATCH_UP_FAILOVERS * failoverTimeoutMs) {
       last = await reader.call('readReplica', {...requestOf(checker), isOverdue: true})
       checker.apply(last)
       if (checker.lacksLastRecord(last)) break

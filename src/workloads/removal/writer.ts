@@ -1,4 +1,5 @@
 // Appends to one topic and removes records from it, one call at a time.
+import {timeoutClock} from '../../base/io/node/timeout-clock.ts'
 import type {Process} from '../calls/definition.ts'
 import {largeBytes} from '../large-records.ts'
 import type {KeyedRecord, RemovalClient} from './client.ts'
@@ -105,7 +106,7 @@ export class TopicWriter {
   /** Reads one replica now and then, and all of them after a failure. */
   async #audit(): Promise<void> {
     const context = this.#context
-    if (!this.#wasDisturbed && context.now() - this.#auditedAtMs < AUDIT_EVERY_MS) return
+    if (!this.#wasDisturbed && timeoutClock.countedSince(this.#auditedAtMs) < AUDIT_EVERY_MS) return
     const all = context.brokers()
     const nodes = this.#wasDisturbed ? all : [all[this.#audits++ % all.length]]
     const name = `reader of ${this.#checker.topic}`

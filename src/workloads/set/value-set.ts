@@ -1,7 +1,7 @@
 // Jepsen's set workload: add unique values, and read them all back. It is the basic workload of an engine without a
 // log. The values are numbered here, and those numbers take the place of offsets in the history.
 import type {AppendResult, LogAddress, ReadResult} from '../../base/contracts/log-client.ts'
-import {timeoutClock} from '../../base/io/node/timeout-clock.ts'
+import {type Timeout, timeoutClock} from '../../base/io/node/timeout-clock.ts'
 import type {Operation} from '../../checks/evidence.ts'
 import {IncompleteResult} from '../clients/guarded-client.ts'
 import {rejectionIn} from './results.ts'
@@ -23,7 +23,7 @@ export interface Element {
 
 /** The values below `end` have until `dueAtMs` to become visible. */
 interface GracePeriod {
-  dueAtMs: number
+  timeout: Timeout
   end: number
 }
 
@@ -130,12 +130,11 @@ export class ValueSet {
 
   /** Fails a page, so that it is repeated, while its values may still become visible. A read waits only once. */
   #requireOverdue(missing: ReadonlyMap<number, Element>, from: number, next: number): void {
-    const nowMs = timeoutClock.now()
-    const fresh: GracePeriod = {dueAtMs: nowMs + this.visibleWithinMs, end: this.#end()}
+    const fresh: GracePeriod = {timeout: timeoutClock.start(this.visibleWithinMs), end: this.#end()}
     const waited = this.#waited.get(from)
     for (const [number, element] of missing) element.grace ??= waited && number < waited.end ? waited : fresh
     const elements = [...missing.values()]
-    if (elements.some(({grace = fresh}) => nowMs < grace.dueAtMs))
+    if (elements.some(({grace = fresh}) => !grace.timeout.isOver))
       throw new IncompleteResult(`${this.name} lacks acknowledged values`)
     // A period that an earlier read waited for says nothing about the lag after a later fault.
     const over = elements.findLast(element => !element.isLost)?.grace ?? waited

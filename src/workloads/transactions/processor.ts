@@ -1,5 +1,6 @@
 import type {Producer} from 'kafkajs'
 import type {Offset} from '../../base/ids.ts'
+import {type Timeout} from '../../base/io/node/timeout-clock.ts'
 import type {Random} from '../../base/random.ts'
 import type {Operation} from '../../checks/evidence.ts'
 import {valueIn} from '../../checks/transactions.ts'
@@ -21,7 +22,6 @@ const ABORTS_EVERY = 4
 export interface ProcessorContext {
   history: Recorder
   clients: KafkaClients
-  now(): number
   random: Random
   /** Appears in every value. */
   tag: string
@@ -106,8 +106,8 @@ export class Processor {
   }
 
   /** Waits until all its transactions are complete on every broker. Returns false on timeout. */
-  async end(untilMs: number): Promise<boolean> {
-    while (this.#context.now() < untilMs) {
+  async end(timeout: Timeout): Promise<boolean> {
+    while (!timeout.isOver) {
       try {
         await this.replaceBy(await this.successor())
         await this.#fetchOffsetInDoubt()

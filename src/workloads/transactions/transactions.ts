@@ -1,5 +1,5 @@
-import {performance} from 'node:perf_hooks'
 import type {GroupName, Offset} from '../../base/ids.ts'
+import {timeoutClock} from '../../base/io/node/timeout-clock.ts'
 import {SeededRandom} from '../../base/random.ts'
 import {LEFT_OPEN_MS, valueIn} from '../../checks/transactions.ts'
 import {after} from '../after.ts'
@@ -65,22 +65,21 @@ export class TransactionWorkload implements Workload {
   #openAfterEndMs = LEFT_OPEN_MS
   /** When all abandoned transactions will have timed out. */
   #leftOpenUntilWallMs = 0
-  #began = {wallMs: 0, ms: 0}
+  #beganMs = 0
 
   constructor(context: TransactionsContext) {
     this.#context = context
   }
 
   async setup(): Promise<void> {
-    const {clients, history, input, processors, now, output, seed, tag} = this.#context
+    const {clients, history, input, processors, output, seed, tag} = this.#context
     await connectWithRetry(() => clients.createTopic(output.topic, output.partitions, output.replicas))
-    this.#began = {wallMs: performance.now(), ms: now()}
+    this.#beganMs = performance.now()
     for (let n = 0; n < processors; n++) {
       const partition = n % input.begins.length
       const processor = new Processor(`${output.topic}-${n}`, {
         history,
         clients,
-        now,
         keepOpen: () => this.#keepOpen(),
         tag: `${tag}.t${n}`,
         random: new SeededRandom(`${seed} ${n}`),
@@ -93,7 +92,7 @@ export class TransactionWorkload implements Workload {
         },
       })
       this.#processors.push(processor)
-      const context = {history, clients, now, topic: input.topic, partitions: [partition]}
+      const context = {history, clients, topic: input.topic, partitions: [partition]}
       this.#offsetReaders.push(new GroupOffsetReader(processor.group, context))
     }
     const partitions = Array.from({length: output.partitions}, (_, partition) => partition)
@@ -162,8 +161,8 @@ export class TransactionWorkload implements Workload {
     const n = ++this.#left
     const name = `${this.#context.tag}.left.${n}`
     const id = `${output.topic}-left-${n}`
-    // The coordinator uses wall time, whereas the run's clock excludes CPU starvation.
-    const slower = (performance.now() - this.#began.wallMs) / (this.#context.now() - this.#began.ms)
+    // Waits for a CPU extend the lab's limits, but not the coordinator's.
+    const slower = (performance.now() - this.#beganMs) / timeoutClock.countedSince(this.#beganMs)
     const timeoutMs = Math.round(LEFT_OPEN_MS * Math.max(1, slower))
     const producer = await clients.transactional(id, timeoutMs)
     let written = 0
@@ -192,15 +191,15 @@ export class TransactionWorkload implements Workload {
   /** Waits until `n` more transactions are committed. Returns the number seen in time. */
   async committed(n: number, {withinMs}: {withinMs: number}): Promise<number> {
     let seen = 0
-    const {now, signal} = this.#context
-    const untilMs = now() + withinMs
+    const {signal} = this.#context
+    const timeout = timeoutClock.start(withinMs)
     const enough = new AbortController()
     const watch = (_: Processor, committed: boolean): void => {
       if (committed && ++seen >= n) enough.abort()
     }
     this.#watching.add(watch)
     this.#hurry.abort()
-    while (seen < n && now() < untilMs && !signal.aborted) await after(RETRY_MS, enough.signal)
+    while (seen < n && !timeout.isOver && !signal.aborted) await after(RETRY_MS, enough.signal)
     this.#hurry = new AbortController()
     this.#watching.delete(watch)
     return seen
@@ -212,14 +211,14 @@ export class TransactionWorkload implements Workload {
 
   /** Ends the transactions in progress. */
   async #end(): Promise<void> {
-    const {now, waits} = this.#context
+    const {waits} = this.#context
     const failoverTimeoutMs = waits.forCleanup(this.#context.failoverTimeoutMs)
     for (const processor of this.#processors) processor.stop()
     this.#hurry.abort()
     this.#holds.length = 0
     await Promise.race([Promise.all(this.#processing), after(failoverTimeoutMs)])
-    const untilMs = now() + failoverTimeoutMs
-    const ending = Promise.all(this.#processors.map(processor => processor.end(untilMs)))
+    const timeout = timeoutClock.start(failoverTimeoutMs)
+    const ending = Promise.all(this.#processors.map(processor => processor.end(timeout)))
     // One kafkajs attempt can take minutes.
     const ended = await (waits.hasFailed ? Promise.race([ending, after(failoverTimeoutMs)]) : ending)
     if (!ended || ended.includes(false)) this.#openAfterEndMs = TRANSACTION_TIMEOUT_MS
@@ -229,16 +228,16 @@ export class TransactionWorkload implements Workload {
   /** Reads all committed records, and fetches the groups' offsets. */
   async finalRead(failoverTimeoutMs: number): Promise<void> {
     const context = this.#context
-    const {now, output, signal, waits} = context
+    const {output, signal, waits} = context
     // If the machine was busier then than now, such a timeout is longer than the final reads would wait.
     await after(this.#leftOpenUntilWallMs - performance.now(), signal)
     const limits = {withinMs: waits.forFinalRead(this.#openAfterEndMs + failoverTimeoutMs), committed: true} as const
-    const untilMs = now() + waits.forFinalRead(failoverTimeoutMs)
+    const timeout = timeoutClock.start(waits.forFinalRead(failoverTimeoutMs))
     await Promise.all([
       ...Array.from({length: output.partitions}, (_, partition) =>
         drain(context, {topic: output.topic, partition, from: 0}, limits),
       ),
-      ...this.#offsetReaders.map(offsetReader => offsetReader.stop(untilMs)),
+      ...this.#offsetReaders.map(offsetReader => offsetReader.stop(timeout)),
     ])
   }
 
@@ -275,9 +274,9 @@ export class TransactionWorkload implements Workload {
   }
 
   async #late(withinMs: number, over: () => boolean): Promise<void> {
-    const {now, signal} = this.#context
-    const untilMs = now() + withinMs
-    while (!over() && now() < untilMs && !signal.aborted) await after(RETRY_MS)
+    const {signal} = this.#context
+    const timeout = timeoutClock.start(withinMs)
+    while (!over() && !timeout.isOver && !signal.aborted) await after(RETRY_MS)
   }
 
   async #read(r: Follower): Promise<void> {

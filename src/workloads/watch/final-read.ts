@@ -1,5 +1,7 @@
 // Revokes leases, writes the marker, and has each node deliver its history up to that.
+
 import type {NodeId} from '../../base/ids.ts'
+import {timeoutClock} from '../../base/io/node/timeout-clock.ts'
 import {ensureBucket} from '../calls/ensure-bucket.ts'
 import {mirrorOf} from './bucket.ts'
 import type {WatchRequest} from './client.ts'
@@ -40,7 +42,7 @@ async function replayMirror(context: Context, end: number): Promise<void> {
     const call = await client.call('watch', request)
     const next = nextRequest(call)
     if (sinceMs === undefined || next.after > request.after) sinceMs = now()
-    if (call.result !== 'ok' || now() - sinceMs >= MIRROR_IDLE_MS) return
+    if (call.result !== 'ok' || timeoutClock.countedSince(sinceMs) >= MIRROR_IDLE_MS) return
     request = next
   }
 }
@@ -63,7 +65,7 @@ async function replay(context: Context, node: NodeId, end: number): Promise<void
 
 /** False if the watcher has not reached the revision `end`. */
 async function catchUp(context: Context, node: NodeId, first: WatchRequest, end: number): Promise<boolean> {
-  const {isHealed, now, pause, process, signal} = context
+  const {isHealed, pause, process, signal} = context
   const client = process(first.watcher, {node})
   let [request, waitedMs, wasHealed] = [first, 0, true]
   while (request.after < end && !signal.aborted) {
@@ -77,7 +79,7 @@ async function catchUp(context: Context, node: NodeId, first: WatchRequest, end:
     else if (isLast || call.result !== 'ok') return false
     else {
       await pause(POLL_MS)
-      waitedMs += now() - call.invokedAtMs
+      waitedMs += timeoutClock.countedSince(call.invokedAtMs)
     }
     request = next
   }

@@ -1,6 +1,8 @@
 // Beside the writers run a watcher for each node, one for the mirror, a series of watchers that begin in the past, a
 // reader and an operator.
+
 import type {NodeId} from '../../base/ids.ts'
+import {timeoutClock} from '../../base/io/node/timeout-clock.ts'
 import {oneOf} from '../../base/random.ts'
 import {mirrorOf} from './bucket.ts'
 import type {WatchRequest} from './client.ts'
@@ -35,7 +37,7 @@ async function watchNode(context: Context, recent: readonly Recent[], node: Node
   for (let sinceMs = now(); !signal.aborted; await pause(WATCH_EVERY_MS)) {
     const isDue = recent.some(({group, revision}) => revision > request.after && group.startsWith(prefix))
     if (!isDue || !isHealed() || !isUp(node) || !context.brokers().includes(node)) sinceMs = now()
-    const isOverdue = now() - sinceMs >= patienceMs(context)
+    const isOverdue = timeoutClock.countedSince(sinceMs) >= patienceMs(context)
     const call = await client.call('watch', isOverdue ? {...request, isOverdue} : request)
     const next = nextRequest(call)
     if (isOverdue || call.result !== 'ok' || next.after > request.after) sinceMs = now()
@@ -53,13 +55,13 @@ async function watchMirror(context: Context): Promise<void> {
 }
 
 async function joinLate(context: Context, recent: readonly Recent[]): Promise<void> {
-  const {prefix: bucket, now, pause, process, random, signal} = context
+  const {prefix: bucket, pause, process, random, signal} = context
   const client = process('late-watcher')
   for (let [number, ms] = [0, LATE_WATCHER_MS.first]; !signal.aborted; ms = Math.min(2 * ms, LATE_WATCHER_MS.max)) {
     const prefix = lanePrefix(bucket, oneOf(random, LANES))
     const after = recent.length > 0 ? oneOf(random, recent).revision : 0
     let request: WatchRequest = {bucket, watcher: `late-watcher-${number++}`, prefix, after}
-    for (const untilMs = now() + ms; !signal.aborted && now() < untilMs; await pause(WATCH_EVERY_MS))
+    for (const timeout = timeoutClock.start(ms); !signal.aborted && !timeout.isOver; await pause(WATCH_EVERY_MS))
       request = nextRequest(await client.call('watch', request))
   }
 }

@@ -9,7 +9,7 @@ import {utf8, viewOf} from '../../../src/base/bytes.ts'
 import {TIMESTAMPS} from '../../../src/protocol/client/consumer.ts'
 import {KafkaError} from '../../../src/protocol/kafka/errors.ts'
 import {encodeBatch} from '../../../src/protocol/kafka/record-batch.ts'
-import {logOf, TICK_MS, timeoutClock} from './world.ts'
+import {logOf, TICK_MS} from './world.ts'
 
 /** The topics to which a record goes, by the topic that it was read from. */
 export const ROUTES = {
@@ -75,7 +75,7 @@ class Process {
     const {commitEveryTicks, hangsAtMs = Number.POSITIVE_INFINITY, noise} = this.#behaviour
     this.#ticks++
     for (const at of this.#positions) {
-      if (at.topic === 'orders' && timeoutClock.now() >= hangsAtMs) continue
+      if (at.topic === 'orders' && performance.now() >= hangsAtMs) continue
       if (at.topic === 'retry' && this.#ticks % RETRY_EVERY_TICKS !== 0) continue
       const records = this.#fetch(at)
       if (
@@ -88,7 +88,7 @@ class Process {
       if (this.#ticks % commitEveryTicks === 0 && at.offset > (logOf(at).committed ?? logOf(at).start)) this.#commit(at)
     }
     if (!noise) return
-    const values = {constant: utf8('alive'), counter: utf8(`tick ${timeoutClock.now()}`), 'last input': this.#last}
+    const values = {constant: utf8('alive'), counter: utf8(`tick ${performance.now()}`), 'last input': this.#last}
     this.#write({topic: noise.topic, partition: 0}, [{key: NOISE_KEY, value: values[noise.value], headers: []}])
   }
 
@@ -195,13 +195,13 @@ export class Service {
       process.failure = failure
     }
     this.#running = {process, proxy: {fail, heal: fail, cut: () => undefined}}
-    lives.push({instance, beganAtMs: timeoutClock.now()})
+    lives.push({instance, beganAtMs: performance.now()})
   }
 
   async kill(): Promise<void> {
     this.#running?.process.freeze()
     this.#running = undefined
-    for (const incarnation of this.#o.lives) incarnation.endedAtMs ??= timeoutClock.now()
+    for (const incarnation of this.#o.lives) incarnation.endedAtMs ??= performance.now()
   }
 
   end(): Promise<void> {

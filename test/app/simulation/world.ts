@@ -28,11 +28,20 @@ export function logOf(at: TopicPartition): Log {
 
 /** Needs fake timers. Time passes only while something waits. */
 export const timeoutClock = {
-  now: (): number => performance.now(),
+  countedSince: (sinceMs: number): number => performance.now() - sinceMs,
+  cpuWaits: (): [] => [],
+  start(ms: number): {isOver: boolean} {
+    const endMs = performance.now() + ms
+    return {
+      get isOver(): boolean {
+        return performance.now() >= endMs
+      },
+    }
+  },
   async until(holds: () => unknown, {withinMs}: {withinMs: number}): Promise<true | undefined> {
-    for (const endMs = timeoutClock.now() + withinMs; !(await holds()); vi.advanceTimersByTime(TICK_MS)) {
-      if (timeoutClock.now() >= endMs) return undefined
-      if (timeoutClock.now() > RUN_MS_MAX) throw new Error('the run does not end')
+    for (const endMs = performance.now() + withinMs; !(await holds()); vi.advanceTimersByTime(TICK_MS)) {
+      if (performance.now() >= endMs) return undefined
+      if (performance.now() > RUN_MS_MAX) throw new Error('the run does not end')
     }
     return true
   },

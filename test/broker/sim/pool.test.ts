@@ -2,6 +2,7 @@ import {writeFileSync} from 'node:fs'
 import {join} from 'node:path'
 import {expect, it} from 'vitest'
 import {Pool} from '../../../src/broker/sim/pool.ts'
+import {fakeTime} from '../../helpers/fake-time.ts'
 import {tempDir} from '../../helpers/temp-dir.ts'
 
 const dir = tempDir()
@@ -34,7 +35,8 @@ parentPort.on('message', task => {
 /** Its clock advances only while a worker is in `spin`, so a worker can take any time to start. */
 function timedPool(what: string): {pool: Pool; run(seed: number): ReturnType<Pool['run']>} {
   let nowMs = 0
-  const pool = new Pool(worker(what), 1, 500, {now: () => nowMs, watch: () => () => undefined})
+  fakeTime(() => nowMs)
+  const pool = new Pool(worker(what), 1, 500)
   const advance = (): void => {
     nowMs += 100
   }
@@ -52,7 +54,8 @@ it('a run of which one event never ends fails, and the next one gets another wor
 
 it('a run that gets no CPU is not taken for one that never ends', async () => {
   const answersLate = 'setTimeout(() => parentPort.postMessage({done: {...task, violations: []}}), 1_000)'
-  const pool = new Pool(worker(answersLate), 1, 100, {now: () => 0, watch: () => () => undefined})
+  fakeTime(Date.now, 0)
+  const pool = new Pool(worker(answersLate), 1, 100)
   expect((await pool.run({seed: 1})).violations).toEqual([])
   await pool.close()
 })

@@ -24,7 +24,7 @@ it('a report has the time of each line, also after a secret has been removed fro
   const copy = join(dir, 'nodes/n1.log')
   expect(readFileSync(copy)).toEqual(readFileSync(join(dir, 'node1.log')))
   writeFileSync(copy, readFileSync(copy, 'utf8').replace('a-very-long-secret-value', '*'))
-  expect(logsOf(dir, 1_000).get(1)).toEqual([
+  expect(logsOf(dir, wallMs => wallMs - 1_000).get(1)).toEqual([
     {at: 100, text: 'password=*'},
     {at: 200, text: 'elected'},
     {at: 300, text: 'panic'},
@@ -35,7 +35,7 @@ it('a run without stamps has the times that its programs printed, and no others'
   const dir = runWithLog()
   rmSync(join(dir, 'nodes/n1.times.json'))
   expect(
-    logsOf(dir, 1_000)
+    logsOf(dir, wallMs => wallMs - 1_000)
       .get(1)
       ?.map(({at}) => at),
   ).toEqual([undefined, undefined, 8_000])

@@ -63,7 +63,7 @@ function take(dataDir: string, o: {above?: number; before?: DiskReading} = {}): 
 
 /** Bytes of what is kept of these copies, and shared parts once: as they are written. */
 function kept(disks: DiskReading[]): number {
-  new EvidenceWriter(dir, {evidence: {...emptyEvidence(), disks}, judged: [], clock: []}).add()
+  new EvidenceWriter(dir, {evidence: {...emptyEvidence(), disks}, judged: [], cpuWaits: []}, 0).add()
   return [...decompressedMembers(join(dir, EVIDENCE_FILE))].reduce((sum, text) => sum + text.length, 0)
 }
 

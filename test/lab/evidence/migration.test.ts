@@ -2,7 +2,7 @@ import {readdirSync} from 'node:fs'
 import {join} from 'node:path'
 import {expect, it} from 'vitest'
 import type {About} from '../../../src/checks/evidence.ts'
-import {migrateLine} from '../../../src/lab/evidence/migration.ts'
+import {migrateClock, migrateLine} from '../../../src/lab/evidence/migration.ts'
 import {readEvidence} from '../../../src/lab/evidence/stored-evidence.ts'
 import {verdictsOf} from '../../../src/report/report.ts'
 import {readReport} from '../../../src/run/runs.ts'
@@ -13,11 +13,20 @@ it.each(readdirSync(released))('the evidence of %s has a clock, and a record for
   const root = tempDir()
   await unpack(join(released, release, 'run-recovery.tgz'), root)
   const dir = join(root, readdirSync(root)[0])
-  const {clock = [], judged = []} = readEvidence(dir, {history: false, lists: false}) ?? {}
+  const {timeOf, judged = []} = readEvidence(dir, {history: false, lists: false}) ?? {}
   const {startedAt = '', steps = []} = readReport(dir) ?? {}
-  expect(Math.abs(clock[0][1] - Date.parse(startedAt))).toBeLessThan(60_000)
+  expect(Math.abs(timeOf?.(Date.parse(startedAt)) ?? Infinity)).toBeLessThan(60_000)
   const checked = verdictsOf({steps}).filter(({check}) => check !== 'E' && check !== 'lab-assertion')
   expect(judged.map(({number}) => number)).toEqual(expect.arrayContaining(checked.map(({number}) => number)))
+})
+
+it('wall-clock times are put on the axis of a run whose times left out the waits for a CPU', () => {
+  const timeOf = migrateClock([
+    [500, 10_000],
+    [1_500, 11_000],
+    [2_500, 15_000],
+  ])
+  expect([9_800, 10_500, 13_000, 16_000].map(wallMs => timeOf?.(wallMs))).toEqual([300, 1_000, 2_000, 3_500])
 })
 
 it('a check that an attached cluster could not decide is not judged again', () => {

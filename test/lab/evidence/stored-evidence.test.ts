@@ -52,21 +52,32 @@ const report = (checks: Array<Pick<Verdict, 'check' | 'result' | 'seen'>>): Repo
 
 describe('stored evidence', () => {
   it('what was written is read back, but the history, which has its own file', () => {
-    new EvidenceWriter(dir, {
-      evidence: all,
-      judged: [judged('1.1', 'no-lost-write', 9)],
-      clock: [[0, 1_700_000_000_000]],
-    }).add()
+    new EvidenceWriter(
+      dir,
+      {
+        evidence: all,
+        judged: [judged('1.1', 'no-lost-write', 9)],
+        cpuWaits: [
+          [5, 0],
+          [105, 40],
+        ],
+      },
+      1_700_000_000_000,
+    ).add()
     const read = readEvidence(dir)
     expect(read?.evidence).toEqual({...all, history: []})
     expect(read?.judged).toEqual([judged('1.1', 'no-lost-write', 9)])
-    expect(read?.clock).toEqual([[0, 1_700_000_000_000]])
+    expect(read?.cpuWaits).toEqual([
+      [5, 0],
+      [105, 40],
+    ])
+    expect(read?.timeOf(1_700_000_000_200)).toBe(200)
   })
 
   it('what a run that was cut off had seen is there, up to what was being written; what changed later counts', () => {
     const begun = {...start(1)}
     const seen = evidence({disks: [disk(1)], starts: [begun], events: [event('kill')]})
-    const writer = new EvidenceWriter(dir, {evidence: seen, judged: [], clock: []})
+    const writer = new EvidenceWriter(dir, {evidence: seen, judged: [], cpuWaits: []}, 0)
     writer.add()
     begun.caughtUpAtMs = 7
     seen.starts.push(start(2))
@@ -93,7 +104,7 @@ describe('stored evidence', () => {
   })
 
   it('a verdict is judged again on what was there at its time, and on no more', () => {
-    const stored = {evidence: all, judged: [], clock: []}
+    const stored = {evidence: all, judged: [], cpuWaits: []}
     const early = asJudged(stored, {...judged('1.1', 'no-lost-write', 3.5), to: {...countsOfKinds(all), disks: 1}})
     expect(early.disks).toHaveLength(1)
     // At 3.5 ms the second send is under way: it began at 3, and its answer of 4 is not there yet.
@@ -102,6 +113,7 @@ describe('stored evidence', () => {
     expect(early.starts[0].caughtUpAtMs).toBeUndefined()
     expect(asJudged(stored, judged('1.1', 'no-lost-write', 99))).toEqual({
       ...all,
+      cpuWaits: [],
       runFaults: all.faults,
       runStarts: all.starts,
     })
@@ -114,7 +126,7 @@ describe('stored evidence', () => {
     const check = CHECKS.get('no-lost-write')
     if (!check) throw new Error('no no-lost-write')
     const was = runCheck(check, all, about, '')
-    const stored = {evidence: all, judged: [judged('1.1', 'no-lost-write', 99)], clock: []}
+    const stored = {evidence: all, judged: [judged('1.1', 'no-lost-write', 99)], cpuWaits: [], timeOf: Number}
     const r = report([
       was,
       {check: 'lab-assertion', result: 'pass', seen: 'a'},

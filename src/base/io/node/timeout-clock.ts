@@ -1,22 +1,31 @@
-import {performance} from 'node:perf_hooks'
 import {setTimeout as pause} from 'node:timers/promises'
+import {type CpuWaitSample, type CpuWaits, countedBetween} from '../../cpu-waits.ts'
 import {describeCpuShare} from '../../units.ts'
 import {TIMER_MS_MAX} from './clock.ts'
 import {type CpuTime, cpuTimeOf, forgetThreads} from './cpu-time.ts'
 
 /** How often the processes are sampled. */
 const SAMPLE_EVERY_MS = 100
-/** Keeps `now` strictly increasing, even after the clock was corrected backwards. */
-const STEP_MS = 0.0001
+/** A sample of this age still counts as the current one. */
+const FRESH_MS = 20
+/** A process that records no run keeps at least this many samples, which is enough for its longest limit. */
+const SAMPLES_KEPT = 20_000
 /** Sampling continues for this many intervals after the last wait, because the next one often starts soon. */
 const IDLE_SAMPLES_MAX = 10
 /** CPU starvation extends a timeout by at most this multiple of its length. */
 export const WITHHELD_TIMES_MAX = 9
 
+/** The end of a limit. It moves while the watched processes wait for a CPU. */
+export interface Timeout {
+  readonly isOver: boolean
+  /** Negative once it is over. */
+  readonly leftMs: number
+}
+
 /**
- * A clock for timeouts that excludes CPU starvation. On an idle machine it runs at normal speed. While the watched
- * processes (this one and its descendants) wait for a CPU, it slows down with them, so that a timeout allows the same
- * amount of work on every machine.
+ * Measures limits. A limit is extended by the time in which the watched processes (this one and its descendants) wait
+ * for a CPU, so that it allows the same amount of work on every machine. It does not tell the time: whatever is
+ * recorded or printed comes from `performance.now()`.
  *
  * Linux reports each thread's run time and wait time (`/proc/PID/task/TID/schedstat`), which includes throttling by a
  * container's quota. On other systems only this process counts, measured by how late its timer fires.
@@ -29,11 +38,11 @@ export class TimeoutClock {
   #timer: NodeJS.Timeout | undefined
   #waits = 0
   #idleSamples = 0
-  /** The wall time and this clock's time at the last sample. */
-  #at: {wallMs: number; ms: number}
-  /** The clock's speed until the next sample, taken from the previous interval. */
-  #pace = 1
-  #shown: number
+  readonly #samples: CpuWaitSample[] = []
+  #keepsAllSamples = false
+  #sampledAtMs = 0
+  /** The share of the last interval that was spent waiting. It is assumed to hold until the next sample. */
+  #waitedShare = 0
   #withheldMs = 0
   #ranMs = 0
   /** The number of waits that reached their limit in wall time after significant CPU starvation. */
@@ -42,16 +51,39 @@ export class TimeoutClock {
   constructor(o: {wallMs?: () => number; cpuTime?: (pid: number) => CpuTime | undefined} = {}) {
     this.#wallMs = o.wallMs ?? (() => performance.now())
     this.#cpuTime = o.cpuTime ?? cpuTimeOf
-    const wallMs = this.#wallMs()
-    this.#at = {wallMs, ms: wallMs}
-    this.#shown = wallMs
   }
 
-  /** Strictly increasing milliseconds, starting from `performance.now()`. */
-  now(): number {
-    const ms = this.#at.ms + (this.#wallMs() - this.#at.wallMs) * this.#pace
-    this.#shown = Math.max(ms, this.#shown + STEP_MS)
-    return this.#shown
+  /** How much of a limit that began at `sinceMs` of `performance.now()` is used up. Never record or print it. */
+  countedSince(sinceMs: number): number {
+    const nowMs = this.#wallMs()
+    const unsampledMs = Math.max(0, nowMs - Math.max(sinceMs, this.#sampledAtMs))
+    return countedBetween(this.#samples, sinceMs, nowMs) - unsampledMs * this.#waitedShare
+  }
+
+  /** Starts a limit that the caller polls. */
+  start(ms: number): Timeout {
+    const beganMs = this.#wallMs()
+    const leftMs = (): number => ms - this.countedSince(beganMs)
+    return {
+      get isOver(): boolean {
+        return leftMs() <= 0
+      },
+      get leftMs(): number {
+        return leftMs()
+      },
+    }
+  }
+
+  /** Watches until the process ends, and keeps every sample for the checks of a run. */
+  record(): void {
+    this.#keepsAllSamples = true
+    this.watch()
+  }
+
+  /** The waits up to now. The list goes on growing. */
+  cpuWaits(): CpuWaits {
+    if (this.#timer && this.#wallMs() - this.#sampledAtMs > FRESH_MS) this.sample()
+    return this.#samples
   }
 
   /** How long the watched processes have waited for a CPU so far. */
@@ -69,13 +101,11 @@ export class TimeoutClock {
     this.#roots.add(pid)
   }
 
-  /** Samples the processes until the returned function is called. Without watchers, the clock runs at wall speed. */
+  /** Samples the processes until the returned function is called. Without watchers, no limit is extended. */
   watch(): () => void {
     this.#waits++
     if (!this.#timer) {
-      const wallMs = this.#wallMs()
-      this.#at = {wallMs, ms: this.#at.ms + wallMs - this.#at.wallMs}
-      this.#pace = 1
+      this.#addSample(this.#wallMs())
       this.#seen.clear()
       this.#sinceSample()
       this.#timer = setInterval(() => this.sample(), SAMPLE_EVERY_MS)
@@ -88,10 +118,10 @@ export class TimeoutClock {
     }
   }
 
-  /** Calls `late` after `ms` on this clock. Returns a function that cancels the timer. */
+  /** Calls `late` after `ms`, and the waits for a CPU. Returns a function that cancels the timer. */
   after(ms: number, late: () => void): () => void {
     const unwatch = this.watch()
-    const dueMs = this.now() + ms
+    const timeout = this.start(ms)
     const lastMs = this.#wallMs() + ms * (1 + WITHHELD_TIMES_MAX)
     const withheldMs = this.#withheldMs
     let isCounted = false
@@ -100,10 +130,10 @@ export class TimeoutClock {
       unwatch()
     }
     const due = (): void => {
-      if (this.#wallMs() - this.#at.wallMs > SAMPLE_EVERY_MS) this.sample()
+      if (this.#wallMs() - this.#sampledAtMs > SAMPLE_EVERY_MS) this.sample()
       if (!isCounted && this.#withheldMs - withheldMs > ms / 5) this.#starvedWaits++
       isCounted = true
-      const leftMs = Math.min(dueMs - this.now(), lastMs - this.#wallMs())
+      const leftMs = Math.min(timeout.leftMs, lastMs - this.#wallMs())
       if (leftMs > 0) timer = setTimeout(due, Math.min(leftMs, TIMER_MS_MAX))
       else {
         end()
@@ -137,6 +167,12 @@ export class TimeoutClock {
     }
   }
 
+  /** Says that the machine was busy, if the processes have waited for a CPU for much of the time since `sinceMs`. */
+  describeBusySince(sinceMs: number): string | undefined {
+    const tookMs = this.#wallMs() - sinceMs
+    return describeCpuShare(tookMs, tookMs - this.countedSince(sinceMs))
+  }
+
   /** Starts a measurement. The returned function describes the CPU starvation since then, if it affected a wait. */
   account(): () => string | undefined {
     if (this.#timer) this.sample()
@@ -148,10 +184,10 @@ export class TimeoutClock {
     }
   }
 
-  /** Samples the CPU times and adjusts the clock. */
+  /** Samples the CPU times. */
   sample(): void {
     const wallMs = this.#wallMs()
-    const passedMs = wallMs - this.#at.wallMs
+    const passedMs = wallMs - this.#sampledAtMs
     if (passedMs <= 0) return
     const lateMs = Math.max(0, passedMs - SAMPLE_EVERY_MS)
     const {ranMs, waitedMs} = this.#sinceSample()
@@ -160,8 +196,8 @@ export class TimeoutClock {
     const withheldMs = Math.max(lateMs, waitedMs * fits)
     this.#withheldMs += withheldMs
     this.#ranMs += ranMs
-    this.#pace = 1 - withheldMs / passedMs
-    this.#at = {wallMs, ms: this.#at.ms + passedMs - withheldMs}
+    this.#waitedShare = withheldMs / passedMs
+    this.#addSample(wallMs)
     this.#idleSamples = this.#waits > 0 ? 0 : this.#idleSamples + 1
     if (this.#idleSamples > IDLE_SAMPLES_MAX) this.stop()
   }
@@ -172,7 +208,13 @@ export class TimeoutClock {
     forgetThreads()
     this.#timer = undefined
     this.#idleSamples = 0
-    this.#pace = 1
+    this.#waitedShare = 0
+  }
+
+  #addSample(atMs: number): void {
+    this.#sampledAtMs = atMs
+    this.#samples.push([atMs, this.#withheldMs])
+    if (!this.#keepsAllSamples && this.#samples.length > 2 * SAMPLES_KEPT) this.#samples.splice(0, SAMPLES_KEPT)
   }
 
   #sinceSample(): CpuTime {
@@ -194,5 +236,5 @@ export class TimeoutClock {
   }
 }
 
-/** The clock of this process. */
+/** Measures the limits of this process. */
 export const timeoutClock = new TimeoutClock()

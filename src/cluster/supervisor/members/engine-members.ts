@@ -201,10 +201,10 @@ export class EngineMembers extends MembershipChange<EngineMembersContext> {
     for (const planned of moves) {
       const {replicas} = all.find(p => p.group === planned.group) as Placement
       const last = this.#requested.get(planned.group)
-      if (last && (replicas.length > last.size || timeoutClock.now() - last.atMs < REPEAT_MS)) continue
+      if (last && (replicas.length > last.size || timeoutClock.countedSince(last.atMs) < REPEAT_MS)) continue
       const canWork = last && this.node(last.move.to).state === 'up' && !replicas.includes(last.move.to)
       const move = canWork ? last.move : planned
-      this.#requested.set(move.group, {move, size: replicas.length, atMs: timeoutClock.now()})
+      this.#requested.set(move.group, {move, size: replicas.length, atMs: performance.now()})
       await this.context.membership.move?.(this.#via(), move).catch(error => errors.push(error))
     }
     if (errors.length > 0) throw errors[0]

@@ -9,7 +9,7 @@ export const LOG_CAPTURES_FILE = 'replica-logs.jsonl'
 
 /** The logs of some groups at one time. */
 export interface LogCapture {
-  /** By the lab's clock. Absent for directories that the user copied. */
+  /** On the run's time axis. Absent for directories that the user copied. */
   atMs?: number
   /** The nodes that were started next. */
   restarts?: NodeId[]

@@ -32,7 +32,7 @@ describe('the timeout clock', () => {
   it('goes as the clock on the wall while nobody waits for a CPU', () => {
     const {clock, passes} = scripted(new Map([[7, cpu(50, 500)]]))
     passes(5_000)
-    expect(clock.now()).toBeCloseTo(6_000)
+    expect(clock.countedSince(1_000)).toBeCloseTo(5_000)
     expect(clock.withheldMs).toBe(0)
   })
 
@@ -42,7 +42,7 @@ describe('the timeout clock', () => {
     at.wallMs += 100
     times.set(7, cpu(60, 575))
     clock.sample()
-    expect(clock.now()).toBeCloseTo(1_025)
+    expect(clock.countedSince(1_000)).toBeCloseTo(25)
     expect(clock.withheldMs).toBeCloseTo(75)
   })
 
@@ -55,7 +55,7 @@ describe('the timeout clock', () => {
     at.wallMs += 100
     times.set(7, cpu(10, 90)).set(8, cpu(10, 90))
     clock.sample()
-    expect(clock.now()).toBeCloseTo(1_010)
+    expect(clock.countedSince(1_000)).toBeCloseTo(10)
   })
 
   it('a process that begins or ends in between changes nothing', () => {
@@ -68,30 +68,33 @@ describe('the timeout clock', () => {
     passes(100)
     times.delete(7)
     passes(100)
-    expect(clock.now()).toBeCloseTo(1_300)
+    expect(clock.countedSince(1_000)).toBeCloseTo(300)
   })
 
   it('takes a timer that comes late for time that was not given, also where the system tells nothing', () => {
     const {at, clock} = scripted(new Map())
     at.wallMs += 1_100
     clock.sample()
-    expect(clock.now()).toBeCloseTo(1_100)
+    expect(clock.countedSince(1_000)).toBeCloseTo(100)
   })
 
-  it('goes on, and never back, when the next look shows that less was given than it seemed', () => {
+  it('extends a limit by the waits since its start, and lists the waits up to now', () => {
     const times = new Map([[7, cpu(0, 0)]])
-    const {at, clock} = scripted(times)
-    at.wallMs += 90
-    const first = clock.now()
-    expect(first).toBe(1_090)
-    at.wallMs += 10
+    const {at, clock, passes} = scripted(times)
     times.set(7, cpu(0, 100))
-    clock.sample()
-    // Evidence is put in order by these times.
-    const second = clock.now()
-    expect(second).toBeGreaterThan(first)
-    expect(clock.now()).toBeGreaterThan(second)
-    expect(second).toBeCloseTo(first, 2)
+    passes(100)
+    const timeout = clock.start(100)
+    times.set(7, cpu(0, 150))
+    passes(100)
+    expect([timeout.leftMs, timeout.isOver]).toEqual([50, false])
+    at.wallMs += 50
+    expect(clock.cpuWaits()).toEqual([
+      [1_000, 0],
+      [1_100, 100],
+      [1_200, 150],
+      [1_250, 150],
+    ])
+    expect(timeout.isOver).toBe(true)
   })
 
   it('watches nobody when nobody waits, and goes as the clock on the wall', () => {
@@ -101,7 +104,7 @@ describe('the timeout clock', () => {
     at.wallMs += 1_000
     times.set(7, cpu(0, 900))
     clock.watch()
-    expect(clock.now()).toBeCloseTo(2_000)
+    expect(clock.countedSince(1_000)).toBeCloseTo(1_000)
     expect(clock.withheldMs).toBe(0)
   })
 
@@ -149,7 +152,7 @@ describe('the timeout clock', () => {
       clock.sample()
     }
     await late
-    expect(clock.now()).toBeLessThan(1_020)
+    expect(clock.countedSince(1_000)).toBeLessThan(20)
   })
 
   it('a wait of months is one timer, not one each millisecond', () => {

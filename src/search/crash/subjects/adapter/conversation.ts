@@ -130,7 +130,7 @@ export class Conversation {
   }
 
   async #awaitResponse(call: TimedCall): Promise<Response> {
-    const beganMs = timeoutClock.now()
+    const beganMs = performance.now()
     try {
       return await this.#unlessStalled(this.isStalled, async () => {
         for (;;) {
@@ -141,7 +141,7 @@ export class Conversation {
         }
       })
     } finally {
-      this.longestMs = Math.max(this.longestMs, timeoutClock.now() - beganMs)
+      this.longestMs = Math.max(this.longestMs, timeoutClock.countedSince(beganMs))
     }
   }
 
@@ -168,8 +168,8 @@ export class Conversation {
 
   #unlessStalled<T>(isStalled: Conversation['isStalled'], work: () => Promise<T>): Promise<T> {
     if (!isStalled) return work()
-    const beganMs = timeoutClock.now()
-    const timer = setInterval(() => isStalled(timeoutClock.now() - beganMs) && this.#kill(), POLL_MS)
+    const beganMs = performance.now()
+    const timer = setInterval(() => isStalled(timeoutClock.countedSince(beganMs)) && this.#kill(), POLL_MS)
     return work().finally(() => clearInterval(timer))
   }
 

@@ -195,9 +195,14 @@ function lossIn({timeline, terms}: Session, count: number): Violated {
 /** Reads each replica from its node or its disk. Failovers would take too long. */
 export async function checkReplicas({cluster, timeline, options}: Session): Promise<Judgement[]> {
   const {lab} = cluster
-  const now = (): number => timeoutClock.now()
+  const now = (): number => performance.now()
   const faults = faultsBefore(timeline, 'main workload')
-  const evidence = {...new EvidenceBook(now).evidence, history: [...timeline.history.operations], faults}
+  const evidence = {
+    ...new EvidenceBook(now).evidence,
+    history: [...timeline.history.operations],
+    faults,
+    cpuWaits: timeoutClock.cpuWaits(),
+  }
   const addressOf = (id: NodeId) => lab.snapshot().nodes.filter(node => node.id === id)[0].kafka
   const comparison = new ReplicaComparison({
     cluster: lab,

@@ -130,7 +130,7 @@ export class Session {
   async start(nodes?: NodeId[]): Promise<void> {
     await this.#closeClients()
     const {lab, timeouts} = this.cluster
-    const beganMs = timeoutClock.now()
+    const beganMs = performance.now()
     const limitMs = this.#startLimitMs
     let late: NodeId[] = []
     const giveUp = (): void => {
@@ -139,7 +139,7 @@ export class Session {
     const cancel = limitMs < Infinity ? timeoutClock.after(limitMs, giveUp) : undefined
     try {
       await lab.actUnrecorded({do: 'start', timeoutMs: 0, ...(nodes && {who: {nodes}})})
-      timeouts.succeeded('start', timeoutClock.now() - beganMs)
+      timeouts.succeeded('start', timeoutClock.countedSince(beganMs))
     } catch (error) {
       if (!(error instanceof ChronikError && error.code === 'CHRONIK_NODE_FAILED')) throw error
       if (lab.snapshot().nodes.some(node => node.failure?.notStarted)) timeouts.expired(NOT_READY)
@@ -196,10 +196,10 @@ export class Session {
   async requireNoRefusal(): Promise<void> {
     const isSettled = (): boolean => !this.#hasRefusal
     const {timeouts} = this.cluster
-    const beganMs = timeoutClock.now()
+    const beganMs = performance.now()
     const withinMs = this.#limitFor(REFUSED, this.limitMs)
     if (await timeoutClock.until(isSettled, {withinMs, everyMs: RETRY_MS}))
-      timeouts.succeeded('request', timeoutClock.now() - beganMs)
+      timeouts.succeeded('request', timeoutClock.countedSince(beganMs))
     else timeouts.expired(REFUSED)
     this.#requireNone(isFailed)
   }
@@ -350,10 +350,10 @@ export class Session {
   async #retry(failure: string, attempt: () => Promise<string | undefined>, graceMs = 0): Promise<void> {
     const {timeouts} = this.cluster
     const errors = new Set<string>()
-    for (const beganMs = timeoutClock.now(); ; await setTimeout(RETRY_MS)) {
+    for (const beganMs = performance.now(); ; await setTimeout(RETRY_MS)) {
       this.#checkpoint()
       const error = await attempt()
-      const tookMs = timeoutClock.now() - beganMs
+      const tookMs = timeoutClock.countedSince(beganMs)
       if (error === undefined) return timeouts.succeeded('request', tookMs - graceMs, errors)
       errors.add(error)
       this.#checkpoint()
@@ -393,10 +393,10 @@ export class Session {
     let sinceMs: number | undefined
     return async () => {
       const read = await this.client(writer).read(LOG, 0)
-      sinceMs = 'error' in read && read.error === TOPIC_MISSING ? (sinceMs ?? timeoutClock.now()) : undefined
+      sinceMs = 'error' in read && read.error === TOPIC_MISSING ? (sinceMs ?? performance.now()) : undefined
       this.#isTopicMissing = sinceMs !== undefined
       const limitMs = this.#limitFor(TOPIC_MISSING, isQuick ? SINGLE_NODE_MISSING_MS : lab.failoverTimeoutMs)
-      if (timeoutClock.now() - (sinceMs ?? Infinity) < limitMs) return
+      if (timeoutClock.countedSince(sinceMs ?? Infinity) < limitMs) return
       this.cluster.timeouts.expired(TOPIC_MISSING)
       const lost = this.timeline.acknowledgedBy(Infinity).map(send => idOfValue(send.value))
       throw new Violated('loss', `the topic is gone, with ${formatCount(lost.length)} acknowledged records`, {lost})

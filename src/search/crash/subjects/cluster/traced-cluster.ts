@@ -97,7 +97,10 @@ export class TracedCluster {
   }
 
   static async of(cluster: NewCluster, signal: AbortSignal): Promise<TracedCluster> {
-    const book = new EvidenceBook(() => timeoutClock.now())
+    const book = new EvidenceBook(
+      () => performance.now(),
+      () => timeoutClock.cpuWaits(),
+    )
     const options = {book, signal, runDir: cluster.dir, seed: 0, isTemporary: true, codecs: await allCodecs()}
     const lab = new LabCluster({...cluster, ...options})
     await lab.watch()

@@ -140,7 +140,7 @@ export abstract class DirectorySubject<T extends CommandTimeline> implements Sub
     const {isThorough, wantsTrace, reusesProcess} = options
     this.options.signal.throwIfAborted()
     const recovery = this.newTimeline(state)
-    const beganMs = timeoutClock.now()
+    const beganMs = performance.now()
     const conditions = {
       limits: this.limitsOf('check', !isThorough),
       reusesProcess,
@@ -152,7 +152,8 @@ export abstract class DirectorySubject<T extends CommandTimeline> implements Sub
     if (failed) return this.#withoutSecrets(failed)
     if (!isSuccess) return {result: 'unknown', because: ending}
     // The store of a long script takes longer to read than that of the first one.
-    if (isThorough) this.options.longestMs.check = Math.max(this.options.longestMs.check, timeoutClock.now() - beganMs)
+    if (isThorough)
+      this.options.longestMs.check = Math.max(this.options.longestMs.check, timeoutClock.countedSince(beganMs))
     const whole = recovery.disk(NODE)
     this.endRecovery(recovery)
     const isTraced = wantsTrace?.(recovery) && !reusesProcess && this.directory.whyIncomplete(whole) === undefined
@@ -245,10 +246,10 @@ export abstract class DirectorySubject<T extends CommandTimeline> implements Sub
   ): Promise<R> {
     this.options.signal.throwIfAborted()
     const limits = this.limitsOf(part)
-    const beganMs = timeoutClock.now()
+    const beganMs = performance.now()
     const result = await run(limits)
     const {longestMs} = this.options
-    longestMs[part] = Math.max(longestMs[part], timeoutClock.now() - beganMs)
+    longestMs[part] = Math.max(longestMs[part], timeoutClock.countedSince(beganMs))
     if (part === 'run' && result.hasLeftProcesses) this.options.background.isEndless = true
     if (result.isSuccess) return result
     const ending = result.isLate

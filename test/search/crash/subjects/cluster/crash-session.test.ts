@@ -9,13 +9,14 @@ import {ClusterTimeline} from '../../../../../src/search/crash/subjects/cluster/
 import {writeToSlowDisk} from '../../../../../src/search/crash/subjects/cluster/scenario.ts'
 import {Session} from '../../../../../src/search/crash/subjects/cluster/session.ts'
 import {TOPIC_MISSING} from '../../../../../src/workloads/clients/checked-client.ts'
+import {fakeTime} from '../../../../helpers/fake-time.ts'
 
 const ATTEMPT_MS = 3_000
 
 /** A cluster that has always been quick, and now fails each request with this error. Its whole limit is 12 s. */
 function failingWith(error: string, node: object = {state: 'up'}) {
   const append = vi.fn(async () => ({result: 'info', error}))
-  vi.spyOn(timeoutClock, 'now').mockImplementation(() => append.mock.calls.length * ATTEMPT_MS)
+  fakeTime(() => append.mock.calls.length * ATTEMPT_MS)
   const timeouts = new AdaptiveTimeouts(0)
   for (const wait of ['start', 'request'] as const) timeouts.succeeded(wait, 1)
   const lab = {
@@ -46,9 +47,9 @@ it.each([
 ])('"%s" on a node that is %s, hurried %s: %s after %j s', async (error, state, usesShortTimeout, harm, waits) => {
   const {session} = failingWith(error, {state})
   for (const seconds of waits) {
-    const beganMs = timeoutClock.now()
+    const beganMs = performance.now()
     await expect(session(usesShortTimeout).write(1)).rejects.toMatchObject({violation: {harm}})
-    expect(timeoutClock.now() - beganMs).toBe(seconds * 1_000)
+    expect(performance.now() - beganMs).toBe(seconds * 1_000)
   }
 })
 

@@ -1,9 +1,9 @@
-import {expect, it, vi} from 'vitest'
-import {timeoutClock} from '../../../../../src/base/io/node/timeout-clock.ts'
+import {expect, it} from 'vitest'
 import {Image} from '../../../../../src/disk/power-loss/states/image.ts'
 import {AdapterTimeline} from '../../../../../src/search/crash/subjects/adapter/adapter-timeline.ts'
 import {Repeats} from '../../../../../src/search/crash/subjects/adapter/repeats.ts'
 import type {TracedDirectory} from '../../../../../src/search/crash/subjects/directory/traced-directory.ts'
+import {fakeTime} from '../../../../helpers/fake-time.ts'
 
 function newRun(source?: AdapterTimeline) {
   const timeline = new AdapterTimeline(new Image())
@@ -13,7 +13,7 @@ function newRun(source?: AdapterTimeline) {
 
 it('makes as many writes on a slow store as on a fast one', async () => {
   let nowMs = 0
-  vi.spyOn(timeoutClock, 'now').mockImplementation(() => nowMs)
+  fakeTime(() => nowMs)
   const {timeline, repeats} = newRun()
   await repeats.whileSitesAreNew({min: 120, max: 1_000}, async () => {
     nowMs += 60_000

@@ -47,14 +47,14 @@ export async function loneNodesOf(cluster: TracedCluster, signal: AbortSignal): 
       for (const {id, dataDir, restored} of cluster.nodes) if (id === node) writeImage(disk, dataDir, restored)
       const {factor, minMs, maxMs} = TIME_LIMIT
       const limit = new AbortController()
-      const beganMs = timeoutClock.now()
+      const beganMs = performance.now()
       const abort = (): void => limit.abort()
       const cancel = timeoutClock.after(Math.min(maxMs, Math.max(minMs, factor * (slowestMs ?? maxMs))), abort)
       signal.addEventListener('abort', abort)
       try {
         const recovery = await runner.recover(engineNode(node), {signal: limit.signal})
         signal.throwIfAborted()
-        if (recovery.result === 'recovered') slowestMs = Math.max(slowestMs ?? 0, timeoutClock.now() - beganMs)
+        if (recovery.result === 'recovered') slowestMs = Math.max(slowestMs ?? 0, timeoutClock.countedSince(beganMs))
         return recovery
       } finally {
         cancel()
