@@ -1,5 +1,6 @@
 #define _GNU_SOURCE
 #include "control.h"
+#include "clock-file.h"
 #include "files.h"
 #include "system.h"
 #include "watched.h"
@@ -39,6 +40,9 @@ void notice(enum notice what) {
 
 uint64_t monotonic_ns(void) {
   struct timespec now;
+#ifdef HAS_CLOCK
+  if (shared_clock) return time_ns(0, CLOCK_MONOTONIC);
+#endif
   sys(SYS_clock_gettime, CLOCK_MONOTONIC, &now);
   return now.tv_sec * 1000000000ull + now.tv_nsec;
 }

@@ -1,20 +1,10 @@
 /* The seccomp filters that select the calls of calls.c and routes.c. They see no file types, so writes to sockets stop, too. */
 #define _GNU_SOURCE
+#include "filter.h"
 #include "caller.h"
 #include "system.h"
-#include "tracer.h"
-#include <linux/filter.h>
-#include <linux/seccomp.h>
 #include <sys/mman.h>
 #include <sys/prctl.h>
-
-#define LOAD(field) BPF_STMT(BPF_LD | BPF_W | BPF_ABS, offsetof(struct seccomp_data, field))
-#define SKIP_UNLESS(test, value, count) BPF_JUMP(BPF_JMP | test | BPF_K, value, 0, count)
-#define STOP BPF_STMT(BPF_RET | BPF_K, SECCOMP_RET_TRACE)
-#define PASS BPF_STMT(BPF_RET | BPF_K, SECCOMP_RET_ALLOW)
-#define STOP_AT(value) SKIP_UNLESS(BPF_JEQ, value, 1), STOP
-#define OMIT(call) SKIP_UNLESS(BPF_JEQ, call, 1), BPF_STMT(BPF_RET | BPF_K, SECCOMP_RET_ERRNO | 0)
-#define STOP_WITH(call, argument, flags) SKIP_UNLESS(BPF_JEQ, call, 4), LOAD(args[argument]), SKIP_UNLESS(BPF_JSET, flags, 1), STOP, PASS
 
 static struct sock_filter rules[] = {
   LOAD(arch), BPF_JUMP(BPF_JMP | BPF_JEQ | BPF_K, OWN_ARCH, 1, 0), STOP,
@@ -79,9 +69,10 @@ static struct sock_filter without_syncs[] = {
   PASS,
 };
 
-static int install(struct sock_fprog program) {
+int install(struct sock_fprog program) {
   if (prctl(PR_SET_NO_NEW_PRIVS, 1L, 0L, 0L, 0L) != 0) return -1;
-  return prctl(PR_SET_SECCOMP, (long)SECCOMP_MODE_FILTER, &program, 0L, 0L);
+  /* Before Linux 5.16, a filter would otherwise also turn off speculative stores, which slows programs down. */
+  return sys(SYS_seccomp, SECCOMP_SET_MODE_FILTER, SECCOMP_FILTER_FLAG_SPEC_ALLOW, &program);
 }
 
 int install_filter(int ignores_output) {
@@ -92,8 +83,8 @@ int install_filter(int ignores_output) {
   return install((struct sock_fprog){(first_bytes + sizeof rules) / sizeof *rules, all});
 }
 
-int filter_sends(void) { return install((struct sock_fprog){sizeof sends / sizeof *sends, sends}); }
+int filter_sends(void) { return INSTALL(sends); }
 
-int filter_connections(void) { return install((struct sock_fprog){sizeof connections / sizeof *connections, connections}); }
+int filter_connections(void) { return INSTALL(connections); }
 
-int omit_syncs(void) { return install((struct sock_fprog){sizeof without_syncs / sizeof *without_syncs, without_syncs}); }
+int omit_syncs(void) { return INSTALL(without_syncs); }

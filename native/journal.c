@@ -6,7 +6,7 @@
 
 uint64_t now_ns(void) {
   struct timespec now;
-  sys(SYS_clock_gettime, CLOCK_REALTIME, &now);
+  sys(SYS_clock_gettime, CLOCK_REALTIME, &now, KERNEL_TIME);
   return now.tv_sec * SECOND_NS + now.tv_nsec;
 }
 

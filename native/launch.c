@@ -2,6 +2,9 @@
  * tracer PROGRAM [ARGUMENT...]   runs the program, and journals its changes below CHRONIK_UNSYNCED_ROOT
  * tracer --no-sync PROGRAM ...   runs it without a journal, on a disk that will be discarded: its syncs do nothing
  * tracer --reap PROGRAM ...      runs it without tracing, below a process that reaps its orphans (reaper.h)
+ * tracer --clock PROGRAM ...     the same on a new clock (clock.h), on which nodes can have clock faults
+ * tracer --skip PROGRAM ...      the same on a new clock that also skips idle time
+ * tracer --set-clock FILE PID JUMP_MS DRIFT   sets the clock faults of a node
  * tracer                         only tests whether tracing is permitted
  * tracer --print-attributes      see metadata.h
  * tracer --restore-metadata
@@ -13,6 +16,9 @@
  * beside it, in the same process group. It is not its child, so pausing the program's process tree does not stop it.
  */
 #define _GNU_SOURCE
+#include "clock-file.h"
+#include "clock-governor.h"
+#include "clock-tracing.h"
 #include "control.h"
 #include "metadata.h"
 #include "reaper.h"
@@ -49,19 +55,39 @@ static int hear(int channel) {
 }
 
 /** Whoever reads the program's output, or waits for one of its locks, must not wait for the tracer. */
-static void close_all_but(int kept) {
+static void close_all_but(int kept, int keeps_clock) {
   DIR *list = opendir("/proc/self/fd");
   if (!list) fail(CANNOT_TRACE, "/proc", errno);
   for (struct dirent *entry; (entry = readdir(list));) {
     int fd = atoi(entry->d_name);
-    if (*entry->d_name != '.' && fd != kept && fd != dirfd(list)) close(fd);
+    if (*entry->d_name != '.' && fd != kept && fd != dirfd(list) && !(keeps_clock && fd == CLOCK_FD)) close(fd);
   }
   closedir(list);
   /* A path such as /dev/stdout must not resolve to a file of the journal. */
   for (int fd = 0; fd < 3; fd++) open("/dev/null", O_RDWR);
 }
 
-static _Noreturn void run_tracer(int program, int channel, char **words) {
+#ifdef HAS_CLOCK
+/** A thread can have only one tracer. Returns the pid of the clock's, which has detached; 0 if there is no clock. */
+static int leave_clock_tracer(void) {
+  int tracer = prctl(LEAVE_TRACER, 0L, 0L, 0L, 0L);
+  return tracer > 0 ? tracer : 0;
+}
+
+/** In a new tracer, which takes over the work of the former one. */
+static int join_clock(int keeps_clock, int former_tracer) {
+  if (!keeps_clock) return former_tracer ? open_clock_of(former_tracer) : 0;
+  permit_leaving();
+  add_thread(getpid());
+  return 0;
+}
+#else
+#define leave_clock_tracer() 0
+#define join_clock(keeps_clock, former_tracer) ((void)former_tracer, 0)
+#endif
+
+/** `keeps_clock`: it has the clock that this process has created, and does nothing else. */
+static _Noreturn void run_tracer(int program, int channel, char **words, int keeps_clock) {
   sigset_t all;
   struct rlimit files;
   /* A SIGTERM to the process group must leave the program time to shut down. */
@@ -70,12 +96,12 @@ static _Noreturn void run_tracer(int program, int channel, char **words) {
   /* A search for the program's command line must not find the tracer. */
   for (char **word = words + 1; *word; word++) memset(*word, 0, strlen(*word));
   prctl(PR_SET_NAME, NAME, 0L, 0L, 0L);
-  close_all_but(channel);
+  close_all_but(channel, keeps_clock);
   if (getrlimit(RLIMIT_NOFILE, &files) == 0) files.rlim_cur = files.rlim_max, setrlimit(RLIMIT_NOFILE, &files);
-  if (watching()) claim();
+  if (!keeps_clock && watching()) claim();
   tell(channel, getpid());
-  hear(channel);
-  int error = attach(program) == 0 ? 0 : errno;
+  int former_tracer = hear(channel);
+  int error = join_clock(keeps_clock, former_tracer) == 0 && attach(program) == 0 ? 0 : errno;
   tell(channel, error);
   close(channel);
   if (!error) trace();
@@ -87,34 +113,75 @@ static _Noreturn void run(char **words) {
   fail(CANNOT_RUN, *words, errno);
 }
 
-static void start_tracer(char **words) {
+/** Returns its pid, or -1 if it may not trace this process. */
+static int start_tracer(char **words, int keeps_clock) {
   int program = getpid(), channel[2];
   if (socketpair(AF_UNIX, SOCK_STREAM | SOCK_CLOEXEC, 0, channel) != 0) fail(CANNOT_TRACE, "socketpair", errno);
   int child = fork();
   if (child < 0) fail(CANNOT_TRACE, "fork", errno);
   if (child == 0) {
-    if (fork() == 0) run_tracer(program, channel[1], words);
+    if (fork() == 0) run_tracer(program, channel[1], words, keeps_clock);
     _exit(0);
   }
   close(channel[1]);
   waitpid(child, 0, 0);
   /* With Yama's ptrace_scope 1, a process has to name a tracer that is not its ancestor. Without Yama this fails. */
-  prctl(PR_SET_PTRACER, (long)hear(channel[0]), 0L, 0L, 0L);
-  tell(channel[0], 0);
-  int error = hear(channel[0]);
-  if (error) fail(CANNOT_TRACE, error == EIO ? "ptrace needs Linux 5.3 or later" : "ptrace", error);
+  int tracer = hear(channel[0]);
+  prctl(PR_SET_PTRACER, (long)tracer, 0L, 0L, 0L);
+  tell(channel[0], keeps_clock ? 0 : leave_clock_tracer());
+  errno = hear(channel[0]);
+  return errno ? -1 : tracer;
 }
+
+static _Noreturn void run_in_real_time(char **words, const char *why) {
+  unsetenv("CHRONIK_CLOCK_FILE");
+  setenv("CHRONIK_CLOCK_UNAVAILABLE", why, 1);
+  run(words + 2);
+}
+
+#ifdef HAS_CLOCK
+static _Noreturn void run_on_clock(char **words, int skips_idle_time) {
+  char path[PROC_BYTES];
+  const char *why_not = prepare_clock(skips_idle_time);
+  continue_below_reaper(words, why_not ? 0 : govern);
+  if (why_not) run_in_real_time(words, why_not);
+  int tracer = start_tracer(words, 1);
+  if (tracer < 0) run_in_real_time(words, "ptrace is not permitted");
+  if (filter_clock_calls() != 0) fail(CANNOT_TRACE, "seccomp", errno);
+  unsetenv("CHRONIK_CLOCK_UNAVAILABLE");
+  setenv("CHRONIK_CLOCK_FILE", in_proc(path, tracer, "fd/", CLOCK_FD), 1);
+  run(words + 2);
+}
+
+static int set_clock(char **words) {
+  if (open_clock(words[0]) != 0) fail(CANNOT_TRACE, words[0], errno);
+  if (set_node_clock(atoi(words[1]), atol(words[2]) * 1000000, atol(words[3])) != 0) fail(CANNOT_TRACE, words[1], ESRCH);
+  return 0;
+}
+#else
+static _Noreturn void run_on_clock(char **words, int skips_idle_time) {
+  (void)skips_idle_time;
+  continue_below_reaper(words, 0);
+  run_in_real_time(words, "the clock needs an x64 processor");
+}
+#endif
 
 int main(int count, char **words) {
   if (count == 2 && strcmp(words[1], "--print-attributes") == 0) return print_attributes();
   if (count == 2 && strcmp(words[1], "--restore-metadata") == 0) return restore_metadata();
   if (count == 2 && strcmp(words[1], "--print-unix-peers") == 0) return print_unix_peers();
+#ifdef HAS_CLOCK
+  if (count == 6 && strcmp(words[1], "--set-clock") == 0) return set_clock(words + 2);
+#endif
+  if (count > 2 && strcmp(words[1], "--clock") == 0) run_on_clock(words, 0);
+  if (count > 2 && strcmp(words[1], "--skip") == 0) run_on_clock(words, 1);
   int only_reaps = count > 2 && strcmp(words[1], "--reap") == 0;
-  if (only_reaps || count < 2) continue_below_reaper(words);
+  if (only_reaps || count < 2) continue_below_reaper(words, 0);
   if (only_reaps) run(words + 2);
   int omits_syncs = count > 2 && strcmp(words[1], "--no-sync") == 0;
   int traces_files = !omits_syncs && (watching() || !has_routes());
-  if (traces_files || has_routes()) start_tracer(words);
+  if ((traces_files || has_routes()) && start_tracer(words, 0) < 0)
+    fail(CANNOT_TRACE, errno == EIO ? "ptrace needs Linux 5.3 or later" : "ptrace", errno);
   int ignores_output = watching() && control() && control()->ignores_output;
   if ((traces_files && install_filter(ignores_output) != 0) || (has_routes() && filter_connections() != 0)) fail(CANNOT_TRACE, "seccomp", errno);
   int stops_at_sends = traces_files && watching() && control() && control()->records_data && !control()->is_command;

@@ -25,12 +25,12 @@ static _Noreturn void end_like(int status) {
 }
 
 /** Returns the child's status. All signals are blocked. */
-static int reap_until_end_of(int child, const sigset_t *all) {
-  for (;;) {
+static int reap_until_end_of(int child, const sigset_t *all, int64_t (*work)(void)) {
+  for (int received = SIGCHLD;;) {
     int status, pid;
-    while ((pid = waitpid(-1, &status, WNOHANG)) > 0)
+    while (received == SIGCHLD && (pid = waitpid(-1, &status, WNOHANG)) > 0)
       if (pid == child) return status;
-    int received = sigwaitinfo(all, 0);
+    received = work ? sigtimedwait(all, 0, &(struct timespec){0, work()}) : sigwaitinfo(all, 0);
     if (received > 0 && received != SIGCHLD) kill(child, received);
   }
 }
@@ -43,7 +43,7 @@ static void reap_the_rest(void) {
     if (pid == 0 && sigtimedwait(&ended, 0, &(struct timespec){0, LINGER_NS}) < 0) return;
 }
 
-void continue_below_reaper(char **words) {
+void continue_below_reaper(char **words, int64_t (*work)(void)) {
   sigset_t all, before;
   int reaper = getpid();
   if (prctl(PR_SET_CHILD_SUBREAPER, 1L, 0L, 0L, 0L) != 0) return;
@@ -60,7 +60,7 @@ void continue_below_reaper(char **words) {
   for (char **word = words + 1; *word; word++) memset(*word, 0, strlen(*word));
   prctl(PR_SET_NAME, "chronik-reaper", 0L, 0L, 0L);
   for (int fd = 0; fd < INHERITED_FILES; fd++) close(fd);
-  int status = reap_until_end_of(child, &all);
+  int status = reap_until_end_of(child, &all, work);
   reap_the_rest();
   end_like(status);
 }

@@ -39,6 +39,13 @@ static inline long system_call(long number, long a, long b, long c, long d, long
 /** A system call that is not journalled. */
 #define sys(...) WITH_SIX(system_call, __VA_ARGS__)
 
+/** As a third argument of clock_gettime, it asks for the kernel's time even on a shared clock (clock.h). */
+#define KERNEL_TIME 0x63686b74
+
+#if defined(TRACER) && defined(__x86_64__)
+#define HAS_CLOCK
+#endif
+
 #ifdef TRACER
 /* The tracer has one thread. It orders conflicting calls itself (`may_begin` in caller.h). */
 static inline void lock(int *it) { (void)it; }

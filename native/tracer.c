@@ -2,6 +2,7 @@
 #define _GNU_SOURCE
 #include "tracer.h"
 #include "calls.h"
+#include "clock-tracing.h"
 #include "closes.h"
 #include "code-map.h"
 #include "mappings.h"
@@ -268,6 +269,9 @@ static void call_ended(int thread, long result) {
 
 static void handle(int thread, int status) {
   struct ptrace_syscall_info info;
+#ifdef HAS_CLOCK
+  if (clock_handles(thread, &status)) return;
+#endif
   int event = status >> 16, signal = WSTOPSIG(status);
   if (!WIFSTOPPED(status) || event == PTRACE_EVENT_EXEC) forget_code_map(thread);
   if (!WIFSTOPPED(status)) call_ended(thread, DIED);

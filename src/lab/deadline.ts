@@ -1,5 +1,8 @@
 // Says which steps of a lab still fit its time, so that the final read does too.
 
+import {realWallMs} from '../base/io/node/real-time.ts'
+import {skippedMs} from '../base/io/node/shared-clock.ts'
+
 /** The time that is kept for the final read. It grows with the run, because there is more to read. */
 const RESERVE = {ms: 2_000, shareOfRun: 0.2}
 
@@ -7,18 +10,21 @@ export class Deadline {
   readonly #endsAtMs: number
   readonly #now: () => number
   readonly #beganMs: number
+  readonly #skippedBeforeMs = skippedMs()
 
-  /** Both are wall-clock times. */
-  constructor(endsAtMs: number, now: () => number = Date.now) {
+  /** Both are real wall-clock times. */
+  constructor(endsAtMs: number, now: () => number = realWallMs) {
     this.#endsAtMs = endsAtMs
     this.#now = now
     this.#beganMs = now()
   }
 
-  /** How long further faults may take. */
+  /** How long further faults may take on the cluster's clock, if that goes on at the speed that it has had so far. */
   get leftMs(): number {
     const forFaultsMs = (this.#endsAtMs - this.#beganMs - RESERVE.ms) / (1 + RESERVE.shareOfRun)
-    return this.#beganMs + forFaultsMs - this.#now()
+    const passedMs = this.#now() - this.#beganMs
+    const speed = 1 + (skippedMs() - this.#skippedBeforeMs) / Math.max(passedMs, 1)
+    return (forFaultsMs - passedMs) * speed
   }
 
   /** Is another step likely to end in time, after steps that took so long? */

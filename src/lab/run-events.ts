@@ -29,6 +29,8 @@ export type HostLine =
   | {say: 'stepDone'; step: StepReport}
   /** For how long processes of the run had to wait for a CPU so far. */
   | {say: 'withheld'; ms: number}
+  /** The idle time that the clock has skipped so far, and what has kept it from skipping more. */
+  | {say: 'clock'; skippedMs: number; whyRealTime?: string}
   | {
       say: 'end'
       times: Record<string, number>

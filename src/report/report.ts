@@ -22,7 +22,12 @@ export interface Report {
   /** What the suite shows if all of its checks apply and pass. */
   proves: string
   startedAt: string
+  /** In real time. All other times of the run are on the cluster's clock. */
   tookMs: number
+  /** The idle time that the cluster's clock has skipped. On that clock, the run took `tookMs + skippedMs`. */
+  skippedMs?: number
+  /** Why the clock could not skip idle time, for all of the run or a part of it. */
+  whyRealTime?: string
   result: Result
   /** With `unknown`: nothing failed, and `--for` or `--shard` accepts all that is open. */
   partial?: true

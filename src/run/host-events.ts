@@ -12,6 +12,7 @@ export class HostEvents {
   cluster: Extract<HostLine, {say: 'cluster'}> | undefined
   end: Extract<HostLine, {say: 'end'}> | undefined
   search: Extract<HostLine, {say: 'search'}> | undefined
+  clock: Extract<HostLine, {say: 'clock'}> | undefined
   withheldMs: number | undefined
   readonly steps: StepReport[] = []
   #openedMs = 0
@@ -23,6 +24,7 @@ export class HostEvents {
     else if (line.say === 'settings')
       this.cluster &&= {say: 'cluster', cluster: {...this.cluster.cluster, ...line.given}}
     else if (line.say === 'search') this.search = line
+    else if (line.say === 'clock') this.clock = line
     else if (line.say === 'withheld') this.withheldMs = line.ms
     else if (line.say === 'end') {
       this.end = line

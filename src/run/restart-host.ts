@@ -1,5 +1,6 @@
 // Runs a lab that needs `generated-calls`. It starts servers of its own, so the lab has only `restarts` and its checks.
 
+import {realWallMs} from '../base/io/node/real-time.ts'
 import {lacksOfEngine, unmetNeed} from '../base/contracts/capabilities.ts'
 import type {OpenItem} from '../base/contracts/work.ts'
 import {count} from '../base/plural.ts'
@@ -67,6 +68,6 @@ function leftOpenBy({tally}: RestartSearch, {about: {name}}: Lab): OpenItem[] {
 }
 
 function timeOf({request, endsAtWallMs = Infinity}: HostedRun): number | undefined {
-  const ms = Math.min(request.for === undefined ? Infinity : parseDuration(request.for), endsAtWallMs - Date.now())
+  const ms = Math.min(request.for === undefined ? Infinity : parseDuration(request.for), endsAtWallMs - realWallMs())
   return ms < Infinity ? ms : undefined
 }

@@ -32,6 +32,7 @@ import {engineRemedies, withChanges} from './durability/changed-run.ts'
 import {HostEvents} from './host-events.ts'
 import {RunRedactor} from './redaction.ts'
 import type {HostedRun, ResolvedRun} from './resolved-run.ts'
+import {skipsIdleTime} from './run-clock.ts'
 import {RunLimit} from './run-limit.ts'
 import {hasFoundNothing, makeRunDir, pointLatest, prune, trim} from './runs.ts'
 
@@ -67,7 +68,8 @@ export function startSuite(run: ResolvedRun, emit: (line: HostLine) => void): Ru
   const {dir, log} = runFolder(run, startedWallMs)
   const env = hostEnv(run)
   const redactor = new RunRedactor(run, env)
-  const child = startHost(log, env)
+  const clock = skipsIdleTime(run)
+  const child = startHost(log, env, clock.skips)
   closeSync(log)
   const events = new HostEvents()
   const hosted: HostedRun = {...run, runDir: dir, startedWallMs}
@@ -126,6 +128,7 @@ export function startSuite(run: ResolvedRun, emit: (line: HostLine) => void): Ru
       dir,
       startedWallMs,
       tookMs: Math.round(performance.now() - begun),
+      whyRealTime: clock.whyNot,
       interrupted: interrupted || (late === undefined && (end?.interrupted ?? false)),
       error: withWords(
         ran ?? tooLate ?? (interrupted ? releaseError(back) : (broken ?? end?.error ?? releaseError(back))),
@@ -248,7 +251,7 @@ export function reportWriteError(dir: string, error: unknown): unknown {
 export function assemble(
   run: ResolvedRun,
   events: HostEvents,
-  o: {dir: string; startedWallMs: number; tookMs: number; interrupted: boolean; error?: Report['error']},
+  o: {dir: string; startedWallMs: number; tookMs: number; whyRealTime?: string; interrupted: boolean; error?: Report['error']},
 ): Report {
   const again = rerunCommand(run.request, {hasSeed: !events.cluster?.cluster.command || !events.search})
   const steps = events.steps.map(s => ({
@@ -271,6 +274,8 @@ export function assemble(
     proves: events.lab?.proves ?? '',
     startedAt: new Date(o.startedWallMs).toISOString(),
     tookMs: o.tookMs,
+    skippedMs: events.clock?.skippedMs || undefined,
+    whyRealTime: o.whyRealTime ?? events.clock?.whyRealTime,
     ...concludeRun(verdicts, {
       cluster: events.cluster?.cluster,
       coverage,
@@ -358,9 +363,9 @@ function hostLine(text: string): HostLine | undefined {
 }
 
 /** The host exits by itself when its standard input closes, after it has released its cluster. */
-function startHost(log: ChildLog, env: NodeJS.ProcessEnv) {
+function startHost(log: ChildLog, env: NodeJS.ProcessEnv, skipsIdleTime: boolean) {
   const flags = [`--max-old-space-size=${HEAP_MB}`, ...HEAP_AT_START]
-  const [program, ...args] = withReaper([process.execPath, ...flags, ...programArgs('suite-host')])
+  const [program, ...args] = withReaper([process.execPath, ...flags, ...programArgs('suite-host')], skipsIdleTime ? 'skipping' : 'none')
   return execa(program, args, {
     stdio: ['pipe', log, log, 'pipe'],
     env,

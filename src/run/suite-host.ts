@@ -1,5 +1,7 @@
 // The suite host: loads one lab, and chooses what it runs on.
 import {UsageError} from '../base/errors.ts'
+import {everyRealMs} from '../base/io/node/real-time.ts'
+import {skippedMs, whyRealTime} from '../base/io/node/shared-clock.ts'
 import {timeoutClock} from '../base/io/node/timeout-clock.ts'
 import type {Lab} from '../lab/api.ts'
 import {onCluster} from './cluster-host/host.ts'
@@ -10,15 +12,12 @@ import {loadLab} from './load-lab.ts'
 import type {HostedRun} from './resolved-run.ts'
 import {onOwnServers} from './restart-host.ts'
 
-const WITHHELD_REPORT_MS = 1_000
+const TIMES_REPORT_MS = 1_000
 
 /** Runs one lab to its end, and writes its events to file descriptor 3. Never rejects. */
 export async function runSuite(run: HostedRun, signal: AbortSignal): Promise<void> {
   timeoutClock.record()
-  const withheldTimer = setInterval(
-    () => emit({say: 'withheld', ms: Math.round(timeoutClock.withheldMs)}),
-    WITHHELD_REPORT_MS,
-  )
+  const stopReporting = everyRealMs(TIMES_REPORT_MS, reportTimes)
   const times: Record<string, number> = {}
   let end: HostEnd
   try {
@@ -29,8 +28,14 @@ export async function runSuite(run: HostedRun, signal: AbortSignal): Promise<voi
   } catch (thrown) {
     end = {...emptyEnd(times), error: errorOf(thrown)}
   }
-  clearInterval(withheldTimer)
+  stopReporting()
+  reportTimes()
   emit({say: 'end', ...end, interrupted: end.interrupted || signal.aborted})
+}
+
+function reportTimes(): void {
+  emit({say: 'withheld', ms: Math.round(timeoutClock.withheldMs)})
+  emit({say: 'clock', skippedMs: Math.round(skippedMs()), whyRealTime: whyRealTime()})
 }
 
 function requireSuitableFlags(run: HostedRun, {about}: Lab): void {

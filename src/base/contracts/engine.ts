@@ -128,6 +128,8 @@ export interface EngineContract {
   minNodes?: number
   /** Brokers and controllers can run as separate nodes (`--controllers`). */
   separateControllers?: boolean
+  /** Its nodes may run on a clock of chronik's, which gives them clock faults and lets tests skip idle time. */
+  sharesClock?: boolean
   /** Its nodes use little CPU and memory, so `explore` runs more clusters in parallel. */
   lightweight?: boolean
   /** Its timeouts are so short that a run keeps one CPU busy, instead of waiting for them. */

@@ -45,6 +45,7 @@ export function withRunEvent(view: VerifyView, line: HostLine): VerifyView {
     case 'settings':
     case 'show':
     case 'widerSearch':
+    case 'clock':
     case 'withheld':
       return view
     case 'verdict':

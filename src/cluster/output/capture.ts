@@ -13,6 +13,7 @@ import {
 } from 'node:fs'
 import {type ChildLog, openChildLog} from '../../base/io/node/child-log.ts'
 import {readFileEnd} from '../../base/io/node/file-end.ts'
+import {skippedMs} from '../../base/io/node/shared-clock.ts'
 import {encodeStamp, NOT_CAPTURED, stampsFileOf} from './stamps.ts'
 
 /** A growing log is polled, so that the supervisor's work does not depend on the number of writes. */
@@ -118,7 +119,7 @@ export class OutputCapture {
    * last two polls, because a file system may have a coarse clock, or that of another machine.
    */
   #arrivalMs(log: Stats): number {
-    return Math.min(Date.now(), Math.max(Math.floor(log.mtimeMs), this.#polledAtMs))
+    return Math.min(Date.now(), Math.max(Math.floor(log.mtimeMs + skippedMs()), this.#polledAtMs))
   }
 
   #stamp(end: number, wallMs: number): void {

@@ -1,5 +1,6 @@
 import {statSync} from 'node:fs'
 import {stripVTControlCharacters} from 'node:util'
+import {skippedMs} from '../../base/io/node/shared-clock.ts'
 import {Tail, type TailLine} from '../../base/io/node/tail.ts'
 import {programText} from '../../engines/log-lines.ts'
 import {ownTimeNear} from './own-time.ts'
@@ -64,7 +65,7 @@ export class OutputReader {
   /** For bytes that the supervisor has yet to stamp, or that were written after its death. */
   #stampOfNewestBytes(): Stamp {
     const log = statSync(this.#logFile, {throwIfNoEntry: false})
-    return {end: log?.size ?? 0, wallMs: Math.floor(log?.mtimeMs ?? Date.now())}
+    return {end: log?.size ?? 0, wallMs: log ? Math.floor(log.mtimeMs + skippedMs()) : Date.now()}
   }
 
   /**

@@ -9,6 +9,7 @@ import {ChronikError, EXIT} from '../../base/errors.ts'
 import {openChildLog} from '../../base/io/node/child-log.ts'
 import {diskFolder} from '../../base/io/node/disk-folder.ts'
 import {makeFolder, makeTemporaryFolder} from '../../base/io/node/make-folder.ts'
+import {CLOCK_FILE, CLOCK_UNAVAILABLE} from '../../base/io/node/shared-clock.ts'
 import {timeoutClock} from '../../base/io/node/timeout-clock.ts'
 import {programArgs} from '../../base/package-root.ts'
 import {NO_TUNING} from '../../base/tuning/switch.ts'
@@ -45,6 +46,8 @@ const ENVIRONMENT = [
   'XDG_STATE_HOME',
   'XDG_RUNTIME_DIR',
   'CHRONIK_TEST_RUN',
+  CLOCK_FILE,
+  CLOCK_UNAVAILABLE,
   NO_TUNING,
   WRITE_TRACKING,
 ]

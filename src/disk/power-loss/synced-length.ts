@@ -1,3 +1,4 @@
+import {realWallMs} from '../../base/io/node/real-time.ts'
 import {relative} from 'node:path'
 import {nodeFiles} from '../../base/io/node/read-only-files.ts'
 import {readSideLog} from './lossy/unsynced.ts'
@@ -21,7 +22,7 @@ export function syncedLengths(dataDir: string, side: string): SyncedLength | und
 function fromJournal(side: string, path: string): number {
   const file = readChangedFile(side, path)
   if (!file) return Infinity
-  const now = Math.floor(Date.now() / 1_000)
+  const now = Math.floor(realWallMs() / 1_000)
   const options = {size: Infinity, now, replacements: [], lastChange: 0}
   const {syncedLength, images} = new FileHistory(file, readRecords(side, file.id), options)
   // A preallocated file is overwritten, not extended.

@@ -2,6 +2,8 @@
 
 import type {CallStack} from '../../base/contracts/source-lines.ts'
 import {decodeName} from '../../base/io/node/file-names.ts'
+import {realWallMs} from '../../base/io/node/real-time.ts'
+import {skippedMs} from '../../base/io/node/shared-clock.ts'
 import {StringPool} from '../../base/string-pool.ts'
 import {type FileId, idOf} from '../power-loss/undo/file-id.ts'
 import {parseStack, type StoredStacks} from './stacks.ts'
@@ -173,8 +175,7 @@ function parseRecord(record: Buffer, strings: StringPool, stacks: StoredStacks):
     isUnnamed: flag(64),
     stack: hasStack ? stacks.get(record.readBigUInt64LE(HEAD_BYTES)) : undefined,
   }
-  // `Date.now` rounds down.
-  if (operation.stack) operation.stack.firstSeenMs ??= Date.now() + 1 - (monotonicMs() - operation.beganMs)
+  if (operation.stack) operation.stack.firstSeenMs ??= fileTimeOf(operation.beganMs)
   // Few of the many operations have these fields.
   if (flag(0x100)) operation.isMapped = true
   if (flag(0x200)) operation.isUnobserved = true
@@ -206,4 +207,11 @@ export function markerRecord(kind: OperationKind): Buffer {
   for (const at of [16, 24]) record.writeBigUInt64LE(process.hrtime.bigint(), at)
   record.writeBigUInt64LE(BigInt(Date.now()), 48)
   return record
+}
+
+/** The time that a file would have got at that moment. It is too early by the time that has been skipped since. */
+function fileTimeOf(atMs: number): number {
+  // `realWallMs` rounds down.
+  const wallMs = realWallMs() + 1 - (monotonicMs() - atMs)
+  return skippedMs() > 0 ? Math.max(wallMs, performance.timeOrigin) : wallMs
 }

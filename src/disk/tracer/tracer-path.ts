@@ -6,12 +6,17 @@ export function tracerPath(): string {
   return join(packageRoot(), 'native', `tracer-${process.arch}`)
 }
 
-/** The command, below a process that reaps its orphans where one can run here. native/reaper.h says why. */
-export function withReaper(command: readonly string[]): readonly string[] {
+const MODES = {none: '--reap', 'real time': '--clock', skipping: '--skip'}
+
+/**
+ * The command, below a process that reaps its orphans where one can run here. native/reaper.h says why. With `clock`,
+ * the command and its descendants share a new clock.
+ */
+export function withReaper(command: readonly string[], clock: keyof typeof MODES = 'none'): readonly string[] {
   if (process.platform !== 'linux') return command
   try {
     accessSync(tracerPath(), constants.X_OK)
-    return [tracerPath(), '--reap', ...command]
+    return [tracerPath(), MODES[clock], ...command]
   } catch {
     return command
   }

@@ -39,6 +39,7 @@ export function contractFor(definition: Definition): EngineContract {
     minNodes: definition.minNodes,
     separateControllers: definition.separateControllers,
     lightweight: definition.lightweight,
+    sharesClock: whyNoSharedClock(definition) === undefined,
     ...quirks,
     rules: {
       ...DEFAULT_RULES,
@@ -49,6 +50,11 @@ export function contractFor(definition: Definition): EngineContract {
       ...definition.rules,
     },
   }
+}
+
+function whyNoSharedClock({intercept}: Definition): string | undefined {
+  if (intercept === false) return 'the engine sets `intercept: false`'
+  return process.platform === 'linux' && process.arch === 'x64' ? undefined : "chronik's clock needs Linux on x64"
 }
 
 function unsupportedFaults(definition: Definition): EngineContract['cannot'] {

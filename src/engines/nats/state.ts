@@ -81,7 +81,7 @@ async function metaGroup(http: Address, signal: AbortSignal): Promise<RaftGroup>
 
 /** The streams that a server holds. */
 export async function streamReplicas(
-  node: Pick<EngineNode<'http'>, 'id' | 'dir' | 'listen'>,
+  node: Pick<EngineNode<'http'>, 'id' | 'configFile' | 'dir' | 'listen'>,
   signal: AbortSignal,
 ): Promise<PartitionReplica[]> {
   const [{http}, id] = [node.listen, `${node.id}`]
@@ -111,7 +111,7 @@ export async function streamReplicas(
  * that it had deleted, from term 0, and then deletes it again. A replica that has kept its directory is not among them.
  */
 async function replayedGroups(
-  {dir, listen}: Pick<EngineNode<'http'>, 'dir' | 'listen'>,
+  {configFile, dir, listen}: Pick<EngineNode<'http'>, 'configFile' | 'dir' | 'listen'>,
   streams: readonly Stream[],
   signal: AbortSignal,
 ): Promise<Set<string>> {
@@ -126,8 +126,10 @@ async function replayedGroups(
   const createdMs = (group: string): number =>
     statSync(join(dir, 'jetstream', varz.system_account, '_js_', group, 'meta.inf'), {throwIfNoEntry: false})
       ?.mtimeMs ?? Infinity
+  // The times of files are not on the server's clock, so a file that is written just before each start is compared.
+  const launchMs = statSync(configFile).mtimeMs
   return new Set(
-    changed.flatMap(({group, requestedMs}) => (requestedMs < startMs && startMs < createdMs(group) ? group : [])),
+    changed.flatMap(({group, requestedMs}) => (requestedMs < startMs && launchMs < createdMs(group) ? group : [])),
   )
 }
 

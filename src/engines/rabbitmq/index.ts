@@ -8,6 +8,8 @@ import {isReady, metadataState, queueReplicas} from './state.ts'
 /** RabbitMQ's quorum queues. The metadata store, Khepri, is one Raft group, and each queue is another. */
 export const rabbitmqDefinition: Definition<'agent'> = {
   durability: {acknowledged: 'fsynced'},
+  // Erlang's timers cannot be skipped, and its port mapper outlives the cluster.
+  intercept: false,
   rules: {
     // A follower takes the commit index of each AppendEntries request as it is (handle_follower in ra_server.erl).
     followerCommitMayFall: true,

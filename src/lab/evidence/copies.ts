@@ -1,3 +1,4 @@
+import {realWallMs} from '../../base/io/node/real-time.ts'
 import {
   type BigIntStats,
   constants,
@@ -99,7 +100,7 @@ function copyFile(source: string, target: string, before: Known | undefined, sea
     if ((error as NodeJS.ErrnoException).code === 'ENOENT') return undefined
     throw error
   }
-  return Date.now() - Number(stat.ctimeMs) > TIMES_APART_MS ? {stat, copy: target} : undefined
+  return realWallMs() - Number(stat.ctimeMs) > TIMES_APART_MS ? {stat, copy: target} : undefined
 }
 
 function unchanged(a: BigIntStats, b: BigIntStats): boolean {

@@ -6,6 +6,7 @@ import type {EngineRules} from '../../base/contracts/engine.ts'
 import {type RapidCounts, rapidWorkOf} from '../../base/contracts/rapid-faults.ts'
 import {isDown} from '../../base/contracts/supervisor-protocol.ts'
 import type {GroupName} from '../../base/ids.ts'
+import {realMs} from '../../base/io/node/real-time.ts'
 import {timeoutClock} from '../../base/io/node/timeout-clock.ts'
 import {nodeNames} from '../../base/node-names.ts'
 import {count} from '../../base/plural.ts'
@@ -137,9 +138,9 @@ export class RapidFaults {
   /** Returns whether the cluster accepts writes after the last round. */
   async #rounds({atLeastMs = 0, isOver: isCalledOff, leaderChanges: wanted}: RapidSpec): Promise<boolean> {
     const {leftMs, run} = this.#context
-    const untilMs = performance.now() + atLeastMs
+    const untilMs = realMs() + atLeastMs
     const isComplete = (): boolean => rapidWorkOf(this.counts) >= wanted || isCalledOff?.() === true
-    const isOver = (): boolean => (isComplete() && performance.now() >= untilMs) || leftMs() <= 0
+    const isOver = (): boolean => (isComplete() && realMs() >= untilMs) || leftMs() <= 0
     let roundsWithoutChange = 0
     do {
       const before = rapidWorkOf(this.counts)

@@ -1,6 +1,7 @@
 // Turns a difference into a finding: repeats it on a fresh server, shrinks it, and runs a control without a restart.
 
 import type {CallSequence, RestartCase, ServerPlan} from '../../base/contracts/restart-case.ts'
+import {realMs} from '../../base/io/node/real-time.ts'
 import {sameJson} from '../../base/same-json.ts'
 import {type Batches, type BatchOptions, type BatchResult, DOES_NOT_SERVE} from './batch.ts'
 import {Control} from './control.ts'
@@ -247,10 +248,10 @@ export class Investigation {
   }
 
   async #run(plan: ServerPlan, sequences: readonly CallSequence[], options?: BatchOptions): Promise<BatchResult> {
-    const beganMs = performance.now()
+    const beganMs = realMs()
     const controls = [...(this.#suspect.controls ?? []), ...this.#controls]
     const result = await this.#batches.run(plan, () => sequences, {...options, controls})
-    this.#runs = {count: this.#runs.count + 1, ms: this.#runs.ms + performance.now() - beganMs}
+    this.#runs = {count: this.#runs.count + 1, ms: this.#runs.ms + realMs() - beganMs}
     return result
   }
 }

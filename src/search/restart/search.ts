@@ -3,6 +3,7 @@
 import {setMaxListeners} from 'node:events'
 import type {RestartCase, ServerPlan} from '../../base/contracts/restart-case.ts'
 import type {WorkItem} from '../../base/contracts/work.ts'
+import {afterRealMs, realMs} from '../../base/io/node/real-time.ts'
 import {count} from '../../base/plural.ts'
 import {SeededRandom} from '../../base/random.ts'
 import {timeLeftWords} from '../../base/time-left.ts'
@@ -56,7 +57,7 @@ export class RestartSearch {
   readonly #batches: Batches
   readonly #reporter: Reporter
   readonly #accepted: AcceptedCases
-  readonly #beganMs = performance.now()
+  readonly #beganMs = realMs()
   readonly #triggers: Trigger[] = []
   readonly #suspects = new Map<Suspect, 'waiting' | 'active' | 'not repeated' | 'not shrunk'>()
   /** How often each kind of difference was investigated. */
@@ -75,7 +76,7 @@ export class RestartSearch {
   }
 
   async search(): Promise<void> {
-    const timer = setTimeout(() => this.#ended.abort(), Math.min(2 ** 31 - 1, this.#leftMs()))
+    const cancelTimer = afterRealMs(this.#leftMs(), () => this.#ended.abort())
     let failure: {error: unknown} | undefined
     const end = (error: unknown): void => {
       if (!this.#ended.signal.aborted) failure ??= {error}
@@ -83,7 +84,7 @@ export class RestartSearch {
     }
     await this.#runListed().catch(end)
     await Promise.all(Array.from({length: this.#host.workers}, () => this.#work().catch(end)))
-    clearTimeout(timer)
+    cancelTimer()
     if (failure) throw failure.error
     for (const {kind, seen, plan} of this.#suspects.keys())
       if (seen.exit?.isCrash) this.#reporter.unshrunkCrash(kind, seen.exit, plan)
@@ -127,7 +128,7 @@ export class RestartSearch {
   }
 
   #leftMs(): number {
-    return this.#beganMs + (this.#host.forMs ?? DEFAULT_LIMIT_MS) - performance.now()
+    return this.#beganMs + (this.#host.forMs ?? DEFAULT_LIMIT_MS) - realMs()
   }
 
   async #work(): Promise<void> {
@@ -146,7 +147,7 @@ export class RestartSearch {
   /** `420 of 1,200 comparisons, 3 min left, 1 finding`. Investigations take further time, which is not known. */
   #progress(): string {
     const {done, total} = this.tally.progress
-    const estimateMs = ((performance.now() - this.#beganMs) / done) * (total - done)
+    const estimateMs = ((realMs() - this.#beganMs) / done) * (total - done)
     const hasEstimate = this.#host.forMs === undefined && done > 0 && done < total
     const left = hasEstimate ? Math.min(estimateMs, this.#leftMs()) : this.#host.forMs && this.#leftMs()
     const work = `${formatCount(done)} of ${formatCount(total)} comparisons`
@@ -154,17 +155,17 @@ export class RestartSearch {
   }
 
   async #timed(type: number | 'investigation', work: () => Promise<void>): Promise<void> {
-    const task = {type, beganMs: performance.now(), tookMs: undefined as number | undefined}
+    const task = {type, beganMs: realMs(), tookMs: undefined as number | undefined}
     this.#tasks.push(task)
     await work()
-    task.tookMs = performance.now() - task.beganMs
+    task.tookMs = realMs() - task.beganMs
   }
 
   #shareOf(type: number | 'investigation'): number {
     const spentMs = (only?: typeof type): number =>
       this.#tasks
         .filter(task => only === undefined || task.type === only)
-        .reduce((sum, {beganMs, tookMs}) => sum + (tookMs ?? performance.now() - beganMs), 0)
+        .reduce((sum, {beganMs, tookMs}) => sum + (tookMs ?? realMs() - beganMs), 0)
     return spentMs(type) / (spentMs() || 1)
   }
 

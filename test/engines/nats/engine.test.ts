@@ -177,6 +177,8 @@ describe('in-sync replicas', () => {
       writeFileSync(file, '')
       utimesSync(file, at(created), at(created))
     }
+    writeFileSync(join(dir, 'node.conf'), '')
+    utimesSync(join(dir, 'node.conf'), at(19), at(19))
     const varz = JSON.stringify({start: at(20), system_account: '$SYS'})
     const found = await replicas(undefined, {dir, jsz: JSON.stringify(jsz), varz})
     expect(found.map(({raft}) => raft !== undefined)).toEqual([hasState, hasState, hasState])

@@ -10,9 +10,9 @@ export function realMs(): number {
   return performance.now() - skippedMs()
 }
 
-/** Milliseconds since 1970, as in the times of files. */
+/** Milliseconds since 1970, as in the times of files, rounded down. */
 export function realWallMs(): number {
-  return Math.round(Date.now() - skippedMs())
+  return Date.now() - Math.ceil(skippedMs())
 }
 
 /** Calls `run` after `ms` of real time. Returns a function that cancels the timer. */

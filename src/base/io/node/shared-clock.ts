@@ -1,22 +1,73 @@
-// The clock that this process shares with its cluster, if it has one. native/clock.h defines the file.
-import {openSync, readSync} from 'node:fs'
+// The clock that this process shares with its nodes, if it has one (docs/internals/clock.md).
+import {openSync, readSync, writeSync} from 'node:fs'
 import {once} from '../../once.ts'
 
-/** The variable with the path of the file. */
+/** The tracer sets one of these variables: the path of the clock's file, or why this machine permits no clock. */
 export const CLOCK_FILE = 'CHRONIK_CLOCK_FILE'
+export const CLOCK_UNAVAILABLE = 'CHRONIK_CLOCK_UNAVAILABLE'
 
+/** Offsets in the file, which native/clock.h defines. */
 const SKIPPED_AT = 4_096
-const word = Buffer.alloc(8)
+const OBSTACLE = {at: SKIPPED_AT + 16, bytes: 240}
+const THREADS = {at: SKIPPED_AT + 303_368, bytes: 40}
+const NEEDS_REAL_TIME_AT = 4
 
 const descriptor = once((): number | undefined => {
   const path = process.env[CLOCK_FILE]
   return path ? openSync(path, 'r+') : undefined
 })
 
+/** Without a clock, every field is zero. */
+function read(at: number, bytes: number): Buffer {
+  const field = Buffer.alloc(bytes)
+  const fd = descriptor()
+  if (fd !== undefined) readSync(fd, field, 0, bytes, at)
+  return field
+}
+
+function write(at: number, field: Buffer): void {
+  const fd = descriptor()
+  if (fd !== undefined) writeSync(fd, field, 0, field.length, at)
+}
+
 /** How far the clocks of this process are ahead of real time. */
 export function skippedMs(): number {
-  const fd = descriptor()
-  if (fd === undefined) return 0
-  readSync(fd, word, 0, word.length, SKIPPED_AT)
-  return Number(word.readBigInt64LE()) / 1e6
+  return Number(read(SKIPPED_AT, 8).readBigInt64LE()) / 1e6
+}
+
+export function isOnClock(pid: number): boolean {
+  return read(THREADS.at + pid * THREADS.bytes, 4).readInt32LE() !== 0
+}
+
+/** Why some or all of the idle time could not be skipped; undefined if nothing has prevented that. */
+export function whyRealTime(): string | undefined {
+  const [obstacle] = read(OBSTACLE.at, OBSTACLE.bytes).toString().split('\0')
+  return process.env[CLOCK_UNAVAILABLE] || obstacle || undefined
+}
+
+let holds = 0
+
+/** No time is skipped until the returned function is called, or this process ends. */
+export function holdRealTime(): () => void {
+  const change = (by: number): void => {
+    holds += by
+    write(THREADS.at + process.pid * THREADS.bytes + NEEDS_REAL_TIME_AT, Buffer.of(holds > 0 ? 1 : 0))
+  }
+  change(1)
+  return once(() => change(-1))
+}
+
+/** No time is skipped while this process lives. The report gives the reason. */
+export function requireRealTime(why: string): void {
+  holdRealTime()
+  if (whyRealTime() === undefined) write(OBSTACLE.at, Buffer.from(why).subarray(0, OBSTACLE.bytes - 1))
+}
+
+export async function inRealTime<T>(work: () => Promise<T>): Promise<T> {
+  const release = holdRealTime()
+  try {
+    return await work()
+  } finally {
+    release()
+  }
 }

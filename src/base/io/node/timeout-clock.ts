@@ -3,9 +3,12 @@ import {type CpuWaitSample, type CpuWaits, countedBetween} from '../../cpu-waits
 import {describeCpuShare} from '../../units.ts'
 import {TIMER_MS_MAX} from './clock.ts'
 import {type CpuTime, cpuTimeOf, forgetThreads} from './cpu-time.ts'
+import {skippedMs} from './shared-clock.ts'
 
 /** How often the processes are sampled. */
 const SAMPLE_EVERY_MS = 100
+/** While the clock skips, samples are at least so far apart in real time, or they would take most of it. */
+const REAL_MS_MIN = 60
 /** A sample of this age still counts as the current one. */
 const FRESH_MS = 20
 /** A process that records no run keeps at least this many samples, which is enough for its longest limit. */
@@ -41,6 +44,8 @@ export class TimeoutClock {
   readonly #samples: CpuWaitSample[] = []
   #keepsAllSamples = false
   #sampledAtMs = 0
+  #tickedAtMs = 0
+  #skippedAtSampleMs = 0
   /** The share of the last interval that was spent waiting. It is assumed to hold until the next sample. */
   #waitedShare = 0
   #withheldMs = 0
@@ -82,7 +87,7 @@ export class TimeoutClock {
 
   /** The waits up to now. The list goes on growing. */
   cpuWaits(): CpuWaits {
-    if (this.#timer && this.#wallMs() - this.#sampledAtMs > FRESH_MS) this.sample()
+    if (this.#timer && this.#realMsSinceSample() > FRESH_MS) this.sample()
     return this.#samples
   }
 
@@ -108,7 +113,7 @@ export class TimeoutClock {
       this.#addSample(this.#wallMs())
       this.#seen.clear()
       this.#sinceSample()
-      this.#timer = setInterval(() => this.sample(), SAMPLE_EVERY_MS)
+      this.#timer = setInterval(() => this.#tick(), SAMPLE_EVERY_MS)
       this.#timer.unref()
     }
     let isOver = false
@@ -130,7 +135,7 @@ export class TimeoutClock {
       unwatch()
     }
     const due = (): void => {
-      if (this.#wallMs() - this.#sampledAtMs > SAMPLE_EVERY_MS) this.sample()
+      if (this.#realMsSinceSample() > SAMPLE_EVERY_MS) this.sample()
       if (!isCounted && this.#withheldMs - withheldMs > ms / 5) this.#starvedWaits++
       isCounted = true
       const leftMs = Math.min(timeout.leftMs, lastMs - this.#wallMs())
@@ -189,10 +194,10 @@ export class TimeoutClock {
     const wallMs = this.#wallMs()
     const passedMs = wallMs - this.#sampledAtMs
     if (passedMs <= 0) return
-    const lateMs = Math.max(0, passedMs - SAMPLE_EVERY_MS)
+    const lateMs = Math.max(0, wallMs - this.#tickedAtMs - SAMPLE_EVERY_MS)
     const {ranMs, waitedMs} = this.#sinceSample()
     // The processes mostly wait for each other's responses, so their times are summed, capped at the elapsed time.
-    const fits = Math.min(1, passedMs / (ranMs + waitedMs || 1))
+    const fits = Math.min(1, this.#realMsSinceSample() / (ranMs + waitedMs || 1))
     const withheldMs = Math.max(lateMs, waitedMs * fits)
     this.#withheldMs += withheldMs
     this.#ranMs += ranMs
@@ -211,8 +216,19 @@ export class TimeoutClock {
     this.#waitedShare = 0
   }
 
+  #tick(): void {
+    if (this.#realMsSinceSample() >= REAL_MS_MIN) this.sample()
+    else this.#tickedAtMs = this.#wallMs()
+  }
+
+  #realMsSinceSample(): number {
+    return this.#wallMs() - this.#sampledAtMs - (skippedMs() - this.#skippedAtSampleMs)
+  }
+
   #addSample(atMs: number): void {
     this.#sampledAtMs = atMs
+    this.#tickedAtMs = atMs
+    this.#skippedAtSampleMs = skippedMs()
     this.#samples.push([atMs, this.#withheldMs])
     if (!this.#keepsAllSamples && this.#samples.length > 2 * SAMPLES_KEPT) this.#samples.splice(0, SAMPLES_KEPT)
   }

@@ -1,3 +1,4 @@
+import {realWallMs} from '../../../base/io/node/real-time.ts'
 import {setTimeout} from 'node:timers/promises'
 import {type NodeEffect, shortName} from '../../../base/contracts/action.ts'
 import type {ActionOutcome, Fact} from '../../../base/contracts/fact.ts'
@@ -52,7 +53,7 @@ async function killNow(action: Kill, cluster: Cluster, context: ActionContext): 
   const replicas = group === cluster.metadataGroup ? undefined : led?.node.group(group)?.voters
   const requestedMs = performance.now()
   const did = await allDone(who.map(n => killOne(n, {group, led, action, cluster, order: context, say: report})))
-  const diedWallMs = Date.now()
+  const diedWallMs = realWallMs()
   await reportFailover(who, {
     group,
     replicas,
@@ -232,7 +233,7 @@ async function killAtPoint(
     start: (nodes, how) => startTogether(nodes, how, cluster),
     async died(n, effect) {
       if (!action.powerLoss) return
-      const how = {...action, seed, diedWallMs: Date.now()}
+      const how = {...action, seed, diedWallMs: realWallMs()}
       // Again, because the journal may have become incomplete during the wait.
       requireWriteTracking([n])
       await cluster.inTurn(() => cutPower([n], [effect], how, cluster, {...context, report}))

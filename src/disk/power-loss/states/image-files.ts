@@ -1,5 +1,6 @@
 // Copies an image to and from a real directory.
 
+import {realWallMs} from '../../../base/io/node/real-time.ts'
 import {
   type BigIntStats,
   chmodSync,
@@ -96,7 +97,7 @@ export function writeImage(image: Image, root: string, restored?: RestoredFiles)
   const inodes: InodeMap = new Map([[idOf(lstatSync(root, {bigint: true})), ROOT]])
   const written = new Map<Inode, string>()
   const files: FilesByPath = new Map()
-  const time = new Date(Date.now() - TICK_MS)
+  const time = new Date(realWallMs() - TICK_MS)
   const hasAttributes = image.attributes.size > 0 || restored?.hasAttributes === true
   const metadata: Array<FileMetadata & {inode: Inode}> = []
   for (const [path, {inode, content}] of entries) {

@@ -1,3 +1,4 @@
+import {realWallMs} from '../../../base/io/node/real-time.ts'
 import {existsSync, realpathSync} from 'node:fs'
 import {join} from 'node:path'
 import {isUtf8Name} from '../../../base/io/node/file-names.ts'
@@ -42,7 +43,7 @@ export function whyUntracked(
     return `pid ${pid} uses io_uring, which the preloaded library cannot see`
   // The tracer has seen all that the program did. A later change, such as injected damage, is not the program's.
   if (!o.isAlive && writer !== 0) return undefined
-  const writtenBackMs = Date.now() - WRITEBACK_SECONDS * 1_000
+  const writtenBackMs = realWallMs() - WRITEBACK_SECONDS * 1_000
   const unseen = onDisk.find(({path, id, size, mtimeMs}) => {
     const file = files.get(id)
     if (file && file.unseenMs >= writtenBackMs) return true

@@ -1,3 +1,4 @@
+import {realWallMs} from '../../../base/io/node/real-time.ts'
 import {
   closeSync,
   existsSync,
@@ -203,7 +204,7 @@ export function hasJournal(side: string): boolean {
 
 /** Called before each start of the program. The unsynced changes of earlier processes stay unsynced. */
 export function beginIncarnation(side: string, mechanism: Mechanism): void {
-  prepare(side, Date.now(), mechanism)
+  prepare(side, realWallMs(), mechanism)
 }
 
 /** `beganMs`: the start time of the next process, or 0 if none is starting. */
@@ -220,7 +221,7 @@ function prepare(side: string, beganMs: number, mechanism: Mechanism): void {
     }
     writeFileSync(tablePath(side), head, {mode: 0o600})
   }
-  forgetOld(side, Date.now())
+  forgetOld(side, realWallMs())
   const fd = openSync(tablePath(side), 'r+')
   try {
     ftruncateSync(fd, PAGE + SLOTS * SLOT_BYTES)
@@ -265,7 +266,7 @@ function discardOld(side: string): number {
     ...nameLines(side).map(line => Number(line.split(' ')[2]) * 1_000 || 0),
   ]
   removeJournal(side)
-  return troubleIn(table) ? Date.now() : times.reduce((a, b) => Math.max(a, b), 0)
+  return troubleIn(table) ? realWallMs() : times.reduce((a, b) => Math.max(a, b), 0)
 }
 
 /** Removes the expired entries of earlier processes. A running process removes its own. */
@@ -343,7 +344,7 @@ function firstPage(side: string): Buffer {
 function troubleIn(head: Buffer): string | undefined {
   const [trouble, error] = [head.readUInt32LE(HEAD.trouble), head.readUInt32LE(HEAD.error)]
   if (trouble !== 0) return `${TROUBLE[trouble] ?? `trouble ${trouble}`}${error === 0 ? '' : ` (errno ${error})`}`
-  const isRecent = number(head, HEAD.earlierEnded) / 1e6 > Date.now() - WRITEBACK_SECONDS * 1_000
+  const isRecent = number(head, HEAD.earlierEnded) / 1e6 > realWallMs() - WRITEBACK_SECONDS * 1_000
   const unseen = head.readUInt32LE(HEAD.unseen) || (isRecent ? head.readUInt32LE(HEAD.earlierUnseen) : 0)
   return unseen === 0 ? undefined : (UNSEEN[unseen] ?? `it made a change that chronik cannot see (${unseen})`)
 }

@@ -1,5 +1,6 @@
 // Applies the undo journal of a dead program, as a power loss would.
 
+import {realWallMs} from '../../../base/io/node/real-time.ts'
 import {closeSync, constants, openSync, realpathSync} from 'node:fs'
 import {join} from 'node:path'
 import {DEFAULT_FILE_SYSTEM, type FileSystemModel} from '../../../base/contracts/power-loss.ts'
@@ -42,7 +43,7 @@ interface TrackedFile {
 
 /** Discards unsynced changes below `root`, whose journal is in `side`. What remains counts as synced. */
 export function cutPowerOfProgram(root: string, side: string, random: Random, o: PowerLossOptions = {}): PowerLoss {
-  const nowMs = o.nowMs ?? Date.now()
+  const nowMs = o.nowMs ?? realWallMs()
   const disk = new Disk(realpathSync(root), side, Math.floor(nowMs / 1_000))
   const losesAll = random.below(2) === 0 || o.all === true
   const draw = (): Kept => (losesAll ? 'none' : drawKept(random))
