@@ -138,7 +138,10 @@ describe('in-sync replicas', () => {
     onTestFinished(() => void http.close())
     const address = {host: '127.0.0.1', port: (http.address() as AddressInfo).port}
     const listen = {client: address, peer: address, http: address}
-    return streamReplicas({id: peerId('n1'), dir, listen}, new AbortController().signal)
+    return streamReplicas(
+      {id: peerId('n1'), configFile: join(dir, 'node.conf'), dir, listen},
+      new AbortController().signal,
+    )
   }
   const inSync = async (edit?: (text: string) => string) =>
     Object.fromEntries((await replicas(edit)).map(({raft, inSync}) => [raft?.role, inSync.length]))
