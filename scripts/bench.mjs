@@ -10,7 +10,7 @@ const all = readdirSync(folder)
   .map(f => f.slice('bench-'.length).replace(/\.mjs$/, ''))
   .sort()
 /** Each of these gives a list of texts. All other flags take a number: `--kills=2`, `--kills 2`. */
-const TEXT_FLAGS = ['engines', 'stores', 'set', 'old', 'user', 'keep']
+const TEXT_FLAGS = ['engines', 'rows', 'stores', 'set', 'old', 'user', 'keep']
 const words = process.argv.slice(2)
 const names = []
 const flags = {}

@@ -1,41 +1,20 @@
-// `npm run bench -- crash-states`: a default run of `crash-points` on each engine, beside one of the last release.
+// `npm run bench -- crash-states`: the states per minute and the memory of a default run of `crash-points` on each
+// engine. The benchmark `verdicts` compares its time with that of the last release.
 //   --engines LIST  plan (synthetic traces), store, nats, etcd, kafka, rabbitmq, or engine files. Default: those six.
-//   --set K=V       a setting for both versions; it can be repeated
-//   --seconds N     0 leaves the old release out
-//   --for N         limits both searches to N seconds
-//   --old DIR       a built checkout of the old release. Default: it is built from the git history, once.
-//   --user NAME     runs chronik as this user, for a program that refuses root
-//   --keep DIR      keeps the run folders and the output there
-
-import {execFileSync, spawn} from 'node:child_process'
-import {once} from 'node:events'
-import {appendFileSync, chownSync, existsSync, mkdirSync, mkdtempSync, readFileSync} from 'node:fs'
-import {basename, join} from 'node:path'
+//   --for N         limits each search to N seconds
+// It also takes the flags of suite-run.mjs.
+import {join} from 'node:path'
 import {build} from 'esbuild'
-import {andUndo, ended, inScratch, root, row} from './measure.mjs'
-import {OLD, oldRelease, typedPath} from './old-release.mjs'
+import {ended, inScratch, root, row} from './measure.mjs'
 import {watchMemory} from './peak-memory.mjs'
+import {engineOf, runSuite} from './suite-run.mjs'
 
-const TRACE_STEP = 'file operations traced'
-const SEARCH_STEP = 'a crash at each of them'
 const PLAN_STEPS = 20_000
-const SUBJECTS = {
-  store: {name: 'The small store', engine: 'test/servers/store/engine.ts'},
-  nats: {name: 'NATS'},
-  etcd: {name: 'etcd'},
-  kafka: {name: 'Kafka'},
-  rabbitmq: {name: 'RabbitMQ'},
-}
+const ENGINES = ['plan', 'store', 'nats', 'etcd', 'kafka', 'rabbitmq']
 
 export default async function crashStates(flags) {
-  const words = flags.engines?.flatMap(list => list.split(',')) ?? ['plan', ...Object.keys(SUBJECTS)]
-  for (const word of words)
-    if (word === 'plan') await inScratch(planning)
-    else if (flags.keep) {
-      const kept = typedPath(flags.keep.at(-1))
-      mkdirSync(kept, {recursive: true})
-      await compare(word, flags, mkdtempSync(join(kept, `${basename(word)}-`)))
-    } else await inScratch(dir => compare(word, flags, dir))
+  for (const word of flags.engines?.flatMap(list => list.split(',')) ?? ENGINES)
+    await (word === 'plan' ? inScratch(planning) : search(word, flags))
 }
 
 async function planning(dir) {
@@ -53,19 +32,17 @@ async function planning(dir) {
   }
 }
 
-async function compare(word, flags, dir) {
-  const {name = basename(word), engine} = SUBJECTS[word] ?? {}
-  const file = engine ? join(root, engine) : /\.[cm]?[jt]s$/.test(word) && typedPath(word)
-  const settings = (flags.set ?? []).flatMap(pair => ['--set', pair])
-  const args = ['--engine', file || word, ...settings, ...(flags.for ? ['--for', `${flags.for}s`] : [])]
-  const options = {cwd: dir, ...(flags.user && asUser(flags.user.at(-1), dir))}
-  const now = await search(root, args, join(dir, 'new'), options)
-  describe([name, ...(flags.set ?? [])].join(', '), now)
-  if (flags.keep) row('  run folders', dir)
-  if (flags.seconds === 0 || !now.report?.coverage) return
-  const old = await search(oldRelease(flags), args, join(dir, 'old'), options)
-  describe(`${name} with ${OLD}`, old)
-  row('  whole search, against it', ratio(now.ms, old.ms), 'at most 1.5 x')
+async function search(word, flags) {
+  const {name, args} = engineOf(word, flags)
+  let stopWatching
+  const onStart = pid => {
+    stopWatching = watchMemory(pid)
+  }
+  const run = await runSuite(root, ['crash-points', ...args, ...(flags.for ? ['--for', `${flags.for}s`] : [])], flags, {
+    onStart,
+  })
+  describe(name, {...run, peaks: stopWatching()})
+  if (flags.keep) row('  run folder', run.dir)
 }
 
 function describe(name, run) {
@@ -74,7 +51,7 @@ function describe(name, run) {
   const {states, screened = 0, covered, sites, events = []} = coverage
   const reached = events.filter(({isReached}) => isReached).length
   row(name, `${error?.code ?? result}, ${covered} of ${sites.length} sites, ${reached} events`)
-  row('  first trace, whole search', `${inSeconds(run.traceMs)}, ${inSeconds(run.ms)}`)
+  row('  whole search', inSeconds(run.wallMs))
   row('  required work, with the trace', times.allSitesMs ? inSeconds(times.allSitesMs) : 'not done')
   if (times.meanRecoveryMs)
     row(
@@ -82,43 +59,11 @@ function describe(name, run) {
       ratio(times.fullCheckMs, times.meanRecoveryMs),
       'at most 1.5 x',
     )
-  row('  screened states a minute, with the trace', perMinute(screened, run.ms))
-  row('  cluster states a minute, with the trace', perMinute(states, run.ms))
+  row('  screened states a minute, with the trace', perMinute(screened, run.wallMs))
+  row('  cluster states a minute, with the trace', perMinute(states, run.wallMs))
   row("  peak memory of chronik's processes: RSS, PSS", memoryOf(run), '1,024 MB')
   if (run.peaks.helperRss > 0)
     row('  peak memory of the JVMs for lone nodes: RSS', `${run.peaks.helperRss.toFixed(0)} MB`)
-}
-
-/** A run that finds a bug, or runs out of memory, is measured too. */
-async function search(tree, args, out, options) {
-  const command = [join(tree, 'bin/run.js'), 'verify', 'crash-points', ...args, '--out', out]
-  const child = spawn(process.execPath, command, {...options, stdio: ['ignore', 'pipe', 'pipe']})
-  const stopWatching = watchMemory(child.pid)
-  let output = ''
-  for (const stream of [child.stdout, child.stderr])
-    stream.setEncoding('utf8').on('data', text => {
-      output += text
-      appendFileSync(`${out}.log`, text)
-    })
-  let peaks
-  const stop = () => {
-    child.kill('SIGINT')
-    peaks = stopWatching()
-  }
-  await andUndo(stop, () => once(child, 'close'))
-  const file = join(out, 'report.json')
-  const report = existsSync(file) ? JSON.parse(readFileSync(file, 'utf8')) : undefined
-  const tookMs = title => report?.steps.find(step => step.title === title)?.tookMs ?? 0
-  const traceMs = tookMs(TRACE_STEP)
-  const lastLine = output.trim().split('\n').at(-1)
-  return {report, peaks, lastLine, traceMs, ms: traceMs + tookMs(SEARCH_STEP)}
-}
-
-/** The options of `spawn` for another user, whose home is `dir`. */
-function asUser(name, dir) {
-  const [uid, gid] = ['-u', '-g'].map(flag => Number(execFileSync('id', [flag, '--', name], {encoding: 'utf8'})))
-  chownSync(dir, uid, gid)
-  return {uid, gid, env: {PATH: process.env.PATH, HOME: dir, LANG: 'C.UTF-8'}}
 }
 
 const ratio = (a, b) => `${(a / b).toFixed(1)} x`

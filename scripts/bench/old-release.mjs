@@ -1,11 +1,11 @@
-// The release beside which the crash search is measured.
+// The release beside which the benchmarks measure this checkout.
 import {execFileSync} from 'node:child_process'
 import {existsSync, mkdirSync} from 'node:fs'
 import {homedir} from 'node:os'
 import {join, resolve} from 'node:path'
 import {root} from './measure.mjs'
 
-export const OLD = '723a57a1'
+export const OLD = '0e409ffa'
 
 /** npm runs a script in the root of the package. */
 export const typedPath = path => resolve(process.env.INIT_CWD ?? '.', path)
