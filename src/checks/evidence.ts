@@ -6,7 +6,7 @@ import type {Layout} from '../base/contracts/layout.ts'
 import type {GroupChange} from '../base/contracts/node-state.ts'
 import type {Removed} from '../base/contracts/power-loss.ts'
 import type {NodeReading} from '../base/contracts/supervisor-protocol.ts'
-import {type CpuWaits} from '../base/cpu-waits.ts'
+import type {CpuWaits} from '../base/cpu-waits.ts'
 import type {GroupName, NodeId, Offset} from '../base/ids.ts'
 
 export type {GroupReading, HardStateFound, Place, RecordFound}

@@ -1,9 +1,9 @@
-import {type CpuWaits} from '../../base/cpu-waits.ts'
+import type {CpuWaits} from '../../base/cpu-waits.ts'
 /** The rows that `--done` prints are treated as the records of a topic with this name, which no real topic can have. */
 export const DONE_ROWS = '--done rows'
 
 /**
- * What was observed of a service under test. Times are milliseconds on the run's time axis. Each input has a number, which
+ * What was observed of a service under test. Times are on the run's time axis. Each input has a number, which
  * its id encodes.
  */
 export interface AppEvidence {

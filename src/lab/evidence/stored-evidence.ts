@@ -1,7 +1,7 @@
 import {existsSync, writeFileSync} from 'node:fs'
 import {join} from 'node:path'
 import type {NodeReading} from '../../base/contracts/supervisor-protocol.ts'
-import {type CpuWaitSample, type CpuWaits} from '../../base/cpu-waits.ts'
+import type {CpuWaitSample, CpuWaits} from '../../base/cpu-waits.ts'
 import {
   type About,
   type DiskReading,

@@ -52,7 +52,7 @@ export function overview(report: Report, facts: PageFacts): string {
     content ? `<tr><th scope="row">${text(label)}</th><td>${content}</td></tr>` : '',
   )
   return `<p class="lead">${headline && facts.leadsWithHarm ? leadOf(headline) : summary(report)}</p>
-${change && !headline?.crash ? logFigures(figuresOf(change, facts)) : ''}
+${change && !headline?.crash ? logFigures(figuresOf(change)) : ''}
 <table class="overview"><tbody>${table.join('')}</tbody></table>`
 }
 

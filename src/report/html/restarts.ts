@@ -21,7 +21,7 @@ ${restarts.map((capture, i) => restart(capture, report, facts, i === restarts.le
 ${whyNot ? `<p class="hint">No ${restarts.length > 0 ? 'further ' : ''}replica logs: ${text(whyNot)}.</p>` : ''}</section>`
 }
 
-export function figuresOf({before, after}: LogChange, facts: PageFacts): LogFigure[] {
+export function figuresOf({before, after}: LogChange): LogFigure[] {
   const time = ({atMs}: LogCapture): string => (atMs === undefined ? 'as copied' : `at ${inSeconds(atMs)}`)
   const figures: LogFigure[] = []
   if (before) {
@@ -44,7 +44,7 @@ function restart(capture: LogCapture, {steps}: Report, facts: PageFacts, isOpen:
   const changes = changesOfRestart(facts.captures, capture)
   const title = `Logs around the restart of ${nodeNames(capture.restarts ?? [])}`
   const notes = [step && `step ${step.number}: ${step.title}`, changes.some(hasMarks) && 'entries differ']
-  const figures = changes.flatMap(change => figuresOf(change, facts))
+  const figures = changes.flatMap(change => figuresOf(change))
   const body = figures.length > 0 ? logFigures(figures) : '<p class="hint">No log could be read in time.</p>'
   return `<details class="restart"${isOpen ? ' open' : ''}><summary>${text(title)} <small>${text(notes.filter(Boolean).join(' · '))}</small></summary>${body}</details>`
 }

@@ -1,5 +1,5 @@
 import type {Admin} from 'kafkajs'
-import {type Timeout} from '../../base/io/node/timeout-clock.ts'
+import type {Timeout} from '../../base/io/node/timeout-clock.ts'
 import type {GroupOffsets} from '../../protocol/client/group-offsets.ts'
 import {after} from '../after.ts'
 import {classifyFailure} from '../clients/classify.ts'

@@ -1,6 +1,6 @@
 import type {Producer} from 'kafkajs'
 import type {Offset} from '../../base/ids.ts'
-import {type Timeout} from '../../base/io/node/timeout-clock.ts'
+import type {Timeout} from '../../base/io/node/timeout-clock.ts'
 import type {Random} from '../../base/random.ts'
 import type {Operation} from '../../checks/evidence.ts'
 import {valueIn} from '../../checks/transactions.ts'
