@@ -40,7 +40,8 @@ public final class WarmNodes {
   private static final OutputStream EVENTS = new FileOutputStream(FileDescriptor.out);
   /** Logging and Kafka's exit procedures are global, so the calling thread tells which lone node they concern. */
   private static final ThreadLocal<LoneNode> CURRENT = new InheritableThreadLocal<>();
-  private static final Output OUTPUT = new Output();
+  /** The member that runs, or ran last. */
+  private static volatile Member member;
 
   public static void main(String[] args) {
     try {
@@ -53,7 +54,7 @@ public final class WarmNodes {
   }
 
   private static void serve() throws Exception {
-    System.setOut(new PrintStream(OUTPUT, false, UTF_8));
+    System.setOut(new PrintStream(new Output(), false, UTF_8));
     interceptExits();
     // Fails now if this release has other entry points.
     KafkaRaftServer.class.getConstructor(KafkaConfig.class, Time.class);
@@ -118,6 +119,22 @@ public final class WarmNodes {
     }
 
     abstract void startHasFailed(boolean isMisconfigured);
+
+    abstract void log(String line);
+
+    /**
+     * A new controller grants each broker a session, and refuses its registration until that has expired. This skips the
+     * wait. Returns whether the line is that of a new controller.
+     */
+    boolean skipsOldSessions(String line) {
+      boolean isActivation = line.contains("Performing controller activation");
+      if (isActivation) time.skip(sessionMs());
+      return isActivation;
+    }
+
+    long sessionMs() {
+      return Long.parseLong(properties.getProperty("broker.session.timeout.ms", "9000"));
+    }
 
     void start() {
       KafkaConfig config = null;
@@ -198,30 +215,29 @@ public final class WarmNodes {
       super.stop();
     }
 
-    /**
-     * A new controller grants each broker a session, and refuses this node's registration until its old one has expired.
-     * The shorter skips bring forward the periodic task that fences the other brokers.
-     */
+    /** The shorter skips bring forward the periodic task that fences the other brokers. */
+    @Override
     void log(String line) {
       if (isStopping) return;
-      long sessionMs = Long.parseLong(properties.getProperty("broker.session.timeout.ms"));
-      if (line.contains("Performing controller activation")) {
-        time.skip(sessionMs);
-        isRegistering = true;
-      }
-      if (isRegistering) time.skip(sessionMs / 8);
+      if (skipsOldSessions(line)) isRegistering = true;
+      if (isRegistering) time.skip(sessionMs() / 8);
       if (line.contains("Successfully registered broker")) isRegistering = false;
       send(id, "log", line);
     }
   }
 
-  /** Its clocks skip nothing while it runs. Its stop stands for a kill, and the caller discards what that writes. */
+  /** Its stop stands for a kill, and the caller discards what that writes. */
   private static final class Member extends Node {
+    private final PrintStream logFile;
+    private volatile boolean isRegistered;
+
     Member(String id, Properties properties, String logFile) throws IOException {
       super(id, properties);
       properties.setProperty("controlled.shutdown.enable", "false");
-      OUTPUT.sendTo(new FileOutputStream(new String(Base64.getDecoder().decode(logFile), UTF_8), true));
+      properties.setProperty("metrics.jmx.exclude", ".*");
+      this.logFile = new PrintStream(new FileOutputStream(new String(Base64.getDecoder().decode(logFile), UTF_8), true));
       System.setErr(System.out);
+      member = this;
     }
 
     @Override
@@ -229,9 +245,18 @@ public final class WarmNodes {
       if (!isStopping) Runtime.getRuntime().halt(1);
     }
 
+    /** After a later election, the sessions are those of running brokers. */
+    @Override
+    void log(String line) {
+      if (isStopping) return;
+      if (!isRegistered) skipsOldSessions(line);
+      if (line.contains("Successfully registered broker")) isRegistered = true;
+      logFile.writeBytes((line + "\n").getBytes(UTF_8));
+    }
+
     @Override
     void stop() {
-      OUTPUT.sendTo(null);
+      logFile.close();
       time.hurry();
       super.stop();
     }
@@ -276,35 +301,19 @@ public final class WarmNodes {
     }
   }
 
-  /** Writes to the log file of the member, or passes each line to the lone node whose thread has written it. */
+  /** Passes each line to the lone node whose thread has written it, or else to the member. */
   private static final class Output extends OutputStream {
     private final ThreadLocal<ByteArrayOutputStream> unfinished = ThreadLocal.withInitial(ByteArrayOutputStream::new);
-    private OutputStream file;
-
-    synchronized void sendTo(OutputStream next) {
-      try (OutputStream last = file) {
-        file = next;
-      } catch (IOException ignored) {
-        // Nothing is buffered.
-      }
-    }
-
-    private synchronized void writeToFile(byte[] bytes, int from, int length) throws IOException {
-      if (file != null) file.write(bytes, from, length);
-    }
 
     @Override
-    public void write(int value) throws IOException {
+    public void write(int value) {
       write(new byte[] {(byte) value}, 0, 1);
     }
 
     @Override
-    public void write(byte[] bytes, int from, int length) throws IOException {
-      LoneNode node = CURRENT.get();
-      if (node == null) {
-        writeToFile(bytes, from, length);
-        return;
-      }
+    public void write(byte[] bytes, int from, int length) {
+      Node node = CURRENT.get() == null ? member : CURRENT.get();
+      if (node == null) return;
       ByteArrayOutputStream line = unfinished.get();
       int end = from + length;
       for (int at = from; at < end; at++) {

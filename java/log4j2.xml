@@ -1,5 +1,5 @@
 <?xml version="1.0" encoding="UTF-8"?>
-<!-- Warnings, and the lines that WarmNodes.java and src/engines/kafka/lone/progress.ts read. -->
+<!-- Warnings, and the lines that WarmNodes.java, and monitor.ts and lone/progress.ts in src/engines/kafka read. -->
 <Configuration status="OFF">
   <Appenders>
     <Console name="out">
@@ -12,6 +12,7 @@
     <Logger name="kafka.log" level="INFO"/>
     <Logger name="kafka.log.LogManager" level="DEBUG"/>
     <Logger name="kafka.server.BrokerLifecycleManager" level="INFO"/>
+    <Logger name="kafka.server.KafkaRaftServer" level="INFO"/>
     <Logger name="org.apache.kafka.controller.EventPerformanceMonitor" level="OFF"/>
     <Logger name="org.apache.kafka.controller.QuorumController" level="INFO"/>
     <Logger name="org.apache.kafka.coordinator.common.runtime" level="INFO"/>

@@ -27,7 +27,7 @@ export interface Definition<Port extends string = string> extends EngineDefiniti
   reusable?: {
     command(node: EngineNode<Port>): string[]
     start(program: Program, node: EngineNode<Port>): Promise<ReusableProcess>
-    /** How long after a start the background work has run that could harm a recovered disk. */
+    /** The period of the background work that could harm a recovered disk, with a margin. */
     backgroundMs: number
   }
   /** Before `repair`, for a broker that lists its groups in a file. Undefined: that file needs no repair. */

@@ -4,7 +4,7 @@ import {configure, sharedProperties} from './configure.ts'
 import {contract} from './contract.ts'
 import {findKafka, installedReleases, KAFKA_VERSION, kafkaDefaults} from './find.ts'
 import {format} from './format.ts'
-import {javaArgs, javaEnv, warmJavaArgs} from './jvm.ts'
+import {javaArgs, javaEnv, javaFolder, warmJavaArgs} from './jvm.ts'
 import {LOGGING_FILES} from './logging.ts'
 import {membership} from './membership.ts'
 import {KafkaMonitor} from './monitor.ts'
@@ -38,7 +38,7 @@ export const kafkaDefinition: Definition<never> = {
   format: node => format(node, findKafka(node.options)),
   config: node => serverProperties(node, findKafka(node.options).version),
   files: () => LOGGING_FILES,
-  env: ({configDir}) => javaEnv(configDir),
+  env: ({configDir}) => javaEnv(configDir, javaFolder()),
   command(node) {
     const install = findKafka(node.options)
     return [install.java, ...javaArgs(install, node)]
@@ -46,11 +46,11 @@ export const kafkaDefinition: Definition<never> = {
   reusable: {
     command(node) {
       const install = findKafka(node.options)
-      return [install.java, ...warmJavaArgs(install, node, node.configDir)]
+      return [install.java, ...warmJavaArgs(install, node)]
     },
     start: async (program, node) => (await import('./warm-jvm.ts')).memberJvm(program, node.configFile),
-    // Retention and the log cleaner run twice, with the settings below.
-    backgroundMs: 1_100,
+    // Retention and the log cleaner have a turn, with the settings below.
+    backgroundMs: 600,
   },
   monitor: (node, process) => new KafkaMonitor(node, process),
   loneRunner: async node => (await import('./lone/runner.ts')).loneRunner(node),

@@ -40,17 +40,19 @@ export function javaArgs(install: KafkaInstall, node: EngineNode): string[] {
   ]
 }
 
-/** The folder of WarmNodes.java, which also has the logging configuration of lone nodes. */
+/** The folder of WarmNodes.java, which also has its logging configuration. */
 export function javaFolder(): string {
   return join(packageRoot(), 'java')
 }
 
 /** The arguments of `java` that run WarmNodes.java. */
-export function warmJavaArgs(install: KafkaInstall, node: EngineNode, loggingDir: string): string[] {
+export function warmJavaArgs(install: KafkaInstall, node: EngineNode): string[] {
   return [
     ...jvmOptions(install, node),
     '-XX:+ExitOnOutOfMemoryError',
-    ...loggingOptions(loggingDir, readdirSync(install.jars)),
+    // With direct encoders, a line may be written by the thread of another node.
+    '-Dlog4j2.enableDirectEncoders=false',
+    ...loggingOptions(javaFolder(), readdirSync(install.jars)),
     '-cp',
     [join(install.jars, '*'), join(javaFolder(), 'warm-nodes.jar')].join(delimiter),
     'WarmNodes',

@@ -44,8 +44,7 @@ export async function loneRunner(node: EngineNode): Promise<LoneRunner<EngineNod
 }
 
 function commandOf(install: KafkaInstall, node: EngineNode): Program {
-  // With direct encoders, a line may be written by the thread of another node.
-  const args = ['-Dlog4j2.enableDirectEncoders=false', ...warmJavaArgs(install, node, javaFolder())]
+  const args = warmJavaArgs(install, node)
   return {command: install.java, args, env: {...process.env, MALLOC_ARENA_MAX: '2', ...javaEnv(javaFolder(), node.dir)}}
 }
 

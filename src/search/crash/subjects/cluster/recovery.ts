@@ -54,15 +54,6 @@ export const recoveryScript: Script = async session => {
 export async function recover(session: Session, options: CheckOptions, reused?: ReusedNodes): Promise<CheckOutcome> {
   const {timeline, cluster} = session
   const beganMs = monotonicMs()
-  /** In a new process, the first requests take so long that background work runs meanwhile. */
-  const startAnd = async (write: () => Promise<number>): Promise<number> => {
-    await session.start()
-    const dueAtMs = monotonicMs() + (reused?.backgroundMs ?? 0)
-    reused?.noteProcesses()
-    const last = await write()
-    if (reused) await setTimeout(Math.max(0, dueAtMs - monotonicMs()))
-    return last
-  }
   try {
     reused?.beginRun()
     session.phase('recovery')
@@ -71,9 +62,13 @@ export async function recover(session: Session, options: CheckOptions, reused?: 
       cluster.setTracking('trace-only')
     await checkTerm(session)
     const firstLeader = options.startsFirst && (await electAmong(session, options.startsFirst))
-    const last = await startAnd(() => resume(session, options.writes ?? WRITES))
+    await session.start()
+    reused?.noteProcesses()
+    const last = await resume(session, options.writes ?? WRITES)
     const startMs = monotonicMs() - beganMs
-    if (!reused) cluster.recoveriesMs.push(startMs)
+    // A new process is so slow that its background work runs during these requests.
+    if (reused) await setTimeout(reused.backgroundMs)
+    else cluster.recoveriesMs.push(startMs)
     const ofFirstStart = cluster.lab.has('repeatable-reads') ? await checkRecords(session, last) : undefined
     await session.settle(Math.min(200, startMs / 20), Math.min(1_000, startMs / 4))
     session.requireNoExit()
@@ -97,10 +92,12 @@ export async function recover(session: Session, options: CheckOptions, reused?: 
       isTraced = await endTrace()
       if (reused) reused.rewindTo(timeline)
       else cluster.setTracking('none')
+      await session.start()
+      reused?.noteProcesses()
     }
     const ofRecords = options.startsOnce
       ? (ofFirstStart ?? (await checkRecords(session, last)))
-      : await checkRecords(session, await startAnd(() => session.write(1)))
+      : await checkRecords(session, await session.write(1))
     await session.requireNoRefusal()
     const ofSample =
       options.keys === 'once' && cluster.forgetMostKeys(timeline) ? [await checkRecords(session, last)] : []
