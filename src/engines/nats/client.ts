@@ -12,14 +12,15 @@ import pMap from 'p-map'
 import type {AppendResult, Broker, LogAddress, LogClient, ReadResult} from '../api.ts'
 import {streamOf} from './names.ts'
 import {readStream} from './read.ts'
-import {rejection} from './requests.ts'
+import {rejection, untilAnswered} from './requests.ts'
 
 const CONNECT_MS = 5_000
 /** NATS does not respond to a request for a stream that has no leader. */
 const REQUEST_MS = 5_000
 const CONCURRENT_STREAMS = 8
 const STREAM_NAME_IN_USE = 10_058
-const NO_RESPONDERS = {attempts: 10, pauseMs: 100}
+/** A leader that steps down is replaced at once, and one that has died only after seconds. */
+const NO_RESPONDERS_PAUSES_MS = [50, 100, 200, 300, 300]
 
 export async function connectStreams(brokers: readonly Broker[]): Promise<StreamClient> {
   const connection = await connect({
@@ -51,21 +52,23 @@ class StreamClient implements LogClient {
     {partitions, replicas}: {partitions: number; replicas: number},
     config: Partial<StreamConfig> = {},
   ): Promise<void> {
-    return eachStream(topic, partitions, STREAM_NAME_IN_USE, name =>
+    return this.#eachStream(topic, partitions, STREAM_NAME_IN_USE, name =>
       this.manager.streams.add({name, subjects: [name], storage: 'file', num_replicas: replicas, ...config}),
     )
   }
 
   delete(topic: string, {partitions}: {partitions: number}): Promise<void> {
-    return eachStream(topic, partitions, JetStreamApiCodes.StreamNotFound, name => this.manager.streams.delete(name))
+    return this.#eachStream(topic, partitions, JetStreamApiCodes.StreamNotFound, name =>
+      this.manager.streams.delete(name),
+    )
   }
 
   /** A message that was rejected is sent again. */
   async append(log: LogAddress, value: string, {signal}: {signal: AbortSignal}): Promise<AppendResult> {
-    for (let attempt = 0; attempt < NO_RESPONDERS.attempts; attempt++) {
+    for (const pauseMs of NO_RESPONDERS_PAUSES_MS) {
       const published = await this.jetstream.publish(streamOf(log), value).catch(rejection)
       if ('seq' in published) return {offset: published.seq - 1}
-      await delay(NO_RESPONDERS.pauseMs, undefined, {signal})
+      await delay(pauseMs, undefined, {signal})
     }
     return {rejected: `no responders for the subject ${streamOf(log)}`}
   }
@@ -89,21 +92,23 @@ class StreamClient implements LogClient {
   close(): Promise<void> {
     return this.connection.close()
   }
-}
 
-/** `alreadyDone`: the error code that counts as success. */
-async function eachStream(
-  topic: string,
-  partitions: number,
-  alreadyDone: number,
-  request: (stream: string) => Promise<unknown>,
-): Promise<void> {
-  const names = Array.from({length: partitions}, (_, partition) => streamOf({topic, partition}))
-  const send = (name: string): Promise<unknown> =>
-    request(name).catch((error: unknown) => {
-      if (!hasCode(error, alreadyDone)) throw error
-    })
-  await pMap(names, send, {concurrency: CONCURRENT_STREAMS})
+  /** `alreadyDone`: the error code that counts as success. */
+  async #eachStream(
+    topic: string,
+    partitions: number,
+    alreadyDone: number,
+    request: (stream: string) => Promise<unknown>,
+  ): Promise<void> {
+    // Each copy of a change would add an entry to the metadata log, so another request waits for its leader.
+    await untilAnswered(() => this.connection.request('$JS.API.INFO', '', {timeout: REQUEST_MS}))
+    const names = Array.from({length: partitions}, (_, partition) => streamOf({topic, partition}))
+    const send = (name: string): Promise<unknown> =>
+      request(name).catch((error: unknown) => {
+        if (!hasCode(error, alreadyDone)) throw error
+      })
+    await pMap(names, send, {concurrency: CONCURRENT_STREAMS})
+  }
 }
 
 function hasCode(error: unknown, code: number): boolean {

@@ -4,6 +4,7 @@ import {createInbox, type NatsConnection, nanos} from '@nats-io/transport-node'
 import {type ClientFactory, type Delivery, isOlder, type QueueClient, type Rejected} from '../api.ts'
 import {connectStreams} from './client.ts'
 import {serverName, streamFor} from './names.ts'
+import {untilAnswered} from './requests.ts'
 
 const CONSUMER = 'workers'
 const REQUEST_MS = 1_000
@@ -52,7 +53,9 @@ export const connectQueue: ClientFactory<QueueClient> = async brokers => {
       await manager.consumers.update(streamFor(queue), CONSUMER, {max_ack_pending: unacknowledgedMax})
     },
     async status({queue}) {
-      const {cluster, num_ack_pending, num_pending} = await manager.consumers.info(streamFor(queue), CONSUMER)
+      const {cluster, num_ack_pending, num_pending} = await untilAnswered(() =>
+        manager.consumers.info(streamFor(queue), CONSUMER),
+      )
       // A server without a consumer leader responds with default values.
       const leader = brokers.find(({id}) => serverName(id) === cluster?.leader)?.id
       if (leader === undefined) return {rejected: 'the consumer has no leader'}

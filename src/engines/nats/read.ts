@@ -1,4 +1,5 @@
 import type {ReadResult} from '../api.ts'
+import {untilAnswered} from './requests.ts'
 
 type Query = {last_by_subj: string} | {seq: number; next_by_subj: string}
 
@@ -19,7 +20,7 @@ const ANY_SUBJECT = '>'
  * own response, and never the effect of a leader change between two requests.
  */
 export async function readStream(streams: StreamReader, stream: string, from: number): Promise<ReadResult> {
-  const last = await streams.getMessage(stream, {last_by_subj: ANY_SUBJECT})
+  const last = await untilAnswered(() => streams.getMessage(stream, {last_by_subj: ANY_SUBJECT}))
   // The stream is empty, or its last message is unreadable.
   const end = last?.seq ?? (await streams.info(stream)).state.last_seq
   const responses = await Promise.all(

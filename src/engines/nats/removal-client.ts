@@ -4,7 +4,7 @@ import {headers, type MsgHdrs, millis, nanos} from '@nats-io/transport-node'
 import type {ClientFactory, KeyedRecord, Rejected, RemovalClient, RetentionLimits, TopicContents} from '../api.ts'
 import {connectStreams} from './client.ts'
 import {streamFor} from './names.ts'
-import {change, directGet, lookUp, type Message, type Query, rejection} from './requests.ts'
+import {change, directGet, lookUp, type Message, type Query, rejection, untilAnswered} from './requests.ts'
 import {HTTP_OFFSET, streamsOf} from './state.ts'
 
 const ANY_SUBJECT = '>'
@@ -57,9 +57,9 @@ export const connectRemoval: ClientFactory<RemovalClient> = async brokers => {
       return publish(record, extra)
     },
     async read({topic}) {
-      const {state, cluster} = await streams.info(streamFor(topic))
+      const {state, cluster} = await untilAnswered(() => streams.info(streamFor(topic)))
       if (cluster && !cluster.leader) return {rejected: 'the stream has no leader'}
-      return scan(state.last_seq, query => streams.getMessage(streamFor(topic), query))
+      return scan(state.last_seq, query => untilAnswered(() => streams.getMessage(streamFor(topic), query)))
     },
     readReplica: ({topic}) => scanReplica(query => directGet(client.connection, streamFor(topic), query)),
     async purge({topic, before}) {

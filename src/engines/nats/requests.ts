@@ -22,6 +22,7 @@ const NOT_FOUND = {stream: 10_059, consumer: 10_014}
  */
 const LEADERLESS = 10_008
 const PROBE_MS = 500
+const REPEAT_MS = 200
 /** The metadata leader returns these before it proposes anything (jetstream_api.go, jetstream_cluster.go). */
 const REJECTIONS: ReadonlySet<number> = new Set([
   10_005, // no suitable peers
@@ -30,9 +31,22 @@ const REJECTIONS: ReadonlySet<number> = new Set([
   10_226, // a reconfiguration is in progress
 ])
 
+/**
+ * Repeats a request that changes nothing, until any copy has a response or the first one times out. Only a leader
+ * responds, and a request that arrives before its election is dropped.
+ */
+export function untilAnswered<T>(send: () => Promise<T>): Promise<T> {
+  let timer: NodeJS.Timeout
+  return new Promise<T>((resolve, reject) => {
+    timer = setInterval(() => send().then(resolve, reject), REPEAT_MS)
+    send().then(resolve, reject)
+  }).finally(() => clearInterval(timer))
+}
+
 /** `null`: the stream or consumer does not exist. */
 export async function lookUp<T>(connection: NatsConnection, subject: string): Promise<T | null> {
-  const response = (await connection.request(`$JS.API.${subject}`, '', {timeout: READ_MS})).json<T & Response>()
+  const message = await untilAnswered(() => connection.request(`$JS.API.${subject}`, '', {timeout: READ_MS}))
+  const response = message.json<T & Response>()
   if (!response.error) return response
   if (Object.values(NOT_FOUND).includes(response.error.err_code)) return null
   throw new Error(response.error.description)
