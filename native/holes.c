@@ -3,6 +3,7 @@
 #include "files.h"
 #include "system.h"
 #include <linux/fiemap.h>
+#include <stdio.h>
 
 #define GET_EXTENTS 0xc020660b /* FS_IOC_FIEMAP */
 
@@ -27,3 +28,14 @@ LARGE_FRAME uint64_t hole_pages(int fd, uint64_t page) {
   long got = sys(SYS_pread64, fd, bytes, PAGE, page * PAGE);
   return got > 0 && is_zero(bytes, got) && is_unwritten(fd, page * PAGE);
 }
+
+#ifdef TRACER
+int print_data_end(void) {
+  long end = 0;
+  for (long data; (data = sys(SYS_lseek, 0, end, SEEK_DATA)) >= 0;) {
+    end = sys(SYS_lseek, 0, data, SEEK_HOLE);
+    if (end <= data) return 1;
+  }
+  return errno != ENXIO || printf("%ld\n", end) < 0;
+}
+#endif

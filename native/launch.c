@@ -9,6 +9,7 @@
  * tracer --print-attributes      see metadata.h
  * tracer --restore-metadata
  * tracer --print-unix-peers      see unix-peers.h
+ * tracer --print-data-end        see holes.h
  *
  * With CHRONIK_ROUTES_FILE, it also redirects the program's connections (routes.h). Only the calls that it needs stop.
  *
@@ -20,6 +21,7 @@
 #include "clock-governor.h"
 #include "clock-tracing.h"
 #include "control.h"
+#include "holes.h"
 #include "metadata.h"
 #include "reaper.h"
 #include "routes.h"
@@ -170,6 +172,7 @@ int main(int count, char **words) {
   if (count == 2 && strcmp(words[1], "--print-attributes") == 0) return print_attributes();
   if (count == 2 && strcmp(words[1], "--restore-metadata") == 0) return restore_metadata();
   if (count == 2 && strcmp(words[1], "--print-unix-peers") == 0) return print_unix_peers();
+  if (count == 2 && strcmp(words[1], "--print-data-end") == 0) return print_data_end();
 #ifdef HAS_CLOCK
   if (count == 6 && strcmp(words[1], "--set-clock") == 0) return set_clock(words + 2);
 #endif

@@ -2,7 +2,7 @@
 import {offers} from '../base/contracts/capabilities.ts'
 import type {GroupName, NodeId} from '../base/ids.ts'
 import {wasDamaged} from './damage.ts'
-import {type About, type Evidence, metadataGroupOf} from './evidence.ts'
+import {type About, type Call, type Evidence, metadataGroupOf} from './evidence.ts'
 import {mayHaveMoved, wasReplaced} from './node-changes.ts'
 import type {Period} from './promise/timeline.ts'
 
@@ -25,14 +25,19 @@ export function mayBeNewReplica(group: GroupName, between: Period, e: Evidence, 
  */
 export function wasDeletedIn(group: GroupName, {fromMs, toMs}: Period, {calls}: Evidence): boolean {
   return calls
-    .filter(({workload, f, result}) => workload === 'administration' && f === 'delete' && result === 'ok')
+    .filter(isDeletion)
     .filter(({invokedAtMs, endedAtMs}) => fromMs <= invokedAtMs && endedAtMs <= toMs)
     .some(({request}) => group.startsWith(`${(request as {topic: string}).topic}/`))
+}
+
+function isDeletion({workload, f, result}: Call): boolean {
+  return workload === 'administration' && f === 'delete' && result === 'ok'
 }
 
 /** Returns a function that says whether a replica may have started anew between two of its reports. */
 export function startsAnew(e: Evidence, about: About): (earlier: ReplicaReport, later: ReplicaReport) => boolean {
   const disks = new Map(e.readings.map(r => [r.incarnation, r.live?.directoryId]))
+  const hasDeletions = e.calls.some(isDeletion)
   const firstSeenMs = (group: GroupName): number =>
     Math.min(
       e.changes.find(change => change.group === group)?.atMs ?? Infinity,
@@ -45,7 +50,7 @@ export function startsAnew(e: Evidence, about: About): (earlier: ReplicaReport, 
     const [was, is] = [disks.get(earlier.incarnation), disks.get(incarnation)]
     if (was !== undefined && is !== undefined && was !== is) return true
     if (wasDamaged(e, node, between) || wasReplaced(e, node, between)) return true
-    return wasDeletedIn(group, {fromMs: firstSeenMs(group), toMs: atMs}, e)
+    return hasDeletions && wasDeletedIn(group, {fromMs: firstSeenMs(group), toMs: atMs}, e)
   }
 }
 

@@ -210,6 +210,8 @@ export interface IncarnationMonitor {
   watch(): Promise<void>
   /** The current state; undefined on a timeout. */
   ask(withinMs: number): Promise<NodeLive | undefined>
+  /** The process may have printed something. */
+  readOutput?(): void
   /** For nodes that report their recovery only in their log. */
   loggedState?(): NodeReading['told']
   /** The process has exited. */

@@ -1,21 +1,18 @@
 import {closeSync, fstatSync, openSync, readSync} from 'node:fs'
 import {type Line, logLines} from './log-lines.ts'
 
-const POLL_MS = 20
 const READ_BYTES = 1 << 20
 
-/** Calls back for each complete line that a program appends to its log, with the line's position. */
+/** `readNew` calls back for each complete line that a program has appended to its log, with the line's position. */
 export class LogTail {
   readonly #path: string
   readonly #take: (line: Line) => void
-  readonly #timer: NodeJS.Timeout
   #at: number
 
   constructor(path: string, from: number, take: (line: Line) => void) {
     this.#path = path
     this.#at = from
     this.#take = take
-    this.#timer = setInterval(() => this.readNew(), POLL_MS)
   }
 
   readNew(): void {
@@ -43,9 +40,5 @@ export class LogTail {
     } finally {
       closeSync(fd)
     }
-  }
-
-  close(): void {
-    clearInterval(this.#timer)
   }
 }

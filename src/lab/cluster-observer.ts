@@ -1,9 +1,9 @@
 import {brokersOf} from '../base/contracts/layout.ts'
-import {outOfSync} from '../base/contracts/node-state.ts'
+import {type GroupChange, outOfSync} from '../base/contracts/node-state.ts'
 import {hasCommitIndex} from '../base/contracts/reported-indexes.ts'
 import type {ClusterSnapshot, NodeReading, NodeView} from '../base/contracts/supervisor-protocol.ts'
 import {ChronikError, EXIT} from '../base/errors.ts'
-import type {NodeId} from '../base/ids.ts'
+import type {GroupName, NodeId} from '../base/ids.ts'
 import {timeoutClock} from '../base/io/node/timeout-clock.ts'
 import {some} from '../base/lists.ts'
 import type {MetadataReading} from '../checks/evidence.ts'
@@ -34,6 +34,11 @@ interface Outcome<T> {
 export const POLL_MS = 30
 /** An external broker is left alone for several times as long as its last query took, so that a slow one can work. */
 const REST = {queries: 3, msMax: 400}
+/**
+ * A long wait polls less often: after a share of its time so far, but at least so many times in a failover timeout. A
+ * change of a role ends that pause.
+ */
+const LONG_WAIT = {share: 1 / 4, pollsPerFailover: 200}
 const RESPONSE_WITHIN_MS = 1_500
 const RESPONSIVE_STATES: ReadonlySet<string> = new Set(['up', 'starting', 'refused'])
 
@@ -49,8 +54,12 @@ export class ClusterObserver {
   readonly #waits: WaitLimits
   readonly #catchesUpByIsr: boolean
   readonly #waiting = new Set<() => void>()
-  /** Unless the nodes push their changes, those come from the queries, so they must not cause more. */
+  readonly #leaderListeners = new Set<(group: GroupName) => void>()
+  /** The last role and term of each replica. */
+  readonly #roles = new Map<string, string>()
+  /** Unless the nodes push their changes, those come from the queries, so only a new role may cause another. */
   readonly #isPushed: boolean
+  readonly #pauseMsMax: number
   #queryMs = 0
   #snapshot: ClusterSnapshot
   #lastQuery: Promise<void> = Promise.resolve()
@@ -64,6 +73,7 @@ export class ClusterObserver {
     waits: WaitLimits
     catchesUpByIsr: boolean
     isPushed: boolean
+    failoverTimeoutMs: number
   }) {
     this.#client = o.client
     this.#snapshot = o.snapshot
@@ -71,6 +81,7 @@ export class ClusterObserver {
     this.#signal = o.signal
     this.#waits = o.waits
     this.#isPushed = o.isPushed
+    this.#pauseMsMax = o.failoverTimeoutMs / LONG_WAIT.pollsPerFailover
     this.#catchesUpByIsr = o.catchesUpByIsr
   }
 
@@ -92,11 +103,25 @@ export class ClusterObserver {
         changed: s => this.#changed(s),
         group: g => {
           this.#book.change(g)
-          if (this.#isPushed || g.role === 'candidate') this.#wake()
+          const isNewRole = this.#isNewRole(g)
+          if (isNewRole && g.role === 'leader') for (const listener of this.#leaderListeners) listener(g.group)
+          if (this.#isPushed || isNewRole) this.#wake()
         },
       }),
     )
     this.#recordQuietStates()
+  }
+
+  /** Calls `listener` whenever a node is seen to have become the leader of a group. */
+  onLeader(listener: (group: GroupName) => void): void {
+    this.#leaderListeners.add(listener)
+  }
+
+  #isNewRole({node, group, role, term}: GroupChange & {node: NodeId}): boolean {
+    const [replica, now] = [`${node} ${group}`, `${role} ${term}`]
+    const before = this.#roles.get(replica)
+    this.#roles.set(replica, now)
+    return now !== before
   }
 
   /** A write changes a state that has a commit index. Other states, and so the first leader, would go unrecorded. */
@@ -247,6 +272,7 @@ export class ClusterObserver {
 
   async #poll<T>(condition: Condition<T>, limit: Limit): Promise<Outcome<T>> {
     const timeout = timeoutClock.start(limit.ms)
+    const beganMs = performance.now()
     for (;;) {
       const last = await this.#sharedQuery()
       const found = condition(last)
@@ -255,7 +281,8 @@ export class ClusterObserver {
       const left = timeout.leftMs
       if (left <= 0 || impossible !== undefined || this.#signal.aborted) return {last, impossible}
       const restMs = this.#isPushed ? 0 : Math.min(REST.queries * this.#queryMs, REST.msMax)
-      await this.#pause(Math.min(left, Math.max(POLL_MS, restMs)))
+      const longWaitMs = Math.min(LONG_WAIT.share * (performance.now() - beganMs), this.#pauseMsMax)
+      await this.#pause(Math.min(left, Math.max(POLL_MS, restMs, longWaitMs)))
     }
   }
 

@@ -152,6 +152,7 @@ export class LabCluster implements Cluster {
       waits: this.waits,
       catchesUpByIsr,
       isPushed: offers(contract, 'pushed-changes'),
+      failoverTimeoutMs: this.failoverTimeoutMs,
     })
     this.#observer = observer
     this.#catchUp = new CatchUp({observer, book: o.book, has: need => this.has(need), catchesUpByIsr})
@@ -291,6 +292,10 @@ export class LabCluster implements Cluster {
     this.#hasShownLeader ||= leader !== undefined
     if (!this.#hasShownLeader) this.addLacks({leader: NO_LEADER_SEEN})
     return leader
+  }
+
+  onLeader(listener: (group: GroupName) => void): void {
+    this.#observer.onLeader(listener)
   }
 
   traffic(): Promise<LinkTraffic[]> {

@@ -15,6 +15,7 @@ import type {LogDriver} from '../workloads/clients/driver.ts'
 import {KafkaDriver} from '../workloads/clients/kafka-driver.ts'
 import {OneNodeReader} from '../workloads/clients/node-reader.ts'
 import {CompactionWorkload} from '../workloads/compaction.ts'
+import {ElectionPace} from '../workloads/election-pace.ts'
 import {useKeysOnEveryNode} from '../workloads/every-node/keys.ts'
 import {EveryNodeLog} from '../workloads/every-node/log.ts'
 import type {EveryNode} from '../workloads/every-node/pace.ts'
@@ -72,6 +73,9 @@ export interface LoadContext {
   window(w: WindowRecord, mayTimeOut: boolean): void
   waits: WaitLimits
   throttle: Throttle
+  /** The cluster's metadata has no leader. Absent: the load keeps its rate during elections. */
+  isLeaderless?(): boolean
+  onLeader(listener: (group: GroupName) => void): void
   /** Has the lab injected a fault yet? */
   wasDisturbed(): boolean
   faults(): FaultRecord[]
@@ -153,7 +157,8 @@ export class LabLoad implements Load {
 
   async start(spec: LoadSpec = {}): Promise<void> {
     if (this.#basic) throw new ChronikError('CHRONIK_LAB', EXIT.usage, 'load.start was called twice')
-    const {clients, rate, tag} = this.#context
+    const {clients, isLeaderless, rate, tag} = this.#context
+    const hasOwnClient = !(this.#driver instanceof KafkaDriver)
     const hasLog = this.#unsupported.offsets === undefined
     this.spec = spec
     this.#topic = spec.topic ?? `verify-${tag}`
@@ -169,8 +174,12 @@ export class LabLoad implements Load {
       secondClient: clients.platformatic,
       tag,
       throttle: this.#context.throttle,
+      electionPace:
+        hasOwnClient && isLeaderless && (rate ?? spec.rate) === undefined ? new ElectionPace(isLeaderless) : undefined,
       progressed: () => this.#wake(),
     })
+    // Kafka's clients learn of a new leader from the old one's error, or from its closed connection.
+    if (hasOwnClient) this.#context.onLeader(group => this.#basic?.leaderElected(group))
     try {
       await Promise.all([
         this.#begin(this.#basic, spec),

@@ -1,12 +1,11 @@
-import type {Offset} from '../base/ids.ts'
-import {timeoutClock} from '../base/io/node/timeout-clock.ts'
+import {type GroupName, groupName, type Offset} from '../base/ids.ts'
 import {after} from './after.ts'
 import {Appender} from './appender.ts'
 import {classifyFailure} from './clients/classify.ts'
 import type {LogReader, ProducerKind} from './clients/driver.ts'
 import {connectWithRetry} from './connect-with-retry.ts'
 import {type DrainContext, drain} from './drain.ts'
-import {rest} from './rest.ts'
+import type {ElectionPace} from './election-pace.ts'
 import type {Throttle} from './throttle.ts'
 import type {Workload} from './workload.ts'
 
@@ -16,6 +15,8 @@ const READ_RETRY_MS = 30
 /** Each read of a missing topic may open a connection. */
 const MISSING_RETRY_MS = 250
 const SEND_RETRY_MS = 20
+/** For how long a new leader may respond to the writes from before its election, until other ones are sent. */
+const OVERTAKE_AFTER_MS = 50
 
 export interface BasicSpec {
   topic: string
@@ -32,6 +33,8 @@ export interface BasicSpec {
   /** Part of every value, so that values differ between runs. */
   tag: string
   throttle: Throttle
+  /** Absent: the rate stays the same during elections. */
+  electionPace?: ElectionPace
   /** Called when `tried` or `acknowledged` may have changed. */
   progressed(): void
 }
@@ -51,6 +54,8 @@ export class BasicWorkload implements Workload {
   readonly #readers: LogReader[] = []
   /** By producer: how many more writes ignore the rate. */
   #unpaced: number[] = []
+  /** Resolves when the writes that were overtaken have ended. */
+  #overtaken: Promise<unknown> = Promise.resolve()
   #sequence = 0
 
   constructor(context: DrainContext, spec: BasicSpec) {
@@ -84,6 +89,19 @@ export class BasicWorkload implements Workload {
       ...this.#appenders.map((appender, place) => this.#produce(appender, place, stop)),
       ...this.#readers.map((reader, partition) => this.spec.readsOnlyAtEnd || this.#follow(reader, partition, stop)),
     ])
+    await this.#overtaken
+  }
+
+  /** A write that went to the previous leader may never get a response, so its producer goes on beside it. */
+  leaderElected(group: GroupName): void {
+    const electedAtMs = performance.now()
+    const {electionPace, topic} = this.spec
+    electionPace?.leaderElected([...this.acknowledged.keys()].find(partition => group === groupName(topic, partition)))
+    const overtaken = this.#appenders.map(async appender => {
+      await after(OVERTAKE_AFTER_MS)
+      if (await appender.overtake(electedAtMs)) this.#count(appender)
+    })
+    this.#overtaken = Promise.all([this.#overtaken, ...overtaken])
   }
 
   nextValue(partition: number, kind: ProducerKind): string {
@@ -100,49 +118,60 @@ export class BasicWorkload implements Workload {
   }
 
   async #produce(appender: Appender, place: number, stop: AbortSignal): Promise<void> {
-    const {producers, progressed, rate, throttle} = this.spec
+    const now = (): number => performance.now()
+    const {electionPace, progressed, rate, throttle} = this.spec
     const {acks, kind, partition} = appender.spec
     const everyMs = (1_000 * this.#appenders.length) / rate
     const invoked = (): void => {
       if (acks === -1) this.tried++
       progressed()
     }
-    for (let next = timeoutClock.start((1_000 * place) / rate); ; ) {
+    for (let next = now() + (1_000 * place) / rate; ; ) {
       // A client may respond without any I/O, and timers must still get their turn.
-      await (next.isOver ? new Promise(setImmediate) : after(next.leftMs))
+      await (next > now() ? after(next - now()) : new Promise(setImmediate))
       if (stop.aborted) return
-      next = timeoutClock.start(Math.max(0, next.leftMs + everyMs / throttle.share))
+      next = Math.max(now(), next + everyMs / throttle.share)
       if (this.#unpaced[place] > 0) {
         this.#unpaced[place]--
-        next = timeoutClock.start(0)
+        next = now()
       }
       const value = this.nextValue(partition, kind)
+      const beganMs = now()
       const sent = await throttle.write(partition, () => appender.append(value, invoked), stop)
-      if (!sent) next = timeoutClock.start(Math.max(SEND_RETRY_MS, throttle.isLowered ? next.leftMs : 0))
-      else if (acks !== 0 && acks === producers[0].acks) this.acknowledged[partition]++
-      progressed()
+      if (!sent) next = Math.max(now() + SEND_RETRY_MS, throttle.isLowered ? next : 0)
+      if (sent) this.#count(appender)
+      else progressed()
+      if (sent && electionPace && !(this.#unpaced[place] > 0)) await electionPace.beforeNext(beganMs)
     }
+  }
+
+  #count({spec: {acks, partition}}: Appender): void {
+    const {electionPace, producers, progressed} = this.spec
+    if (acks !== 0 && acks === producers[0].acks) this.acknowledged[partition]++
+    electionPace?.acknowledged(partition)
+    progressed()
   }
 
   /** What a reader has seen before a crash must still be there afterwards. */
   async #follow(reader: LogReader, partition: number, stop: AbortSignal): Promise<void> {
     const {history} = this.#context
-    const {partitions, rate, throttle, topic} = this.spec
+    const {electionPace, partitions, rate, throttle, topic} = this.spec
     // Reads that are more frequent than writes find nothing new.
     const everyMs = Math.min(Math.max(READ_EVERY_MS.min, (1_000 * partitions) / rate), READ_EVERY_MS.max)
     for (let from = this.begins[partition]; !stop.aborted; ) {
       await throttle.beforeCall(stop)
       if (stop.aborted) return
+      const beganMs = performance.now()
       const read = history.invoke({process: `reader-${partition}`, do: 'read', topic, partition, from})
       try {
         const {records, highWatermark} = await reader.fetch(topic, partition, from, FETCH_WAIT_MS)
         history.read(read, records, highWatermark)
         if (records.length > 0) from = records[records.length - 1].offset + 1
-        await rest(everyMs)
+        await Promise.all([after(everyMs), electionPace?.beforeNext(beganMs)])
       } catch (thrown) {
         const {error} = classifyFailure(thrown)
         history.ended(read, 'info', error)
-        await rest(error === 'UNKNOWN_TOPIC_OR_PARTITION' ? MISSING_RETRY_MS : READ_RETRY_MS)
+        await after(error === 'UNKNOWN_TOPIC_OR_PARTITION' ? MISSING_RETRY_MS : READ_RETRY_MS)
       }
     }
   }

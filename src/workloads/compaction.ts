@@ -1,11 +1,11 @@
 import type {Producer} from 'kafkajs'
 import type {GroupName} from '../base/ids.ts'
 import type {Random} from '../base/random.ts'
+import {after} from './after.ts'
 import {classifyFailure} from './clients/classify.ts'
 import type {KafkaDriver} from './clients/kafka-driver.ts'
 import {connectWithRetry} from './connect-with-retry.ts'
 import {type DrainContext, drain} from './drain.ts'
-import {rest} from './rest.ts'
 import type {Workload} from './workload.ts'
 
 const EVERY_MS = 8
@@ -63,7 +63,7 @@ export class CompactionWorkload implements Workload {
       } catch (thrown) {
         history.ended(send, 'info', classifyFailure(thrown).error)
       }
-      await rest(EVERY_MS)
+      await after(EVERY_MS)
     }
   }
 }

@@ -1,4 +1,4 @@
-import {rest} from './rest.ts'
+import {after} from './after.ts'
 
 /** A lowered load writes at this share of its rate, and the other workloads pause before each call. */
 const LOWERED = {share: 1 / 4, pauseMs: 500}
@@ -40,18 +40,18 @@ export class Throttle {
 
   /** Delays any request other than those of `write`. */
   async beforeCall(stop: AbortSignal): Promise<void> {
-    if (this.#isLowered) await rest(LOWERED.pauseMs, stop)
-    while ((this.#served || this.isSuspended) && !stop.aborted) await rest(POLL_MS, stop)
+    if (this.#isLowered) await after(LOWERED.pauseMs, stop)
+    while ((this.#served || this.isSuspended) && !stop.aborted) await after(POLL_MS, stop)
   }
 
   /** In a pause, writes are sent one at a time. `send` returns undefined unless its write is acknowledged. */
   write<T>(partition: number, send: () => Promise<T | undefined>, stop: AbortSignal): Promise<T | undefined> {
-    if (this.isSuspended) return rest(POLL_MS, stop).then(() => undefined)
+    if (this.isSuspended) return after(POLL_MS, stop).then(() => undefined)
     const served = this.#served
     if (!served) return send()
     const written = this.#lastWrite.then(async () => {
       if (this.#served !== served) return undefined
-      await rest(SINGLE_WRITE_GAP_MS, stop)
+      await after(SINGLE_WRITE_GAP_MS, stop)
       const result = stop.aborted ? undefined : await send()
       if (result !== undefined) served.add(partition)
       return result

@@ -57,7 +57,6 @@ describe('log lines', () => {
     expect(seen.length).toBeGreaterThan(0)
     appendFileSync(path, saved.subarray(401))
     tail.readNew()
-    tail.close()
     expect(seen).toEqual([...logLines(saved)])
   })
 })

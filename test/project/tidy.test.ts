@@ -146,7 +146,7 @@ describe('tidy', () => {
     // It starts hundreds of checks a second, and execa's streams and promises would cost more than a small one does.
     const frequent = ['src/search/crash/subjects/directory/traced-shell.ts', 'src/disk/tracer/file-metadata.ts']
     // Every command loads them, and an engine's `env` and `disk` cannot wait for an import.
-    const synchronous = ['src/engines/go-program.ts', 'src/engines/remedies/users.ts']
+    const synchronous = ['src/disk/tracer/data-end.ts', 'src/engines/go-program.ts', 'src/engines/remedies/users.ts']
     const direct = files.filter(file => imports.get(file)?.includes('node:child_process'))
     expect(direct.sort()).toEqual([...synchronous, ...frequent, ...asking].sort())
   })

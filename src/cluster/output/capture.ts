@@ -28,6 +28,8 @@ export interface CaptureOptions {
   /** A larger log is rotated before the process starts. While the process runs, the log is emptied instead. */
   bytesMax: number
   emptied(bytes: number): void
+  /** Called soon after the log has grown, and now and then without that. */
+  mayHaveGrown?(): void
 }
 
 /** Stamps the output of one process as it arrives in the node's log, and limits the size of that log. */
@@ -82,6 +84,7 @@ export class OutputCapture {
   #poll(): void {
     this.#stopWaiting()
     const hasGrown = ignoringErrors(() => this.#stampNewBytes())
+    this.#options.mayHaveGrown?.()
     ignoringErrors(() => this.#limitSize())
     const waitMs = hasGrown ? GROWING_POLL_MS : this.#watch()
     this.#timer = setTimeout(() => this.#poll(), waitMs).unref()

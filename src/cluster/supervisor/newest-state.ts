@@ -17,6 +17,8 @@ export function newestState(
   state: {now(): ClusterSnapshot; report(snapshot: ClusterSnapshot): void},
 ): () => void {
   let waits = false
+  let whenDue: NodeJS.Timeout | undefined
+  let lookedAtMs = Number.NEGATIVE_INFINITY
   let reported = {atMs: Number.NEGATIVE_INFINITY, outline: ''}
   const later = (): void => {
     waits = false
@@ -29,15 +31,21 @@ export function newestState(
       socket.once('drain', later)
       return
     }
-    const snapshot = state.now()
     const atMs = performance.now()
-    const outline = outlineOf(snapshot)
-    const leftMs = reported.atMs + (outline === reported.outline ? progressMs(snapshot) : POLL_MS) - atMs
-    if (leftMs > 0) {
-      setTimeout(later, Math.min(leftMs, POLL_MS)).unref()
+    if (atMs < lookedAtMs + POLL_MS) {
+      setTimeout(later, Math.ceil(lookedAtMs + POLL_MS - atMs)).unref()
       return
     }
+    lookedAtMs = atMs
+    const snapshot = state.now()
+    const outline = outlineOf(snapshot)
+    const leftMs = outline === reported.outline ? reported.atMs + progressMs(snapshot) - atMs : 0
     waits = false
+    clearTimeout(whenDue)
+    if (leftMs > 0) {
+      whenDue = setTimeout(look, Math.ceil(leftMs)).unref()
+      return
+    }
     reported = {atMs, outline}
     state.report(snapshot)
   }

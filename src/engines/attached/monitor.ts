@@ -18,6 +18,7 @@ import {isHost} from './command.ts'
 import {attachedContract} from './contract.ts'
 
 const POLL_MS = 200
+const LOG_POLL_MS = 20
 /** A broker that does not respond for this long counts as down. */
 const SILENT_MS = 5_000
 /** How often the metadata of all topics is requested: a cluster may have thousands. */
@@ -46,7 +47,7 @@ export class AttachedNodeMonitor implements AttachedMonitor {
   readonly #quorums: KafkaCluster
   readonly #asking = new Map<string, Promise<boolean>>()
   readonly #reporter: IncarnationReporter
-  readonly #log: {tail: LogTail; reader: KafkaLogReader | RecoveryReader} | undefined
+  readonly #log: {tail: LogTail; timer: NodeJS.Timeout; reader: KafkaLogReader | RecoveryReader} | undefined
   readonly #polling: NodeJS.Timeout
   #settleReady: (line: ReadyLine | undefined) => void = () => undefined
   #settleGone: (why: string) => void = () => undefined
@@ -89,7 +90,8 @@ export class AttachedNodeMonitor implements AttachedMonitor {
     if (self.logFile !== undefined) {
       const file = `nodes/n${node.node}.log`
       const reader = runs === 'kafka' ? new KafkaLogReader(file, incarnation.logFrom) : new RecoveryReader(file)
-      this.#log = {reader, tail: new LogTail(self.logFile, incarnation.logFrom, line => reader.take(line))}
+      const tail = new LogTail(self.logFile, incarnation.logFrom, line => reader.take(line))
+      this.#log = {reader, tail, timer: setInterval(() => tail.readNew(), LOG_POLL_MS)}
     }
     this.#polling = setInterval(() => void this.#poll(), POLL_MS)
     void this.#poll()
@@ -128,7 +130,7 @@ export class AttachedNodeMonitor implements AttachedMonitor {
     this.#closed = true
     clearInterval(this.#polling)
     this.#log?.tail.readNew()
-    this.#log?.tail.close()
+    clearInterval(this.#log?.timer)
     this.#cluster.close()
     this.#quorums.close()
     this.#settleReady(undefined)

@@ -10,7 +10,7 @@ export interface Definition<Port extends string = string> extends EngineDefiniti
   dataFolder?: string
   /** Why the source lines of its file operations cannot be found. */
   whyNoSourceLines?: string
-  /** How often `state` and `partitions` are polled while nothing asks for them. Default: 100. */
+  /** How often `state` and `partitions` are polled while the node is quiet, and nothing asks. Default: 100. */
   pollMs?: number
   /** Neither the nodes nor this definition, apart from its clients, connect to an advertised client port. */
   exclusiveClientPort?: boolean

@@ -78,13 +78,16 @@ export class MonitoredProcess implements IncarnationMonitor {
     return this.#live(this.#monitor.status())
   }
 
+  readOutput(): void {
+    this.#tail?.readNew()
+  }
+
   loggedState(): LoggedState | undefined {
     return this.#monitor.recovery?.()
   }
 
   close(): void {
     this.#tail?.readNew()
-    this.#tail?.close()
     this.#closed = true
     this.#settleReady(undefined)
     this.#monitor.close()

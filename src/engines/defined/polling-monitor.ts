@@ -31,6 +31,8 @@ import {PrintedRecovery} from './printed-recovery.ts'
 
 export const RESPONSE_MS = 3_000
 const POLL_MS = 100
+/** A node prints a few lines when its role changes. They get this long to end. */
+const AFTER_OUTPUT_MS = 20
 /** A query waits only this long for a node that has not responded to the last one. */
 const SILENT_MS = 300
 const READY_POLL_MS = 25
@@ -63,6 +65,8 @@ export class PollingMonitor implements NodeMonitor {
   readonly #groups = new Map<GroupName, GroupState>()
   readonly #actedTerms = new Map<GroupName, ActedTerm>()
   #timer: NodeJS.Timeout | undefined
+  #afterOutput: NodeJS.Timeout | undefined
+  #polledAtMs = 0
   #responds = false
   #stateError: StateError | undefined
   #mistakeSinceMs: number | undefined
@@ -83,7 +87,7 @@ export class PollingMonitor implements NodeMonitor {
     this.#leaders = leaders
     this.#incarnation = incarnation
     this.#printed = definition.recovered && new PrintedRecovery(process.output.file, metadataGroup)
-    this.output = definition.recovered && (line => this.#readLine(line))
+    if (definition.recovered || definition.pollMs) this.output = line => this.#readLine(line)
     void this.#awaitReady()
   }
 
@@ -95,6 +99,9 @@ export class PollingMonitor implements NodeMonitor {
   async refresh(): Promise<void> {
     if (!this.#timer || this.#closed) return
     this.#timer.refresh()
+    clearTimeout(this.#afterOutput)
+    this.#afterOutput = undefined
+    this.#polledAtMs = performance.now()
     const state = this.#responds ? this.#pollState() : within(this.#pollState(), SILENT_MS)
     await Promise.all([state, this.#pollTopics()])
   }
@@ -110,9 +117,18 @@ export class PollingMonitor implements NodeMonitor {
   close(): void {
     this.#closed = true
     clearInterval(this.#timer)
+    clearTimeout(this.#afterOutput)
+  }
+
+  /** For a node that is seldom polled. However much it prints, it is polled no more often than other nodes. */
+  #pollSoon(): void {
+    if (!this.#timer || this.#afterOutput) return
+    const waitMs = Math.max(AFTER_OUTPUT_MS, this.#polledAtMs + POLL_MS - performance.now())
+    this.#afterOutput = setTimeout(() => void this.refresh(), waitMs)
   }
 
   #readLine(line: OutputLine): void {
+    if (this.#definition.pollMs) this.#pollSoon()
     try {
       const values = this.#definition.recovered?.(line.text)
       if (values) this.#printed?.add(line, {...values, vote: this.#voteOf(values)})
@@ -210,7 +226,7 @@ export class PollingMonitor implements NodeMonitor {
     } else if (!hasOwnClient(this.#definition)) {
       const metadata = await this.#process.metadata()
       Object.assign(this.#status, {topics: metadata?.topics, brokers: metadata?.brokers})
-    }
+    } else if (this.#definition.state) return
     this.#process.publish()
   }
 

@@ -1,4 +1,3 @@
-import {setTimeout as delay} from 'node:timers/promises'
 import {
   JetStreamApiCodes,
   JetStreamApiError,
@@ -12,15 +11,13 @@ import pMap from 'p-map'
 import type {AppendResult, Broker, LogAddress, LogClient, ReadResult} from '../api.ts'
 import {streamOf} from './names.ts'
 import {readStream} from './read.ts'
-import {rejection, untilAnswered} from './requests.ts'
+import {rejection, untilAnswered, untilDelivered} from './requests.ts'
 
 const CONNECT_MS = 5_000
 /** NATS does not respond to a request for a stream that has no leader. */
 const REQUEST_MS = 5_000
 const CONCURRENT_STREAMS = 8
 const STREAM_NAME_IN_USE = 10_058
-/** A leader that steps down is replaced at once, and one that has died only after seconds. */
-const NO_RESPONDERS_PAUSES_MS = [50, 100, 200, 300, 300]
 
 export async function connectStreams(brokers: readonly Broker[]): Promise<StreamClient> {
   const connection = await connect({
@@ -63,14 +60,11 @@ class StreamClient implements LogClient {
     )
   }
 
-  /** A message that was rejected is sent again. */
   async append(log: LogAddress, value: string, {signal}: {signal: AbortSignal}): Promise<AppendResult> {
-    for (const pauseMs of NO_RESPONDERS_PAUSES_MS) {
-      const published = await this.jetstream.publish(streamOf(log), value).catch(rejection)
-      if ('seq' in published) return {offset: published.seq - 1}
-      await delay(pauseMs, undefined, {signal})
-    }
-    return {rejected: `no responders for the subject ${streamOf(log)}`}
+    const published = await untilDelivered(() => this.jetstream.publish(streamOf(log), value).catch(rejection), signal)
+    return 'seq' in published
+      ? {offset: published.seq - 1}
+      : {rejected: `no responders for the subject ${streamOf(log)}`}
   }
 
   async read(log: LogAddress, from: number): Promise<ReadResult> {

@@ -1,10 +1,10 @@
 // A queue is a stream with one durable pull consumer. A receipt is the subject on which a delivery is acknowledged.
-import {AckPolicy, RetentionPolicy} from '@nats-io/jetstream'
+import {AckPolicy, type PubAck, RetentionPolicy} from '@nats-io/jetstream'
 import {createInbox, type NatsConnection, nanos} from '@nats-io/transport-node'
 import {type ClientFactory, type Delivery, isOlder, type QueueClient, type Rejected} from '../api.ts'
 import {connectStreams} from './client.ts'
 import {serverName, streamFor} from './names.ts'
-import {untilAnswered} from './requests.ts'
+import {rejection, untilAnswered, untilDelivered} from './requests.ts'
 
 const CONSUMER = 'workers'
 const REQUEST_MS = 1_000
@@ -39,10 +39,13 @@ export const connectQueue: ClientFactory<QueueClient> = async brokers => {
       const acknowledgementIsFinal = replicas > 1 && !isOlder(connection.info?.version ?? '0', REPLICATES_DELIVERIES)
       return {redeliveryMs, acknowledgementIsFinal, receiptsArePortable: true}
     },
-    async publish({queue, value, bytes = 0}) {
-      await jetstream.publish(streamFor(queue), value.padEnd(bytes), {retries: 1, timeout: REQUEST_MS})
+    async publish({queue, value, bytes = 0}, {signal}) {
+      const publish = (): Promise<PubAck | Rejected> =>
+        jetstream.publish(streamFor(queue), value.padEnd(bytes), {retries: 1, timeout: REQUEST_MS}).catch(rejection)
+      const published = await untilDelivered(publish, signal)
+      return 'rejected' in published ? published : undefined
     },
-    receive: ({queue, max}) => pull(connection, queue, max),
+    receive: ({queue, max}, {signal}) => untilDelivered(() => pull(connection, queue, max), signal),
     async acknowledge({deliveries, confirm}) {
       if (!confirm) await send(deliveries, '+ACK')
       else await Promise.all(deliveries.map(({receipt}) => connection.request(receipt, '+ACK', {timeout: CONFIRM_MS})))

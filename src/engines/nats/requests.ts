@@ -1,4 +1,5 @@
 // Single requests to the JetStream API. The library's own methods read a configuration before they change it.
+import {setTimeout as delay} from 'node:timers/promises'
 import type {ClusterInfo} from '@nats-io/jetstream'
 import {type MsgHdrs, type NatsConnection, RequestError} from '@nats-io/transport-node'
 import type {Rejected} from '../api.ts'
@@ -23,6 +24,8 @@ const NOT_FOUND = {stream: 10_059, consumer: 10_014}
 const LEADERLESS = 10_008
 const PROBE_MS = 500
 const REPEAT_MS = 200
+/** A leader that steps down is replaced at once, and one that has died only after seconds. */
+const UNDELIVERED_PAUSES_MS = [50, 100, 200, 300, 400, 400]
 /** The metadata leader returns these before it proposes anything (jetstream_api.go, jetstream_cluster.go). */
 const REJECTIONS: ReadonlySet<number> = new Set([
   10_005, // no suitable peers
@@ -41,6 +44,19 @@ export function untilAnswered<T>(send: () => Promise<T>): Promise<T> {
     timer = setInterval(() => send().then(resolve, reject), REPEAT_MS)
     send().then(resolve, reject)
   }).finally(() => clearInterval(timer))
+}
+
+/** Sends a message again while nothing listens to its subject. That is far cheaper than a new connection each time. */
+export async function untilDelivered<T extends object>(
+  send: () => Promise<T | Rejected>,
+  signal: AbortSignal,
+): Promise<T | Rejected> {
+  for (const pauseMs of UNDELIVERED_PAUSES_MS) {
+    const result = await send()
+    if (!('rejected' in result)) return result
+    await delay(pauseMs, undefined, {signal})
+  }
+  return send()
 }
 
 /** `null`: the stream or consumer does not exist. */

@@ -1,18 +1,8 @@
-import {realWallMs} from '../../base/io/node/real-time.ts'
-import {
-  type BigIntStats,
-  constants,
-  copyFileSync,
-  linkSync,
-  lstatSync,
-  mkdirSync,
-  readdirSync,
-  readlinkSync,
-  rmSync,
-  symlinkSync,
-} from 'node:fs'
+import {type BigIntStats, linkSync, lstatSync, mkdirSync, readdirSync, readlinkSync, rmSync, symlinkSync} from 'node:fs'
 import {join} from 'node:path'
 import type {NodeId} from '../../base/ids.ts'
+import {realWallMs} from '../../base/io/node/real-time.ts'
+import {copySparse} from '../../disk/copy-sparse.ts'
 import {segmentNumbers} from '../../engines/wal/segments.ts'
 
 /** A write this soon before a copy may have the same timestamp as one after it. */
@@ -95,7 +85,7 @@ function copyFile(source: string, target: string, before: Known | undefined, sea
   if (before && unchanged(before.stat, stat) && linked(before.copy, target)) return {stat, copy: target}
   if (sealed && linked(source, target)) return {stat: lstatSync(source, {bigint: true}), copy: target}
   try {
-    copyFileSync(source, target, constants.COPYFILE_FICLONE)
+    copySparse(source, target)
   } catch (error) {
     if ((error as NodeJS.ErrnoException).code === 'ENOENT') return undefined
     throw error

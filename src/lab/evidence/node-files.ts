@@ -1,7 +1,5 @@
 import {
   closeSync,
-  constants,
-  cpSync,
   mkdirSync,
   mkdtempSync,
   openSync,
@@ -19,12 +17,12 @@ import {dirname, join, resolve, sep} from 'node:path'
 import picomatch from 'picomatch'
 import {ChronikError, EXIT} from '../../base/errors.ts'
 import type {GroupName, NodeId} from '../../base/ids.ts'
+import {copySparseTree} from '../../disk/copy-sparse.ts'
 import {itemsInFile} from '../../engines/disk/items.ts'
 import type {DecodedLog, DiskReader} from '../../engines/disk/reader.ts'
 import type {DamageableFile, FileRecord, NodeFiles} from './node-files-api.ts'
 
 /** Blocks are shared where the file system can do that. */
-const CLONE = {recursive: true, verbatimSymlinks: true, mode: constants.COPYFILE_FICLONE}
 
 /** Deleted topics and backups of truncated tails, which the broker never reads again. */
 const ASIDE = /\.deleted-[^/]+\/|\/cut\//
@@ -71,13 +69,13 @@ export class DeadNodeFiles implements NodeFiles {
     const dataDir = this.#dataDir()
     const folders = groups?.map(group => dirname(this.#logOf(group).last.file)) ?? ['.']
     const copy = mkdtempSync(`${dataDir}.saved-`)
-    for (const folder of folders) cpSync(join(dataDir, folder), join(copy, folder), CLONE)
+    for (const folder of folders) copySparseTree(join(dataDir, folder), join(copy, folder))
     const backup = this.#saved()
     return {
       restore: async () => {
         this.#mine()
         for (const folder of folders) rmSync(join(this.#dataDir(), folder), {recursive: true, force: true})
-        cpSync(copy, dataDir, CLONE)
+        copySparseTree(copy, dataDir)
         if (!groups) forgetUnsynced(dataDir)
         backup.restored()
       },

@@ -103,13 +103,17 @@ async function awaitSuccessor(
   signal: AbortSignal,
 ): Promise<boolean> {
   const beganMs = performance.now()
-  const isReplaced = async (): Promise<boolean> => {
+  const isReplaced = (): boolean => {
     if (signal.aborted || watch.source === undefined) return true
     // The traffic of two nodes does not show which of them leads, but an acknowledgement shows that one does.
     if (watch.source === 'traffic')
       return watch.newestAcknowledgedMs > endOfLimit(timeoutClock.cpuWaits(), beganMs, ELECTION_MS_MIN)
-    if (watch.source !== 'acknowledgements') await cluster.seen(() => true, {withinMs: 0})
     return (currentLeader(watch) ?? old) !== old
   }
-  return (await timeoutClock.until(isReplaced, {withinMs: 2 * cluster.failoverTimeoutMs, everyMs: POLL_MS})) === true
+  const withinMs = 2 * cluster.failoverTimeoutMs
+  const asksNodes = watch.source === 'terms' || watch.source === 'claims'
+  const found = asksNodes
+    ? cluster.seen(isReplaced, {withinMs})
+    : timeoutClock.until(isReplaced, {withinMs, everyMs: POLL_MS})
+  return (await found) === true
 }

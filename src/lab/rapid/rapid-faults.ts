@@ -33,7 +33,8 @@ import {Timeline} from './timeline.ts'
 
 /** Paces the requests until an election has been timed. */
 const ASSUMED_ELECTION_MS = 150
-const POLL_MS = 10
+/** While it waits for a new leader, it looks so many times in the time of an election. */
+const POLLS = {perElection: 50, everyMsMin: 10}
 /** A node may need a quorum to become ready, so the network is healed once a restart has taken this long. */
 const RESTART_MS_MAX = 10_000
 const ROUNDS_WITHOUT_CHANGE_MAX = 4
@@ -199,7 +200,7 @@ export class RapidFaults {
     const limitMs = Math.min(lastsMs, this.#context.leftMs())
     const known = watch.leaderships.length
     while (watch.leaderships.length === known && performance.now() - beganMs < limitMs) {
-      await this.#wait(POLL_MS)
+      await this.#wait(Math.max(POLLS.everyMsMin, this.#pace.electionMs / POLLS.perElection))
       watch.update()
     }
     if (isLeaderIsolated) this.#pace.addElection(performance.now() - beganMs)

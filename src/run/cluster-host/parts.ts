@@ -185,6 +185,8 @@ export class LabParts {
       },
       window: (window, mayTimeOut) => this.context.waited(window, mayTimeOut),
       waits: cluster.waits,
+      isLeaderless: request.noShortcuts ? undefined : () => cluster.snapshot().health === 'NO LEADER',
+      onLeader: listener => cluster.onLeader(listener),
       wasDisturbed: () => book.wasDisturbed,
       faults: () => book.evidence.faults,
       search: () => cluster.nodeDisks.search(),

@@ -5,11 +5,11 @@ import type {Address} from '../../base/io/ports.ts'
 import {SeededRandom} from '../../base/random.ts'
 import type {CheckName} from '../../checks/definitions/index.ts'
 import {KafkaCluster} from '../../protocol/client/metadata.ts'
+import {after} from '../after.ts'
 import type {KafkaDriver} from '../clients/kafka-driver.ts'
 import {connectWithRetry} from '../connect-with-retry.ts'
 import {type DrainContext, drain} from '../drain.ts'
 import {RecordingClient} from '../recording-client.ts'
-import {rest} from '../rest.ts'
 import type {Unsupported, WorkloadFeature} from '../support.ts'
 import {untilAborted, type Workload} from '../workload.ts'
 import {Member} from './member.ts'
@@ -151,7 +151,7 @@ export class BackgroundWorkload implements Workload {
       log: {topic: this.#topic, partition: 0},
       rest: async ticks => {
         const share = (50 + random.below(100)) / 100
-        if (!skipsPause) await rest((share * ticks * failoverTimeoutMs) / TICKS, signal)
+        if (!skipsPause) await after((share * ticks * failoverTimeoutMs) / TICKS, signal)
         skipsPause = false
         return !signal.aborted
       },

@@ -5,8 +5,8 @@ import type {NodeId} from '../../base/ids.ts'
 import {within} from '../../base/io/node/within.ts'
 import {SeededRandom} from '../../base/random.ts'
 import type {Call} from '../../checks/evidence.ts'
+import {after} from '../after.ts'
 import type {ClientSource} from '../clients/guarded-client.ts'
-import {rest} from '../rest.ts'
 import type {Throttle} from '../throttle.ts'
 import type {Workload} from '../workload.ts'
 import type {CallHistory} from './call-history.ts'
@@ -150,7 +150,7 @@ export class DefinedWorkload implements Workload {
       isUp: node => this.#environment.isUp?.(node) ?? true,
       mayDelete: topic => this.#environment.mayDelete?.(topic),
       process: process as never,
-      pause: ms => rest(ms, signal),
+      pause: ms => after(ms, signal),
       now: history.now,
       get calls() {
         return calls()

@@ -1,7 +1,7 @@
 import {timeoutClock} from '../../base/io/node/timeout-clock.ts'
 import type {Call} from '../../checks/evidence.ts'
+import {after} from '../after.ts'
 import {brief, type ClientSource, fieldsOf, type GuardedClient, InvalidResult} from '../clients/guarded-client.ts'
-import {rest} from '../rest.ts'
 import type {Throttle} from '../throttle.ts'
 import type {CallHistory, Completion} from './call-history.ts'
 import type {AnyWorkload, WorkloadClient} from './definition.ts'
@@ -48,7 +48,7 @@ export class RecordingProcess {
     const beganMs = history.now()
     const timeout = timeoutClock.start(retryMs)
     let wasHealed = true
-    for (; ; await rest(RETRY_MS, signal)) {
+    for (; ; await after(RETRY_MS, signal)) {
       let isOver = false
       const call = await this.#record(f, request, completion => {
         const isLate = timeout.isOver

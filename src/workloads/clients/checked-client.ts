@@ -24,7 +24,7 @@ export class LogClientSource extends ClientSource<LogClient> {
 
   /** `only` restricts it to these brokers. */
   open(only?: number | readonly number[], {isPaced}: Pick<GuardOptions, 'isPaced'> = {}): CheckedClient {
-    return new CheckedClient(this, this.guarded(only, {closeMs: this.deadlinesMs.close, isPaced}))
+    return new CheckedClient(this, this.guarded(only, {closeMs: this.deadlinesMs.close, isPaced}), {isPaced})
   }
 }
 
@@ -32,8 +32,10 @@ export class LogClientSource extends ClientSource<LogClient> {
 export class CheckedClient {
   readonly #source: LogClientSource
   readonly #client: GuardedClient<LogClient>
+  readonly #isPaced: boolean
 
-  constructor(source: LogClientSource, client: GuardedClient<LogClient>) {
+  constructor(source: LogClientSource, client: GuardedClient<LogClient>, {isPaced = false} = {}) {
+    this.#isPaced = isPaced
     this.#source = source
     this.#client = client
   }
@@ -63,8 +65,8 @@ export class CheckedClient {
       throw new InvalidResult('append()', result, '{offset: integer from 0} or {rejected: string}')
     }
     const called = await this.#call('append', append, withinMs)
-    // Another broker may accept the next record.
-    if ('value' in called && called.value.result === 'fail') void this.#client.discard()
+    // Another broker may accept the next record. A paced client stays with its node.
+    if ('value' in called && called.value.result === 'fail' && !this.#isPaced) void this.#client.discard()
     return 'error' in called ? {result: 'info', error: called.error} : called.value
   }
 

@@ -1,7 +1,7 @@
 // The other workloads wait for each response, so an isolated leader soon blocks all their clients. These requests do
 // not wait for earlier ones. They keep the logs of old and new leaders growing at the same time.
 import type {NodeId} from '../../base/ids.ts'
-import {rest} from '../rest.ts'
+import {after} from '../after.ts'
 
 /** A node that probably does not lead gets only every so many requests, in case it has been elected meanwhile. */
 const OTHER_NODES_EVERY = 4
@@ -39,7 +39,7 @@ export async function sendToEveryNode(target: EveryNode, stop: AbortSignal, {rea
         .finally(() => inFlight.delete(sent))
       inFlight.add(sent)
     }
-    await rest(target.everyMs(), stop)
+    await after(target.everyMs(), stop)
   }
   await Promise.all(inFlight)
   if (errors.length > 0) throw errors[0]

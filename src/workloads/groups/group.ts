@@ -1,11 +1,11 @@
 import type {Consumer} from 'kafkajs'
 import type {NodeId} from '../../base/ids.ts'
 import {timeoutClock} from '../../base/io/node/timeout-clock.ts'
+import {after} from '../after.ts'
 import {classifyFailure} from '../clients/classify.ts'
 import type {KafkaClients} from '../clients/kafkajs.ts'
 import {connectWithRetry} from '../connect-with-retry.ts'
 import type {Recorder} from '../recorder.ts'
-import {rest} from '../rest.ts'
 import {untilAborted, type Workload} from '../workload.ts'
 import {GroupOffsetReader} from './offset-reader.ts'
 
@@ -56,7 +56,7 @@ export class GroupWorkload implements Workload {
         await this.#onRecords(consumer, batch.partition, batch.messages)
         resolveOffset(batch.lastOffset())
         await heartbeat()
-        await rest(REST_MS)
+        await after(REST_MS)
       },
     })
   }

@@ -5,7 +5,6 @@ import {after} from '../after.ts'
 import {classifyFailure} from '../clients/classify.ts'
 import type {KafkaClients} from '../clients/kafkajs.ts'
 import type {Recorder} from '../recorder.ts'
-import {rest} from '../rest.ts'
 
 const POLL_EVERY_MS = 200
 /** The retry delay. It is short, because a new coordinator's first response is the most revealing. */
@@ -44,7 +43,7 @@ export class GroupOffsetReader {
 
   async #poll(): Promise<void> {
     const {signal} = this.#stop
-    while (!signal.aborted) await rest((await this.#fetchAndRecord()) ? POLL_EVERY_MS : RETRY_MS, signal)
+    while (!signal.aborted) await after((await this.#fetchAndRecord()) ? POLL_EVERY_MS : RETRY_MS, signal)
   }
 
   /** Fetches the offsets now, for the outcome of this transaction. The first request may go to a dead coordinator. */

@@ -22,6 +22,7 @@ const LATE_EVERY = 15
 /** One in so many acknowledgements does not ask for a confirmation. */
 const UNCONFIRMED_EVERY = 5
 const RETRY_MS = 30
+const NOTHING_TO_RETRY_MS = 150
 const RETRIED_MAX = 20
 const STATUS_MS = 1_000
 const STATUSES_PER_TRANSFER = 20
@@ -152,7 +153,7 @@ async function retryAcknowledgements(context: Context, {name: queue}: Queue, {un
   const retrier = context.process(`${queue} retrier`)
   let deliveries: Delivery[] = []
   let timeout = timeoutClock.start(0)
-  for (; !context.signal.aborted; await context.pause(RETRY_MS)) {
+  for (; !context.signal.aborted; await context.pause(deliveries.length > 0 ? RETRY_MS : NOTHING_TO_RETRY_MS)) {
     if (unacknowledged.length > 0) timeout = timeoutClock.start(context.failoverTimeoutMs)
     const byValue = new Map([...deliveries, ...unacknowledged.splice(0)].map(delivery => [delivery.value, delivery]))
     deliveries = [...byValue.values()].slice(-RETRIED_MAX)

@@ -4,10 +4,10 @@ import type {Timeout} from '../../base/io/node/timeout-clock.ts'
 import type {Random} from '../../base/random.ts'
 import type {Operation} from '../../checks/evidence.ts'
 import {valueIn} from '../../checks/transactions.ts'
+import {after} from '../after.ts'
 import {classifyFailure} from '../clients/classify.ts'
 import type {KafkaClients, PartitionReader} from '../clients/kafkajs.ts'
 import type {Recorder} from '../recorder.ts'
-import {rest} from '../rest.ts'
 import type {TransactionCall} from './calls.ts'
 
 /** Its coordinator aborts a transaction that takes longer. */
@@ -76,7 +76,7 @@ export class Processor {
   }
 
   async run(): Promise<void> {
-    while (!this.#stopping) if (!(await this.#transact())) await rest(RETRY_MS)
+    while (!this.#stopping) if (!(await this.#transact())) await after(RETRY_MS)
   }
 
   stop(): void {
@@ -113,7 +113,7 @@ export class Processor {
         await this.#fetchOffsetInDoubt()
         return true
       } catch {
-        await rest(RETRY_MS)
+        await after(RETRY_MS)
       }
     }
     return false

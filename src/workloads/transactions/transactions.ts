@@ -9,7 +9,6 @@ import type {PartitionReader} from '../clients/kafkajs.ts'
 import {connectWithRetry} from '../connect-with-retry.ts'
 import {type DrainContext, drain} from '../drain.ts'
 import {GroupOffsetReader} from '../groups/offset-reader.ts'
-import {rest} from '../rest.ts'
 import {untilAborted, type Workload} from '../workload.ts'
 import type {TransactionCall, TransactionHeld} from './calls.ts'
 import {Processor, TRANSACTION_TIMEOUT_MS} from './processor.ts'
@@ -292,10 +291,10 @@ export class TransactionWorkload implements Workload {
         const {highWatermark, lastStable, next, records} = response
         history.read(operation, records, highWatermark, {next, lastStable})
         from = next
-        await rest(READ_EVERY_MS)
+        await after(READ_EVERY_MS)
       } catch (thrown) {
         history.ended(operation, 'info', classifyFailure(thrown).error)
-        await rest(RETRY_MS)
+        await after(RETRY_MS)
       }
     }
   }

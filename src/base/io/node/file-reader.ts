@@ -25,6 +25,10 @@ export class FileReader {
     this.size = fstatSync(fd).size
   }
 
+  get fd(): number {
+    return this.#fd
+  }
+
   /** Returns fewer bytes at the end of the file. */
   read(at: number, length: number): Buffer {
     const end = Math.min(at + length, this.size)

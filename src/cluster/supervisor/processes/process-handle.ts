@@ -230,6 +230,7 @@ export class ProcessHandle extends NodeHandle {
     this.monitor = monitor
     if (monitor.incarnation) this.incarnation = monitor.incarnation
     const exited = this.#exited.then(() => undefined)
+    monitor.readOutput?.()
     const first = await within(Promise.race([monitor.ready, exited]), this.#readyMs)
     if (!first || 'failed' in first) return this.#failStart(first)
     this.incarnation = first.ready.incarnation
@@ -318,7 +319,8 @@ export class ProcessHandle extends NodeHandle {
       this.logFrom = 0
       this.events.flooded(bytes)
     }
-    const output = new OutputCapture(this.logFile, {bytesMax: this.#logBytesMax, emptied})
+    const mayHaveGrown = (): void => this.monitor?.readOutput?.()
+    const output = new OutputCapture(this.logFile, {bytesMax: this.#logBytesMax, emptied, mayHaveGrown})
     this.logFrom = output.from
     return output
   }

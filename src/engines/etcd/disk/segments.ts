@@ -6,12 +6,13 @@
 import {crc32c} from '../../../base/crc32c.ts'
 import {FileReader, withFile} from '../../../base/io/node/file-reader.ts'
 import type {FilePosition} from '../../api.ts'
+import {dataBlocks} from '../../disk/data-blocks.ts'
 import {decodeEnvelope, type Envelope, type WalRecord} from './records.ts'
 
 const WORD = 8
 const SECTOR = 512
 const WINDOW = 1 << 20
-const ZEROS = Buffer.alloc(1 << 16)
+const ZEROS = Buffer.alloc(SECTOR)
 
 export interface SegmentDamage {
   kind: 'damage'
@@ -148,9 +149,7 @@ function nextValidFrame(file: FileReader, from: number, previous: number): {at: 
 }
 
 function* nonZeroWords(file: FileReader, from: number): Generator<number> {
-  for (let at = from; at < file.size; at += ZEROS.length) {
-    const block = file.read(at, ZEROS.length)
-    if (isZero(block)) continue
+  for (const {at, block} of dataBlocks(file, from)) {
     for (let i = 0; i < block.length; i++)
       if (block[i] !== 0) {
         yield at + i - (i % WORD)

@@ -1,0 +1,100 @@
+import {beforeEach, describe, expect, it, vi} from 'vitest'
+import type {AppendResult, LogClient} from '../../src/base/contracts/log-client.ts'
+import {BasicWorkload} from '../../src/workloads/basic.ts'
+import {LogClientSource} from '../../src/workloads/clients/checked-client.ts'
+import {LogClientDriver} from '../../src/workloads/clients/log-client-driver.ts'
+import {ElectionPace} from '../../src/workloads/election-pace.ts'
+import {Recorder} from '../../src/workloads/recorder.ts'
+import {Throttle} from '../../src/workloads/throttle.ts'
+import {useFakeTimers} from './fake-timers.ts'
+
+/** Runs one producer on each of two partitions, at 100 writes a second. */
+async function started(append: LogClient['append'], electionPace?: ElectionPace) {
+  const now = (): number => performance.now()
+  const history = new Recorder(now)
+  const client: LogClient = {
+    create: async () => undefined,
+    append,
+    read: async () => ({records: [], end: 0}),
+    close() {},
+  }
+  const clients = new LogClientDriver(
+    new LogClientSource(
+      () => client,
+      () => [{id: 1, host: '127.0.0.1', port: 0}],
+    ),
+    1_000,
+  )
+  const stop = new AbortController()
+  const load = new BasicWorkload(
+    {history, clients, now, signal: stop.signal, isTopicMissing: async () => false},
+    {
+      topic: 't',
+      partitions: 2,
+      replicas: 1,
+      rate: 200,
+      producers: [{acks: -1, idempotent: false}],
+      secondClient: false,
+      readsOnlyAtEnd: true,
+      tag: 'x',
+      throttle: new Throttle(),
+      electionPace,
+      progressed() {},
+    },
+  )
+  await load.setup()
+  const running = load.run(stop.signal)
+  /** How many writes each partition acknowledges in this time. */
+  const writesIn = async (ms: number): Promise<number[]> => {
+    const before = [...load.acknowledged]
+    await vi.advanceTimersByTimeAsync(ms)
+    return load.acknowledged.map((count, partition) => count - before[partition])
+  }
+  const end = async (): Promise<void> => {
+    stop.abort()
+    await Promise.all([running, vi.advanceTimersByTimeAsync(3_000)])
+  }
+  return {load, history, writesIn, end}
+}
+
+describe('the basic workload during an election', () => {
+  beforeEach(() => useFakeTimers(0))
+
+  it('goes on beside a write that went to the previous leader, and still records its outcome', async () => {
+    let respond = (_: AppendResult): void => undefined
+    let offset = 0
+    const append = vi.fn<LogClient['append']>(async () => ({offset: ++offset}))
+    append.mockImplementationOnce(
+      () =>
+        new Promise(resolve => {
+          respond = resolve
+        }),
+    )
+    const {load, history, writesIn, end} = await started(append)
+    expect((await writesIn(600))[0]).toBe(0)
+    load.leaderElected('t/0')
+    expect((await writesIn(200))[0]).toBeGreaterThan(0)
+    respond({offset: 0})
+    await end()
+    const sends = history.operations.filter(({partition}) => partition === 0)
+    expect(sends[0]).toMatchObject({result: 'ok', offset: 0})
+    expect(sends[1].process).not.toBe(sends[0].process)
+    expect(load.acknowledged[0]).toBe(sends.length)
+  })
+
+  it.each(['a partition', 'the metadata'])('slows down while %s has no leader, and no longer', async group => {
+    let [isDown, offset] = [false, 0]
+    const append: LogClient['append'] = async ({partition}) =>
+      isDown && group === 'a partition' && partition === 0 ? {rejected: 'no leader'} : {offset: offset++}
+    const {load, writesIn, end} = await started(append, new ElectionPace(() => isDown && group === 'the metadata'))
+    expect((await writesIn(1_000))[1]).toBe(100)
+    isDown = true
+    expect((await writesIn(400))[1]).toBe(40)
+    await writesIn(600)
+    expect((await writesIn(1_000))[1]).toBe(5)
+    isDown = false
+    load.leaderElected(group === 'a partition' ? 't/0' : 'meta/0')
+    expect((await writesIn(400))[1]).toBeGreaterThanOrEqual(40)
+    await end()
+  })
+})
