@@ -124,5 +124,5 @@ it.each([
   const [before, ...after] = texts.map(text => ({f: 'describe', value: stateOf(text)}))
   const assign = {f: 'assign', request: {nodes: after[0].value.replicas}}
   const calls = [before, assign, ...after].map((call, n) => ({...call, result: 'ok', invokedAtMs: n, endedAtMs: n}))
-  expect(prematureCompletions(calls as never)).toHaveLength(anomalies)
+  expect(prematureCompletions(calls as never, {endOfLimit: (fromMs, ms) => fromMs + ms})).toHaveLength(anomalies)
 })

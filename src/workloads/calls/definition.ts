@@ -119,6 +119,8 @@ export interface Findings {
 export interface FaultEffects {
   /** The wall clock of a node was changed. */
   hasClockChanged: boolean
+  /** When a limit that began at `fromMs` ended. That is later than their sum if the run waited for a CPU. */
+  endOfLimit(fromMs: number, limitMs: number): number
   /** What a limit on a topic's size may count for each record beside its value, if the engine declares that. */
   recordOverheadBytes?: number
   /** Can a changed clock have made a record expire early, by the end of this read? */

@@ -1,5 +1,7 @@
 // Turns the anomalies that a workload finds into a verdict. The rules are the same for every workload.
+
 import {inspect} from 'node:util'
+import {endOfLimit} from '../../base/cpu-waits.ts'
 import {oneLine} from '../../base/one-line.ts'
 import {formatCount, formatDuration} from '../../base/units.ts'
 import {type Check, nothingToCheck} from '../../checks/check.ts'
@@ -125,6 +127,7 @@ export function effectsOf(evidence: Evidence, about: About): FaultEffects {
   const permissions = new Permissions(evidence, about)
   return {
     hasClockChanged: (evidence.runFaults ?? evidence.faults).some(fault => fault.what === 'clock'),
+    endOfLimit: (fromMs, limitMs) => endOfLimit(evidence.cpuWaits ?? [], fromMs, limitMs),
     recordOverheadBytes: permissions.recordOverheadBytes,
     mayExpireEarly: ({topic, partition}, read) => permissions.mayExpireEarly(`${topic}/${partition}`, read.endedAtMs),
     lossPeriods: write => [...permissions.causesOf(write)],

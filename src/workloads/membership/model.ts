@@ -59,7 +59,7 @@ export function checkMembership(
     allCopies.push(...copies)
     const found = [
       ...copies.flatMap(read => recordAnomalies(appends, read, copies, placements)),
-      ...prematureCompletions(own),
+      ...prematureCompletions(own, faults),
       ...(last?.result === 'ok' ? replicaAnomalies(own, last, faults) : []),
     ]
     anomalies.push(...found.map(one => ({...one, text: `${topic} ${one.text}`})))

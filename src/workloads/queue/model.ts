@@ -1,15 +1,15 @@
 import {count} from '../../base/plural.ts'
 import {formatCount} from '../../base/units.ts'
 import {valueWords} from '../../checks/words.ts'
-import type {Anomaly, Findings} from '../calls/definition.ts'
+import type {Anomaly, FaultEffects, Findings} from '../calls/definition.ts'
 import {type Message, QueueHistory} from './queue-history.ts'
 import {type QueueCall, queuesIn, replacementOf} from './queues.ts'
 
 /** A message that the final read acknowledges this often is not leaving its queue. */
 const FINAL_ACKNOWLEDGEMENTS_MAX = 5
 
-export function checkQueues(calls: readonly QueueCall[]): Findings {
-  const histories = queuesIn(calls).map(queue => new QueueHistory(queue, calls))
+export function checkQueues(calls: readonly QueueCall[], _about?: unknown, faults?: FaultEffects): Findings {
+  const histories = queuesIn(calls).map(queue => new QueueHistory(queue, calls, faults))
   const messages = histories.flatMap(history => history.messages)
   const howMany = (matches: (message: Message) => unknown): string => formatCount(messages.filter(matches).length)
   const confirmed = messages.filter(({publishes}) => publishes.some(call => call.result === 'ok'))

@@ -1,4 +1,4 @@
-import type {CallOf} from '../calls/definition.ts'
+import type {CallOf, FaultEffects} from '../calls/definition.ts'
 import type {QueueClient} from './client.ts'
 import type {Queue, QueueCall} from './queues.ts'
 
@@ -24,11 +24,13 @@ export class QueueHistory {
   readonly receives: readonly Receive[]
   /** There is at most one that was not rejected. */
   readonly purge: CallOf<QueueClient, 'purge'> | undefined
+  readonly #endOfLimit: FaultEffects['endOfLimit']
   readonly #messages = new Map<string, Message>()
   /** By process: what its subscription returns next was sent after this time. */
   readonly #subscriptions = new Map<string, number>()
 
-  constructor(queue: Queue, calls: readonly QueueCall[]) {
+  constructor(queue: Queue, calls: readonly QueueCall[], faults?: Pick<FaultEffects, 'endOfLimit'>) {
+    this.#endOfLimit = faults?.endOfLimit ?? ((fromMs, limitMs) => fromMs + limitMs)
     this.queue = queue
     this.calls = calls
       .filter(call => 'queue' in call.request && call.request.queue === queue.name)
@@ -99,7 +101,11 @@ export class QueueHistory {
       if (call.result === 'info') {
         attempts++
         heldAtMs = Math.max(heldAtMs, call.endedAtMs)
-      } else if (call.invokedAtMs > heldAtMs + AVAILABLE_WITHIN * redeliveryMs && this.#passesOver(call, message)) break
+      } else if (
+        call.invokedAtMs > this.#endOfLimit(heldAtMs, AVAILABLE_WITHIN * redeliveryMs) &&
+        this.#passesOver(call, message)
+      )
+        break
     }
     return attempts >= deliveryLimit
   }

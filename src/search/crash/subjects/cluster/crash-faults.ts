@@ -2,6 +2,7 @@
 
 import {removedBy} from '../../../../base/contracts/power-loss.ts'
 import type {NodeId} from '../../../../base/ids.ts'
+import {timeoutClock} from '../../../../base/io/node/timeout-clock.ts'
 import {type About, emptyEvidence, type FaultRecord} from '../../../../checks/evidence.ts'
 import {Permissions} from '../../../../checks/promise/permissions.ts'
 import type {Step} from '../../../../disk/power-loss/states/disk-history.ts'
@@ -31,7 +32,10 @@ export function faultsBefore(recovery: Timeline, data: Data): FaultRecord[] {
 
 /** What the crashes before a recovery permit for metadata, whose place the trace does not show. */
 export function permissionsAfter(recovery: Timeline, about: About): Permissions {
-  return new Permissions({...emptyEvidence(), faults: faultsBefore(recovery, 'other workloads')}, about)
+  return new Permissions(
+    {...emptyEvidence(), cpuWaits: timeoutClock.cpuWaits(), faults: faultsBefore(recovery, 'other workloads')},
+    about,
+  )
 }
 
 /** A crash ends those that are still in force. */

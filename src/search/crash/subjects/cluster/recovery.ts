@@ -164,6 +164,7 @@ export async function checkRecords(session: Session, lastOffset: number): Promis
   const {timeline, options} = session
   const evidence = {
     ...emptyEvidence(),
+    cpuWaits: timeoutClock.cpuWaits(),
     readings: await placementsOf(session),
     history: [...timeline.history.operations],
     faults: faultsBefore(timeline, 'main workload'),

@@ -89,7 +89,14 @@ export async function checkWorkloads(session: Session, skipped: readonly string[
   const read = {retryMs, tookMs: monotonicMs() - beganMs}
   const faults = faultsBefore(session.timeline, 'other workloads')
   const readings = await placementsOf(session)
-  const evidence = {...emptyEvidence(), readings, calls, history: [...history.operations], faults}
+  const evidence = {
+    ...emptyEvidence(),
+    cpuWaits: timeoutClock.cpuWaits(),
+    readings,
+    calls,
+    history: [...history.operations],
+    faults,
+  }
   return new Map(
     begun.map(({definition}) => {
       const verdict = runCheck(checkOf(definition, {mayBeEmpty: true}), evidence, session.options.about, '')
