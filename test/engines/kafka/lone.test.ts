@@ -1,10 +1,11 @@
 import {readFileSync, rmSync, writeFileSync} from 'node:fs'
 import {join} from 'node:path'
+import {fileURLToPath} from 'node:url'
 import {beforeEach, describe, expect, it, onTestFinished} from 'vitest'
 import {raiseHighWatermarks, readBeforeStart, readLogs} from '../../../src/engines/kafka/lone/disk.ts'
 import {Progress} from '../../../src/engines/kafka/lone/progress.ts'
 import {loneProperties, removesRecords} from '../../../src/engines/kafka/lone/settings.ts'
-import {type NodeEvent, SharedJvm} from '../../../src/engines/kafka/warm-jvm.ts'
+import {memberJvm, type NodeEvent, SharedJvm} from '../../../src/engines/kafka/warm-jvm.ts'
 import {tempDir} from '../../helpers/temp-dir.ts'
 import {volumeNode} from '../../helpers/volume-node.ts'
 
@@ -124,5 +125,22 @@ describe('the JVM of lone Kafka nodes', () => {
     await start()
     await expect.poll(() => events.length, {timeout: 30_000}).toBe(3)
     expect(events.map(({event, text}) => event === 'log' && text === events[0].text)).toEqual([true, true, false])
+  })
+})
+
+describe('the JVM of a member of a cluster', () => {
+  it.each([
+    ['stops', 'stop) echo "$id stopped ";;', 'SIGKILL', true],
+    ['leaks', 'stop) echo "$id leaked ";;', 'SIGKILL', false],
+    ['halts while it stops', 'stop) exit 1;;', 'SIGKILL', false],
+    ['halts by itself', 'start) exit 1;;', 'exit 1', false],
+  ])('whose node %s', async (_, reaction, how, isUsable) => {
+    const script = `echo '0 ready '; while read id verb _; do case $verb in ${reaction} esac; done`
+    const jvm = memberJvm({command: 'sh', args: ['-c', script], env: process.env}, fileURLToPath(import.meta.url))
+    onTestFinished(() => jvm.kill())
+    const run = jvm.run('node.log')
+    if (reaction.startsWith('stop')) run.stop()
+    expect([await run.ended, jvm.isUsable()]).toEqual([how, isUsable])
+    if (!isUsable) expect(() => process.kill(jvm.pid as number, 0)).toThrow()
   })
 })

@@ -40,6 +40,15 @@ it('checks a disk of the crashed node once, if only its peers have moved on', as
   expect([await checksOf([a, b]), await checksOf([a, b], 'unknown')]).toEqual([1, 2])
 })
 
+it('checks it again once the passes are withdrawn', async () => {
+  const {a, b} = twoNodes()
+  const checker = new Checker(async () => ({result: 'pass'}))
+  await checker.check(a, OPTIONS)
+  checker.forgetAll()
+  await checker.check(b, OPTIONS)
+  expect(checker.states).toBe(2)
+})
+
 it('checks it again after an acknowledgement, and if a peer has lost something', async () => {
   const {a, b, acknowledged} = twoNodes()
   expect([await checksOf([a, acknowledged]), await checksOf([a, withPowerLoss(b, EVERYTHING, [2])!])]).toEqual([2, 2])

@@ -59,6 +59,48 @@ describe('the first state of its kind', () => {
   })
 })
 
+describe('a process that keeps only its runtime', () => {
+  const UNAVAILABLE = failedWith({harm: 'unavailable'})
+  const UNKNOWN: CheckOutcome = {result: 'unknown', because: 'its trace is inexact'}
+  const withCheck = (check: (state: CrashState, options: CheckOptions) => Promise<CheckOutcome>) =>
+    Object.assign(new ReusingSubject([], () => undefined), {check, reusesOnlyRuntime: true})
+
+  it.each<[string, CheckOutcome[], CheckOutcome, boolean]>([
+    ['fails in both', [LOSS, LOSS], LOSS, false],
+    ['exits only in the reused one', [EXIT, PASS], PASS, true],
+    ['is unavailable only in the reused one', [UNAVAILABLE, PASS], PASS, false],
+    ['has no verdict in the reused one', [UNKNOWN, PASS], PASS, false],
+    ['loses data only in the new one', [PASS, LOSS], LOSS, true],
+    ['exits only in the new one, even once', [PASS, EXIT], EXIT, true],
+    ['is slow in the new one', [PASS, UNAVAILABLE, PASS], PASS, false],
+    ['never serves in the new one', [PASS, UNAVAILABLE, UNAVAILABLE], UNAVAILABLE, true],
+  ])('the first state %s', async (_, outcomes, expected, isWithdrawn) => {
+    const waiting = [...outcomes]
+    const subject = withCheck(async () => waiting.shift()!)
+    const reuse = new ProcessReuse()
+    const outcome = await checkReusing(subject, reuse, endOf(await subject.trace()), {skipped: [], reusesProcess: true})
+    expect([outcome, reuse.arePassesWithdrawn, waiting]).toEqual([expected, isWithdrawn, []])
+  })
+
+  it('needs a new one for a sample of the sites, a second start, and a recovery that gets second crashes', async () => {
+    const run = new FakeRun()
+    for (let nth = 0; nth < 40; nth++) run.open(`file-${'x'.repeat(nth)}`)
+    const steps = run.end().ownSteps(1)
+    const reuse = new ProcessReuse()
+    const inNew: number[] = []
+    for (const [nth, step] of steps.entries()) {
+      const subject = withCheck(async (state, {reusesProcess, wantsTrace}) => {
+        wantsTrace?.(new FakeRun(state).end())
+        if (!reusesProcess) inNew.push(nth)
+        return PASS
+      })
+      const options = {skipped: [], reusesProcess: true, startsOnce: nth < 38, wantsTrace: () => nth === 5}
+      await checkReusing(subject, reuse, momentAfter(run, {node: 1, step}), options)
+    }
+    expect(inNew).toEqual([0, 5, 31, 38])
+  })
+})
+
 it('has the first pass of each kind repeated, and then samples to the end of a long search', () => {
   const reuse = new ProcessReuse()
   const repeated = Array.from({length: 1_000}, (_, n) => n + 1).filter(() => !reuse.acceptsPass(['kill']))
