@@ -4,7 +4,7 @@
  * tracer --reap PROGRAM ...      runs it without tracing, below a process that reaps its orphans (reaper.h)
  * tracer --clock PROGRAM ...     the same on a new clock (clock.h), on which nodes can have clock faults
  * tracer --skip PROGRAM ...      the same on a new clock that also skips idle time
- * tracer --set-clock FILE PID JUMP_MS DRIFT   sets the clock faults of a node
+ * tracer --set-clock FILE PID JUMP_MS DRIFT   sets the clock faults of a node, and prints its wall clock in ms
  * tracer                         only tests whether tracing is permitted
  * tracer --print-attributes      see metadata.h
  * tracer --restore-metadata
@@ -158,6 +158,7 @@ static _Noreturn void run_on_clock(char **words, int skips_idle_time) {
 static int set_clock(char **words) {
   if (open_clock(words[0]) != 0) fail(CANNOT_TRACE, words[0], errno);
   if (set_node_clock(atoi(words[1]), atol(words[2]) * 1000000, atol(words[3])) != 0) fail(CANNOT_TRACE, words[1], ESRCH);
+  printf("%ld\n", time_ns(shared_clock->threads[atoi(words[1])].node, CLOCK_REALTIME) / 1000000);
   return 0;
 }
 #else

@@ -337,7 +337,8 @@ export interface EngineDefinition<Port extends string = never> {
   ports?: readonly Port[]
   /**
    * False: connections between nodes are not intercepted, so nodes on plain disks run without chronik's tracer or
-   * library, for example under a debugger. Network faults then need `advertise`.
+   * library, for example under a debugger. Network faults then need `advertise`, clock faults need `setClock`, and
+   * tests run in real time.
    */
   intercept?: boolean
   /**
@@ -415,7 +416,7 @@ export interface EngineDefinition<Port extends string = never> {
   crashPoints?: CrashPoints<NoInfer<Port>>
   /** Injects disk faults and power losses in place of chronik's tracer. */
   simulatedDisk?: SimulatedDisk<NoInfer<Port>>
-  /** Enables `chronik clock`: sets the offset of a running node's wall clock, and returns what that then reads. */
+  /** Shifts a running node's wall clock in place of chronik's tracer, and returns what that clock then reads. */
   setClock?(node: EngineNode<Port>, offsetMs: number, options: {signal: AbortSignal}): Awaitable<{wallMs: number}>
   /** Enables `chronik repair`, which rebuilds damaged replicas. It needs the report `raft-members`. */
   repair?: Repair<NoInfer<Port>>

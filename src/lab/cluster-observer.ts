@@ -218,7 +218,7 @@ export class ClusterObserver {
         // A node learns of a change shortly after another one has acknowledged it. Only a longer difference is checked.
         if (
           isSettled ||
-          timeoutClock.countedSince(askedAtMs) >= limit.ms ||
+          timeoutClock.leftOf(limit.ms, askedAtMs) <= 0 ||
           limit.whyImpossible() ||
           this.#signal.aborted
         ) {

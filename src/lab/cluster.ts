@@ -137,7 +137,7 @@ export class LabCluster implements Cluster {
       this.addLacks({failover: reason, 'broker-failover': reason})
     }
     this.crashPoints = contract.crashPoints ?? []
-    this.cannot = withDisksOf(o.snapshot, cannot)
+    this.cannot = withDisksOf(o.snapshot, {...cannot, ...(o.snapshot.whyNoClock && {clock: o.snapshot.whyNoClock})})
     this.failoverTimeoutMs = rules.leaderWithinMs
     this.sessionTimeoutMs = rules.sessionTimeoutMs ?? rules.leaderWithinMs
     this.differsFromKafka = rules.differsFromKafka ?? []

@@ -147,6 +147,13 @@ export function cut(text: string, most = TEXT_MAX): string {
   return text.length > most ? `${line}… (${text.length.toLocaleString('en')} characters)` : line
 }
 
+/** How the cluster's clock has run. Undefined if it has kept real time, as intended. */
+export function clockWords({skippedMs, tookMs, whyRealTime}: Report): string | undefined {
+  const skipped = skippedMs && `${seconds(tookMs + skippedMs)} on the cluster's clock, which skips idle time`
+  if (whyRealTime === undefined) return skipped || undefined
+  return skipped ? `${skipped}, except while ${whyRealTime}` : `no idle time was skipped, because ${whyRealTime}`
+}
+
 /** `Node.js 20.1.0, linux x64, 2 CPUs`, and how long the run had to wait for them where that was long. */
 export function machineWords({machine, tookMs}: Pick<Report, 'machine' | 'tookMs'>): string {
   const {withheldMs = 0} = machine

@@ -22,6 +22,7 @@ import {topicsOfService} from './service-name.ts'
 import {
   atRun,
   beforeCoverage,
+  clockWords,
   clusterWords,
   groupOfRow,
   groupOfTable,
@@ -379,6 +380,7 @@ export function afterSteps(report: Report, look: Look): string[] {
     ...incidentLines(report, look),
     ...adviceInstructions(report.steps).flatMap(note),
     ...openWorkLines(report, look),
+    ...[clockWords(report) ?? []].flat().flatMap(text => hanging('time  ', oneLine(text), look.columns)),
   ]
 }
 

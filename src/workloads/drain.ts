@@ -112,7 +112,7 @@ export async function drain(
       failingSinceMs = availability?.isHealed() ? (failingSinceMs ?? now()) : undefined
       if (context.missingForMs !== undefined) {
         missingSinceMs = (await isMissing()) ? (missingSinceMs ?? now()) : undefined
-        if (timeoutClock.countedSince(missingSinceMs ?? Infinity) >= context.missingForMs) break
+        if (timeoutClock.leftOf(context.missingForMs, missingSinceMs ?? Infinity) <= 0) break
       }
       await after(missingSinceMs === undefined ? RETRY_MS : MISSING_RETRY_MS)
     }
@@ -126,7 +126,7 @@ export async function drain(
   }
   if (await isMissing()) return recordAsEmpty({topicMissing: true})
   if (!availability || failingSinceMs === undefined) return
-  if (timeoutClock.countedSince(failingSinceMs) < availability.withinMs) return
+  if (timeoutClock.leftOf(availability.withinMs, failingSinceMs) > 0) return
   const failedMs = now() - failingSinceMs
   const served = await servedPartition(context, topic, partition)
   if (served !== undefined && availability.isHealed())

@@ -129,7 +129,7 @@ export interface EngineContract {
   /** Brokers and controllers can run as separate nodes (`--controllers`). */
   separateControllers?: boolean
   /** Its nodes may run on a clock of chronik's, which gives them clock faults and lets tests skip idle time. */
-  sharesClock?: boolean
+  sharedClock?: true | {whyNot: string}
   /** Its nodes use little CPU and memory, so `explore` runs more clusters in parallel. */
   lightweight?: boolean
   /** Its timeouts are so short that a run keeps one CPU busy, instead of waiting for them. */

@@ -2,13 +2,16 @@
 export type InsideRequest =
   /** Replaces the faults of its disk; `{}`: none. */
   | {call: 'disk'; trouble: DiskFaults}
-  /** The offset (ms) of its wall clock from the machine's. */
-  | {call: 'clock'; byMs: number}
+  /** The offset (ms) of its wall clock from the machine's, and the speed of all its clocks. */
+  | {call: 'clock'; byMs: number; rate?: number}
   /**
    * The node crashes, as by SIGKILL, when it reaches that point for the `times`-th time. Without a name the points are
    * disarmed.
    */
   | {call: 'point'; name?: string; times?: number}
+
+/** The speeds that a node's clocks can be given. */
+export const CLOCK_RATES = {min: 0.1, max: 10}
 
 export interface DiskFaults {
   /** Free space in bytes; 0: the disk is full. */

@@ -155,6 +155,8 @@ export interface ClusterSnapshot extends Layout {
   plant?: string
   /** `lossy`: the disks can lose power. */
   disk?: 'lossy'
+  /** Why this machine gives the nodes no clock faults, although the engine permits them. */
+  whyNoClock?: string
   /** The security of the Kafka ports. Absent: none. */
   security?: SecurityLevel
   /** How many nodes vote in `group`. Absent: all do. */

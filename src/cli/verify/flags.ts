@@ -127,7 +127,9 @@ export const runFlags = {
     'same-file-system': Flags.boolean({
       summary: "files that a program moves into its directory come from that directory's file system",
     }),
-    'no-shortcuts': Flags.boolean({summary: 'turn off every speed-up of a crash search, such as reused processes'}),
+    'no-shortcuts': Flags.boolean({
+      summary: 'turn off every speed-up, such as the skipping of idle time and reused processes',
+    }),
     promise: Flags.option({
       options: PROMISES,
       helpValue: 'NAME',

@@ -91,6 +91,7 @@ function view(
 }
 
 interface SnapshotSource {
+  readonly whyNoClock?: string
   spec: ClusterSpec
   dir: string
   nodes: readonly NodeHandle[]
@@ -130,6 +131,7 @@ export function buildSnapshot(
     ...(c.spec.engineOptions?.attached ? {attached: attachedView(c.spec.engineOptions.attached)} : {}),
     ...(c.spec.plant ? {plant: c.spec.plant} : {}),
     ...(c.spec.disk ? {disk: c.spec.disk} : {}),
+    ...(c.whyNoClock && {whyNoClock: c.whyNoClock}),
     ...(c.spec.security ? {security: c.spec.security.level} : {}),
     ...(voters.length < nodes.length ? {voters: voters.length} : {}),
     ...(controllers && {controllers}),

@@ -43,6 +43,7 @@ import type {Journal} from './journal.ts'
 import {leaderByMetadata, replicasByMetadata, reportsOf} from './leaders.ts'
 import type {Links} from './links/links.ts'
 import {Losses} from './losses.ts'
+import {whyNoNodeClocks} from './processes/node-clock.ts'
 import type {NodeEvents, NodeHandle} from './processes/node-handle.ts'
 import {ProcessHandle} from './processes/process-handle.ts'
 import {ProcessList} from './processes/process-list.ts'
@@ -70,6 +71,8 @@ export class Controller implements Cluster {
   readonly random: Random
   readonly #handle: (config: NodeConfig) => NodeHandle
   /** The faults that the engine cannot inject. */
+  /** Why this machine gives the nodes no clock faults, although the engine permits them. */
+  readonly whyNoClock: string | undefined
   readonly #cannot: Lacks
   readonly membership: EngineMembership | undefined
   readonly repair: EngineRepair | undefined
@@ -110,7 +113,9 @@ export class Controller implements Cluster {
     this.#elections = new ElectionJournal(journal)
     this.random = random
     const contract = contractOf(spec)
-    const {cannot} = contract
+    const {setClock} = ('launch' in engine.engine && engine.engine.definition) || {}
+    this.whyNoClock = setClock || contract.cannot.clock ? undefined : whyNoNodeClocks()
+    const cannot = {...contract.cannot, ...(this.whyNoClock && {clock: this.whyNoClock})}
     this.metadataGroup = contract.metadataGroup
     this.losses = new Losses(this.metadataGroup, journal)
     this.brokersStandAlone = contract.rules.brokersStandAlone ?? false

@@ -9,11 +9,13 @@ import {ChronikError, EXIT} from '../../base/errors.ts'
 import {openChildLog} from '../../base/io/node/child-log.ts'
 import {diskFolder} from '../../base/io/node/disk-folder.ts'
 import {makeFolder, makeTemporaryFolder} from '../../base/io/node/make-folder.ts'
-import {CLOCK_FILE, CLOCK_UNAVAILABLE} from '../../base/io/node/shared-clock.ts'
+import {CLOCK_FILE, isOnClock} from '../../base/io/node/shared-clock.ts'
 import {timeoutClock} from '../../base/io/node/timeout-clock.ts'
 import {programArgs} from '../../base/package-root.ts'
 import {NO_TUNING} from '../../base/tuning/switch.ts'
 import {WRITE_TRACKING} from '../../disk/power-loss/undo/mechanism.ts'
+import {withReaper} from '../../disk/tracer/tracer-path.ts'
+import {contractOf} from '../../engines/index.ts'
 import {plannedSize} from '../../engines/layout.ts'
 import {SupervisorClient} from './client.ts'
 import {changesHost, withRequestedHost} from './files/client-host.ts'
@@ -47,7 +49,6 @@ const ENVIRONMENT = [
   'XDG_RUNTIME_DIR',
   'CHRONIK_TEST_RUN',
   CLOCK_FILE,
-  CLOCK_UNAVAILABLE,
   NO_TUNING,
   WRITE_TRACKING,
 ]
@@ -269,27 +270,29 @@ async function startSupervisor(
   r.signal?.throwIfAborted()
   makeFolder(supervisorOptions.dir)
   const log = openChildLog(join(supervisorOptions.dir, 'supervisor.log'))
-  const options = r.engineOptions ?? readCluster(r.place).spec?.engineOptions
+  const {spec} = readCluster(r.place)
+  const options = r.engineOptions ?? spec?.engineOptions
   // Arguments are visible to every user, and engine options may hold credentials.
   const {engineOptions, ...request} = supervisorOptions.request
-  const child = execa(
-    process.execPath,
-    [...programArgs('supervisor'), JSON.stringify({...supervisorOptions, request})],
-    {
-      detached: true,
-      cleanup: false,
-      input: JSON.stringify({engineOptions}),
-      stdio: ['pipe', log, log, 'pipe'],
-      cwd: supervisorOptions.dir,
-      // An engine file and the commands of an attached cluster run from the supervisor, and may read any variable.
-      env: options?.file || options?.attached ? process.env : passedOn(process.env),
-      extendEnv: false,
-      buffer: false,
-      reject: false,
-      // It must stop its nodes first, each with its own grace period.
-      forceKillAfterDelay: false,
-    },
-  )
+  const command = [process.execPath, ...programArgs('supervisor'), JSON.stringify({...supervisorOptions, request})]
+  // A test run has a clock already. Any other cluster gets one in real time, for its clock faults.
+  const {sharedClock} = contractOf({engine: r.engine ?? spec?.engine, engineOptions: options})
+  const [program, ...args] =
+    sharedClock === true && !isOnClock(process.pid) ? withReaper(command, 'real time') : command
+  const child = execa(program, args, {
+    detached: true,
+    cleanup: false,
+    input: JSON.stringify({engineOptions}),
+    stdio: ['pipe', log, log, 'pipe'],
+    cwd: supervisorOptions.dir,
+    // An engine file and the commands of an attached cluster run from the supervisor, and may read any variable.
+    env: options?.file || options?.attached ? process.env : passedOn(process.env),
+    extendEnv: false,
+    buffer: false,
+    reject: false,
+    // It must stop its nodes first, each with its own grace period.
+    forceKillAfterDelay: false,
+  })
   closeSync(log)
   const abort = (): void => {
     child.kill('SIGTERM')

@@ -39,7 +39,7 @@ export function contractFor(definition: Definition): EngineContract {
     minNodes: definition.minNodes,
     separateControllers: definition.separateControllers,
     lightweight: definition.lightweight,
-    sharesClock: whyNoSharedClock(definition) === undefined,
+    sharedClock: sharedClockOf(definition),
     ...quirks,
     rules: {
       ...DEFAULT_RULES,
@@ -52,16 +52,17 @@ export function contractFor(definition: Definition): EngineContract {
   }
 }
 
-function whyNoSharedClock({intercept}: Definition): string | undefined {
-  if (intercept === false) return 'the engine sets `intercept: false`'
-  return process.platform === 'linux' && process.arch === 'x64' ? undefined : "chronik's clock needs Linux on x64"
+function sharedClockOf({intercept}: Definition): true | {whyNot: string} {
+  if (intercept === false) return {whyNot: 'the engine sets `intercept: false`'}
+  return (process.platform === 'linux' && process.arch === 'x64') || {whyNot: "chronik's clock needs Linux on x64"}
 }
 
 function unsupportedFaults(definition: Definition): EngineContract['cannot'] {
   const {crashPoints, membership, plants, reconfiguration, repair, setClock, simulatedDisk} = definition
+  const clock = sharedClockOf(definition)
   return {
     ...(!simulatedDisk && {disk: 'the file operations of this broker are intercepted only with --disk lossy'}),
-    ...(!setClock && {clock: 'the engine has no `setClock`'}),
+    ...(!setClock && clock !== true && {clock: `${clock.whyNot}, and the engine has no \`setClock\``}),
     ...(!crashPoints && {'crash-points': 'the engine has no `crashPoints`'}),
     ...(!plants && {plants: 'the engine has no `plants`'}),
     ...(!repair && {repair: 'the engine has no `repair`'}),

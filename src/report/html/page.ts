@@ -11,6 +11,7 @@ import {reachCells} from '../reach.ts'
 import {type Report, type SideBySide, type SummaryReport, verdictsOf} from '../report.ts'
 import {subjectOf} from '../service-name.ts'
 import {
+  clockWords,
   clusterWords,
   isCutShort,
   machineWords,
@@ -128,6 +129,7 @@ function factsOf(report: Report): string[] {
     ...(report.powerLoss ? ['power loss on every kill'] : []),
     ...(cluster?.directories || cluster?.command ? [] : [`seed <code>${text(report.seed)}</code>`]),
     `${text(report.startedAt)}, ${seconds(report.tookMs)}`,
+    ...[clockWords(report) ?? []].flat().map(text),
     text(machineWords(report)),
   ]
 }

@@ -72,7 +72,7 @@ async function readReplica(context: Context, checker: TopicChecker, reader: Proc
     if (last.value.end > end) [end, sinceMs] = [last.value.end, now()]
     await pause(READ_EVERY_MS)
     if (!isHealed() || signal.aborted) break
-    if (timeoutClock.countedSince(sinceMs) >= CATCH_UP_FAILOVERS * failoverTimeoutMs) {
+    if (timeoutClock.leftOf(CATCH_UP_FAILOVERS * failoverTimeoutMs, sinceMs) <= 0) {
       last = await reader.call('readReplica', {...requestOf(checker), isOverdue: true})
       checker.apply(last)
       if (checker.lacksLastRecord(last)) break

@@ -37,7 +37,7 @@ async function watchNode(context: Context, recent: readonly Recent[], node: Node
   for (let sinceMs = now(); !signal.aborted; await pause(WATCH_EVERY_MS)) {
     const isDue = recent.some(({group, revision}) => revision > request.after && group.startsWith(prefix))
     if (!isDue || !isHealed() || !isUp(node) || !context.brokers().includes(node)) sinceMs = now()
-    const isOverdue = timeoutClock.countedSince(sinceMs) >= patienceMs(context)
+    const isOverdue = timeoutClock.leftOf(patienceMs(context), sinceMs) <= 0
     const call = await client.call('watch', isOverdue ? {...request, isOverdue} : request)
     const next = nextRequest(call)
     if (isOverdue || call.result !== 'ok' || next.after > request.after) sinceMs = now()

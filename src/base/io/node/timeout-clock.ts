@@ -3,7 +3,7 @@ import {type CpuWaitSample, type CpuWaits, countedBetween} from '../../cpu-waits
 import {describeCpuShare} from '../../units.ts'
 import {TIMER_MS_MAX} from './clock.ts'
 import {type CpuTime, cpuTimeOf, forgetThreads} from './cpu-time.ts'
-import {skippedMs} from './shared-clock.ts'
+import {holdRealTime, skippedMs} from './shared-clock.ts'
 
 /** How often the processes are sampled. */
 const SAMPLE_EVERY_MS = 100
@@ -15,6 +15,10 @@ const FRESH_MS = 20
 const SAMPLES_KEPT = 20_000
 /** Sampling continues for this many intervals after the last wait, because the next one often starts soon. */
 const IDLE_SAMPLES_MAX = 10
+/** The second half of a limit of at least this length passes in real time. Shorter ones often run out in a correct run. */
+const CONFIRMED_MS_MIN = 10_000
+/** A caller that polls such a limit does not say when it has finished, so each poll keeps real time only this long. */
+const HOLD_MS = 3_000
 /** CPU starvation extends a timeout by at most this multiple of its length. */
 export const WITHHELD_TIMES_MAX = 9
 
@@ -45,6 +49,7 @@ export class TimeoutClock {
   #keepsAllSamples = false
   #sampledAtMs = 0
   #tickedAtMs = 0
+  #heldUntilMs = 0
   #skippedAtSampleMs = 0
   /** The share of the last interval that was spent waiting. It is assumed to hold until the next sample. */
   #waitedShare = 0
@@ -65,10 +70,21 @@ export class TimeoutClock {
     return countedBetween(this.#samples, sinceMs, nowMs) - unsampledMs * this.#waitedShare
   }
 
+  /**
+   * What is left of a limit that began at `sinceMs`; negative once it is over. No idle time is skipped in the second
+   * half of a long limit, so that a failure is confirmed in real time (docs/internals/clock.md).
+   */
+  leftOf(limitMs: number, sinceMs: number): number {
+    const leftMs = limitMs - this.countedSince(sinceMs)
+    if (limitMs >= CONFIRMED_MS_MIN && leftMs > 0 && leftMs <= limitMs / 2)
+      this.#holdRealTime(Math.min(leftMs, HOLD_MS))
+    return leftMs
+  }
+
   /** Starts a limit that the caller polls. */
   start(ms: number): Timeout {
     const beganMs = this.#wallMs()
-    const leftMs = (): number => ms - this.countedSince(beganMs)
+    const leftMs = (): number => this.leftOf(ms, beganMs)
     return {
       get isOver(): boolean {
         return leftMs() <= 0
@@ -127,7 +143,8 @@ export class TimeoutClock {
   after(ms: number, late: () => void): () => void {
     const unwatch = this.watch()
     const timeout = this.start(ms)
-    const lastMs = this.#wallMs() + ms * (1 + WITHHELD_TIMES_MAX)
+    const endMs = this.#wallMs() + ms
+    const lastMs = endMs + ms * WITHHELD_TIMES_MAX
     const withheldMs = this.#withheldMs
     let isCounted = false
     const end = (): void => {
@@ -136,16 +153,17 @@ export class TimeoutClock {
     }
     const due = (): void => {
       if (this.#realMsSinceSample() > SAMPLE_EVERY_MS) this.sample()
-      if (!isCounted && this.#withheldMs - withheldMs > ms / 5) this.#starvedWaits++
-      isCounted = true
+      const hasPassed = this.#wallMs() >= endMs - 1
+      if (hasPassed && !isCounted && this.#withheldMs - withheldMs > ms / 5) this.#starvedWaits++
+      isCounted ||= hasPassed
       const leftMs = Math.min(timeout.leftMs, lastMs - this.#wallMs())
-      if (leftMs > 0) timer = setTimeout(due, Math.min(leftMs, TIMER_MS_MAX))
+      if (leftMs > 0) timer = setTimeout(due, untilNextPoll(ms, leftMs))
       else {
         end()
         late()
       }
     }
-    let timer = setTimeout(due, Math.min(Math.max(0, ms), TIMER_MS_MAX))
+    let timer = setTimeout(due, untilNextPoll(ms, Math.max(0, ms)))
     return end
   }
 
@@ -216,6 +234,12 @@ export class TimeoutClock {
     this.#waitedShare = 0
   }
 
+  #holdRealTime(ms: number): void {
+    if (skippedMs() === 0 || this.#heldUntilMs > this.#wallMs() + ms - HOLD_MS / 3) return
+    this.#heldUntilMs = this.#wallMs() + ms
+    setTimeout(holdRealTime(), ms).unref()
+  }
+
   #tick(): void {
     if (this.#realMsSinceSample() >= REAL_MS_MIN) this.sample()
     else this.#tickedAtMs = this.#wallMs()
@@ -250,6 +274,12 @@ export class TimeoutClock {
     for (const pid of this.#seen.keys()) if (!watched.has(pid)) this.#seen.delete(pid)
     return sum
   }
+}
+
+/** A long limit is polled from its middle on, so that it keeps real time. */
+function untilNextPoll(limitMs: number, leftMs: number): number {
+  const pollMs = limitMs >= CONFIRMED_MS_MIN ? Math.max(leftMs - limitMs / 2, HOLD_MS / 3) : Infinity
+  return Math.min(leftMs, pollMs, TIMER_MS_MAX)
 }
 
 /** Measures the limits of this process. */

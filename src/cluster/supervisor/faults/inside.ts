@@ -42,8 +42,10 @@ export class InsideFaults {
     by: Requester,
   ): Promise<ActionOutcome> {
     const request: InsideRequest =
-      action.do === 'clock' ? {call: 'clock', byMs: action.byMs} : {call: 'disk', trouble: action.trouble}
-    const what = request.call === 'clock' ? `wall clock ${moved(request.byMs)}` : describeDisk(request.trouble)
+      action.do === 'clock'
+        ? {call: 'clock', byMs: action.byMs, rate: action.rate}
+        : {call: 'disk', trouble: action.trouble}
+    const what = request.call === 'clock' ? describeClock(request) : describeDisk(request.trouble)
     if (request.call === 'disk') requireSupport(request.trouble, who)
     const done: ActionOutcome = {did: [], facts: []}
     // In parallel, because confirming a slow disk takes as long as its delay.
@@ -148,14 +150,15 @@ export class InsideFaults {
       )
     const n = this.#node(node)
     if (call === 'clock') {
-      const byMs = requests.reduce((sum, o) => sum + (o.call === 'clock' ? o.byMs : 0), 0)
-      const {wallMs} = await n.inject({call: 'clock', byMs})
-      const off = wallMs - Date.now()
-      return Math.abs(off - byMs) < CLOCK_MS
-        ? {
-            seen: `n${node} reads ${new Date(wallMs).toISOString()}, ${byMs === 0 ? 'the same as this machine' : `${moved(byMs)}${byMs > 0 ? ' of' : ''} this machine's clock`}`,
-          }
-        : {missing: `n${node} reads ${new Date(wallMs).toISOString()}`}
+      const clocks = requests.filter(request => request.call === 'clock')
+      const byMs = clocks.reduce((sum, o) => sum + o.byMs, 0)
+      const rate = clocks.findLast(o => o.rate !== undefined)?.rate ?? 1
+      const {wallMs} = await n.inject({call: 'clock', byMs, rate})
+      const reads = `n${node} reads ${new Date(wallMs).toISOString()}`
+      if (Math.abs(wallMs - Date.now() - byMs) >= CLOCK_MS) return {missing: reads}
+      const offset =
+        byMs === 0 ? 'the same as this machine' : `${moved(byMs)}${byMs > 0 ? ' of' : ''} this machine's clock`
+      return {seen: `${reads}, ${offset}${rate === 1 ? '' : `, and runs at ${rate} times its speed`}`}
     }
     const trouble: DiskFaults = Object.assign({}, ...requests.map(o => (o.call === 'disk' ? o.trouble : {})))
     const {freeBytes, syncMs} = await n.inject({call: 'disk', trouble})
@@ -174,6 +177,12 @@ export class InsideFaults {
         .join(', '),
     }
   }
+}
+
+function describeClock({byMs, rate}: {byMs: number; rate?: number}): string {
+  const jump = `wall clock ${moved(byMs)}`
+  if (rate === undefined) return jump
+  return `${byMs === 0 ? '' : `${jump}, `}clocks at ${rate} times their speed`
 }
 
 function moved(byMs: number): string {

@@ -19,13 +19,22 @@ const TURN_MS = 2
 export function portOwner(port: number): PortOwner | undefined {
   try {
     if (process.platform !== 'linux') return listenerByLsof(port)
-    const sockets = tcpSockets().filter(({local, state}) => state === LISTEN && local === port)
+    const sockets = listenersOn(port)
     const pids = readdirSync('/proc').filter(name => /^\d+$/.test(name))
     const pid = sockets.length > 0 ? pids.find(pid => holds(Number(pid), sockets)) : undefined
     return pid === undefined ? undefined : {pid: Number(pid), command: kernelText(`/proc/${pid}/comm`).trim()}
   } catch {
     return undefined
   }
+}
+
+/** On Linux only. */
+export function hasListener(port: number): boolean {
+  return listenersOn(port).length > 0
+}
+
+function listenersOn(port: number): SocketRow[] {
+  return tcpSockets().filter(({local, state}) => state === LISTEN && local === port)
 }
 
 /** A TCP connection within this machine, by its two ports. */

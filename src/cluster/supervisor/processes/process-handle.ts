@@ -32,6 +32,7 @@ import {keptLog} from '../../output/kept-logs.ts'
 import {type ArmedRules, FileRules} from '../faults/file-rules.ts'
 import {isCrash, isCrashSignal} from './crash.ts'
 import {inheritedEnvironment} from './environment.ts'
+import {NODE_CLOCK, NodeClock} from './node-clock.ts'
 import {type NodeEvents, NodeHandle, notRunning} from './node-handle.ts'
 import {errorExcerpt, outputLines} from './node-output.ts'
 import {NodeProcesses} from './node-processes.ts'
@@ -109,6 +110,7 @@ export class ProcessHandle extends NodeHandle {
   /** Undefined for a program that is known to be one process. */
   #tree: NodeProcesses | undefined
   readonly #sharedMemory = new SharedMemory()
+  readonly #clock = new NodeClock()
   #isInGracePeriod = false
   /** It did not exit within the grace period. */
   #graceIsOver = false
@@ -231,7 +233,8 @@ export class ProcessHandle extends NodeHandle {
     if (monitor.incarnation) this.incarnation = monitor.incarnation
     const exited = this.#exited.then(() => undefined)
     monitor.readOutput?.()
-    const first = await within(Promise.race([monitor.ready, exited]), this.#readyMs)
+    const ready = within(Promise.race([monitor.ready, exited]), this.#readyMs)
+    const first = await (isLauncher ? this.#clock.awaitServer(this.config, ready) : ready)
     if (!first || 'failed' in first) return this.#failStart(first)
     this.incarnation = first.ready.incarnation
     if (this.fileRules?.refusal) this.events.noticed(`n${this.config.node}: ${this.fileRules.refusal}`)
@@ -267,7 +270,7 @@ export class ProcessHandle extends NodeHandle {
   }
 
   #surroundings({cwd = this.#dir, env}: NodeLaunch): {cwd: string; env: NodeJS.ProcessEnv} {
-    return {cwd, env: {...inheritedEnvironment(), ...env}}
+    return {cwd, env: {...inheritedEnvironment(), ...NODE_CLOCK, ...env}}
   }
 
   /** Undefined: this start needs a new process. */
@@ -459,7 +462,16 @@ export class ProcessHandle extends NodeHandle {
 
   async inject<O extends InsideRequest>(request: O): Promise<Measured[O['call']]> {
     if (!this.running || this.paused || !this.monitor) throw notRunning(this)
+    if (request.call === 'clock') return (await this.#setClock(request)) as Measured[O['call']]
     return this.#engine.inject(this.config, request, this.#cluster)
+  }
+
+  /** An engine that can shift its nodes' wall clocks does that itself. */
+  async #setClock({byMs, rate = 1}: {byMs: number; rate?: number}): Promise<Measured['clock']> {
+    if (!this.id) throw notRunning(this)
+    const isOwnJump = this.#engine.definition.setClock !== undefined
+    const wallMs = await this.#clock.set(this.id.pid, {byMs: isOwnJump ? 0 : byMs, rate})
+    return isOwnJump ? this.#engine.inject(this.config, {call: 'clock', byMs}, this.#cluster) : {wallMs}
   }
 
   async pause(): Promise<boolean> {

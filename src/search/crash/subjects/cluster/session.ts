@@ -362,8 +362,8 @@ export class Session {
         this.options.usesShortTimeout || (!this.options.noShortcuts && timeouts.isPermanent(error) && !isTimeout(error))
       const limitMs = Math.min(this.limitMs, isShort ? timeouts.shortMs('request') + graceMs : Infinity)
       // A refusal and a missing topic are other kinds of harm, and have limits of their own.
-      if (tookMs <= limitMs || (tookMs <= this.limitMs && this.#isUndecided(tookMs))) continue
-      if (tookMs > this.limitMs) timeouts.expired(this.#hasRefusal ? REFUSED : error)
+      if (timeoutClock.leftOf(limitMs, beganMs) >= 0 || (tookMs <= this.limitMs && this.#isUndecided(tookMs))) continue
+      if (timeoutClock.countedSince(beganMs) > this.limitMs) timeouts.expired(this.#hasRefusal ? REFUSED : error)
       this.#requireNone(isFailed)
       throw new Violated('unavailable', `${failure} for ${formatDuration(limitMs)}: ${error}`, this.#panic())
     }
@@ -396,7 +396,7 @@ export class Session {
       sinceMs = 'error' in read && read.error === TOPIC_MISSING ? (sinceMs ?? performance.now()) : undefined
       this.#isTopicMissing = sinceMs !== undefined
       const limitMs = this.#limitFor(TOPIC_MISSING, isQuick ? SINGLE_NODE_MISSING_MS : lab.failoverTimeoutMs)
-      if (timeoutClock.countedSince(sinceMs ?? Infinity) < limitMs) return
+      if (timeoutClock.leftOf(limitMs, sinceMs ?? Infinity) > 0) return
       this.cluster.timeouts.expired(TOPIC_MISSING)
       const lost = this.timeline.acknowledgedBy(Infinity).map(send => idOfValue(send.value))
       throw new Violated('loss', `the topic is gone, with ${formatCount(lost.length)} acknowledged records`, {lost})
