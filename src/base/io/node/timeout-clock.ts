@@ -278,8 +278,9 @@ export class TimeoutClock {
 
 /** A long limit is polled from its middle on, so that it keeps real time. */
 function untilNextPoll(limitMs: number, leftMs: number): number {
-  const pollMs = limitMs >= CONFIRMED_MS_MIN ? Math.max(leftMs - limitMs / 2, HOLD_MS / 3) : Infinity
-  return Math.min(leftMs, pollMs, TIMER_MS_MAX)
+  const untilMiddleMs = leftMs - limitMs / 2
+  const longPollMs = untilMiddleMs > 0 ? untilMiddleMs : HOLD_MS / 3
+  return Math.min(leftMs, limitMs >= CONFIRMED_MS_MIN ? longPollMs : Infinity, TIMER_MS_MAX)
 }
 
 /** Measures the limits of this process. */

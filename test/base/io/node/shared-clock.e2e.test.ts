@@ -1,0 +1,183 @@
+// Real processes on the clock of native/clock.h. In real time, most of these tests would exceed their time limit.
+import {writeFileSync} from 'node:fs'
+import {join} from 'node:path'
+import {execa} from 'execa'
+import {describe, expect, it} from 'vitest'
+import {onPath} from '../../../../src/base/io/node/on-path.ts'
+import {tracerPath} from '../../../../src/disk/tracer/tracer-path.ts'
+import {projectRoot} from '../../../helpers/chronik.ts'
+import {tempDir} from '../../../helpers/temp-dir.ts'
+import {fixture, hasClock, onClock} from './shared-clock.setup.ts'
+
+const WAYS = ['sleep', 'sleep-until', 'poll', 'ppoll', 'select', 'epoll', 'condition', 'wall-condition', 'semaphore']
+WAYS.push('signal', 'socket', 'system-call')
+
+async function compiled(...flags: string[]) {
+  const program = join(tempDir(), 'waits')
+  await execa('cc', [...flags, '-pthread', fixture('waits.c'), '-o', program])
+  return program
+}
+
+/** Runs the body of an async function with chronik's own modules, and returns its result. */
+async function inHost(body: string, clock?: 'real time') {
+  const file = join(tempDir(), 'host.mts')
+  const from = (path: string) => JSON.stringify(join(projectRoot, 'src', path))
+  writeFileSync(
+    file,
+    `import {execFileSync, spawn} from 'node:child_process'
+    import {once} from 'node:events'
+    import {setTimeout as sleep} from 'node:timers/promises'
+    import {afterRealMs, realMs} from ${from('base/io/node/real-time.ts')}
+    import {inRealTime, skippedMs, whyRealTime} from ${from('base/io/node/shared-clock.ts')}
+    import {timeoutClock} from ${from('base/io/node/timeout-clock.ts')}
+    import {NODE_CLOCK, NodeClock} from ${from('cluster/supervisor/processes/node-clock.ts')}
+    const skippedIn = async work => {
+      const before = skippedMs()
+      await work()
+      return skippedMs() - before
+    }
+    console.log(JSON.stringify(await (async () => {${body}})()))
+    process.exit()`,
+  )
+  const lines = await onClock([process.execPath, '--import=tsx', file], clock)
+  return JSON.parse(lines.at(-1) ?? '')
+}
+
+describe.runIf(hasClock && onPath('cc'))('a C program', () => {
+  it.for<[string, string[], string[]]>([
+    ['that is linked dynamically', [], []],
+    ['that is static', ['-static'], []],
+    ['below a shell and the tracer of its files', [], [tracerPath(), 'sh', '-c', '"$0" "$@"; :']],
+  ])('%s times out in every kind of wait, and never early', async ([, flags, prefix]) => {
+    const lines = await onClock([...prefix, await compiled(...flags), '20', ...WAYS])
+    const waits = lines.map(line => line.split(' ')).map(([way, result, ms]) => [way, result, Number(ms) >= 20_000])
+    expect(waits).toEqual(WAYS.map(way => [way, 'right', true]))
+  })
+
+  it.for(['timerfd', 'alarm'])("keeps real time while it has the kernel's %s, and says so", async way => {
+    const result = await inHost(`
+      await sleep(30_000)
+      const line = execFileSync(${JSON.stringify(await compiled())}, ['1', '${way}'], {encoding: 'utf8'})
+      return {line, why: whyRealTime(), skipsAgain: (await skippedIn(() => sleep(30_000))) > 0}`)
+    expect(result).toEqual({
+      line: expect.stringMatching(`^${way} right \\d{3,4}\n`),
+      why: expect.stringContaining(way),
+      skipsAgain: true,
+    })
+  })
+
+  it('goes on waiting after a pause', async () => {
+    const lines = await inHost(`
+      const child = spawn(${JSON.stringify(await compiled())}, ['60', 'poll', 'condition'])
+      const output = child.stdout.toArray()
+      for (const signal of ['SIGSTOP', 'SIGCONT', 'SIGSTOP', 'SIGCONT']) {
+        await sleep(25_000)
+        child.kill(signal)
+      }
+      return (await output).join('').trim().split('\\n').map(line => line.split(' '))`)
+    expect(lines.map(([, result, ms]: string[]) => [result, Number(ms) >= 60_000])).toEqual([
+      ['right', true],
+      ['right', true],
+    ])
+  })
+})
+
+describe.runIf(hasClock)('the clock', () => {
+  it('moves timers and both clocks of Node.js together', async () => {
+    const {passedMs, wallMs, skipped} = await inHost(`
+      const [fromMs, fromWallMs] = [performance.now(), Date.now()]
+      const skipped = await skippedIn(() => sleep(120_000))
+      return {passedMs: performance.now() - fromMs, wallMs: Date.now() - fromWallMs, skipped}`)
+    expect(passedMs).toBeGreaterThan(119_990)
+    expect(Math.abs(wallMs - passedMs)).toBeLessThan(1_000)
+    expect(skipped).toBeGreaterThan(0)
+  })
+
+  it('skips nothing while another process works', async () => {
+    const skipped = await inHost(`
+      const worker = spawn('sh', ['-c', 'echo; while :; do :; done'])
+      await once(worker.stdout, 'data')
+      return skippedIn(() => sleep(500)).finally(() => worker.kill())`)
+    expect(skipped).toBe(0)
+  })
+
+  it('skips nothing while it is held, or if it has been created for real time', async () => {
+    expect(await inHost('return inRealTime(() => skippedIn(() => sleep(300)))')).toBe(0)
+    expect(await inHost('return skippedIn(() => sleep(300))', 'real time')).toBe(0)
+  })
+
+  it("leaves the user's budgets in real time", async () => {
+    const {real, skipped} = await inHost(`
+      const fromMs = realMs()
+      const skipped = await skippedIn(() => new Promise(resolve => afterRealMs(500, resolve)))
+      return {real: realMs() - fromMs, skipped}`)
+    expect(real).toBeGreaterThan(498)
+    expect(skipped).toBeGreaterThan(0)
+  })
+
+  it('lets the second half of a long limit pass in real time, with a timer or by polls', async () => {
+    const {timed, polled} = await inHost(`
+      await sleep(1_000)
+      const realIn = async (work, fromMs = realMs()) => (await work(), realMs() - fromMs)
+      const timed = await realIn(() => new Promise(resolve => timeoutClock.after(10_000, resolve)))
+      const polled = await realIn(async () => {
+        for (const timeout = timeoutClock.start(10_000); !timeout.isOver; ) await sleep(100)
+      })
+      return {timed, polled}`)
+    expect(Math.min(timed, polled)).toBeGreaterThan(4_800)
+  })
+
+  const NODE = `
+    const script = 'process.stdin.on("data", () => setTimeout(() => console.log(Date.now(), performance.now()), 20_000))'
+    const node = spawn(process.execPath, ['-e', script + ';console.log()'], {env: NODE_CLOCK})
+    await once(node.stdout, 'data')
+    const read = async () => {
+      const fromMs = performance.now()
+      node.stdin.write('\\n')
+      const [wallMs, ms] = String(await once(node.stdout, 'data')).split(' ').map(Number)
+      return {aheadMs: wallMs - Date.now(), ms, tookMs: performance.now() - fromMs}
+    }
+    const clock = new NodeClock()`
+  const inTens = (ms: number) => Math.round(ms / 10_000) * 10 + 0
+
+  it("shifts one node's wall clock, and not its monotonic clock", async () => {
+    const [plain, back, healed] = await inHost(`${NODE}
+      const plain = await read()
+      await clock.set(node.pid, {byMs: -3_600_000, rate: 1})
+      const back = await read()
+      await clock.set(node.pid, {byMs: 0, rate: 1})
+      return [plain, back, await read()]`)
+    expect([plain, back, healed].map(({aheadMs}) => inTens(aheadMs))).toEqual([0, -3_600, 0])
+    expect(inTens(back.ms - plain.ms)).toBe(20)
+  })
+
+  it.for([
+    [2, 10],
+    [0.5, 40],
+  ])('at the rate %d, lets a timer of 20 s take %d s', async ([rate, seconds]) => {
+    const [changed, healed] = await inHost(`${NODE}
+      await clock.set(node.pid, {byMs: 0, rate: ${rate}})
+      const changed = await read()
+      await clock.set(node.pid, {byMs: 0, rate: 1})
+      return [changed, await read()]`)
+    expect([changed.tookMs, changed.aheadMs].map(inTens)).toEqual([seconds, 20 - seconds])
+    expect([healed.tookMs, healed.aheadMs, healed.ms - changed.ms].map(inTens)).toEqual([20, 0, 20])
+  })
+
+  it('keeps real time if a server runs in a process that is not on it', async ({onTestFinished}) => {
+    const {createServer} = await import('node:net')
+    const outside = createServer()
+    await new Promise<void>(resolve => outside.listen(0, '127.0.0.1', resolve))
+    onTestFinished(() => void outside.close())
+    const {port} = outside.address() as {port: number}
+    const result = await inHost(`
+      const own = (await import('node:net')).createServer().listen(0, '127.0.0.1')
+      await once(own, 'listening')
+      const skipsAfter = async port => {
+        await new NodeClock().awaitServer({node: 1, kafka: {port}}, Promise.resolve({ready: {}}))
+        return (await skippedIn(() => sleep(port === ${port} ? 300 : 30_000))) > 0
+      }
+      return [await skipsAfter(own.address().port), await skipsAfter(${port}), whyRealTime() !== undefined]`)
+    expect(result).toEqual([true, false, true])
+  })
+})

@@ -1,0 +1,15 @@
+import {join} from 'node:path'
+import {execa} from 'execa'
+import {withReaper} from '../../../../src/disk/tracer/tracer-path.ts'
+import {projectRoot} from '../../../helpers/chronik.ts'
+import {canTrace} from '../../../search/crash/subjects/programs/search.ts'
+
+export const hasClock = canTrace && process.arch === 'x64'
+
+export const fixture = (name: string) => join(projectRoot, 'test/fixtures/clock', name)
+
+/** The lines that a command prints on a new clock. */
+export async function onClock(command: string[], clock: 'skipping' | 'real time' = 'skipping') {
+  const [program, ...args] = withReaper(command, clock)
+  return (await execa(program, args, {lines: true, cwd: projectRoot})).stdout
+}
