@@ -21,6 +21,7 @@
 #include "clock-governor.h"
 #include "clock-tracing.h"
 #include "control.h"
+#include "filter.h"
 #include "holes.h"
 #include "metadata.h"
 #include "reaper.h"

@@ -5,6 +5,7 @@
 #include "clock-tracing.h"
 #include "closes.h"
 #include "code-map.h"
+#include "filter.h"
 #include "mappings.h"
 #include "pages.h"
 #include "python.h"

@@ -5,6 +5,7 @@ import type {InsideRequest} from '../base/contracts/inside.ts'
 import type {NodeConfig, ReadyLine} from '../base/contracts/node-config.ts'
 import type {GroupChange, NodeLive} from '../base/contracts/node-state.ts'
 import type {Rebuild} from '../base/contracts/rebuild.ts'
+import type {Program, ReusableProcess} from '../base/contracts/reusable-process.ts'
 import type {NodeReading} from '../base/contracts/supervisor-protocol.ts'
 import type {GroupName, NodeId} from '../base/ids.ts'
 import type {Mechanism} from '../disk/power-loss/undo/mechanism.ts'
@@ -136,30 +137,6 @@ export interface NodeLaunch {
   interception?: Interception
   /** Present if the node runs in a process that outlasts it. This starts such a process with the command. */
   startReusable?(program: Program): Promise<ReusableProcess>
-}
-
-/** A command with its whole environment. */
-export interface Program {
-  command: string
-  args: readonly string[]
-  cwd?: string
-  env: NodeJS.ProcessEnv
-}
-
-/** A process that runs a node several times, one run after another. It ends when its parent does. */
-export interface ReusableProcess {
-  readonly pid: number | undefined
-  /** False: it has ended, or must not run the node again. */
-  isUsable(): boolean
-  run(logFile: string): ReusedRun
-  kill(): Promise<void>
-}
-
-export interface ReusedRun {
-  /** `SIGKILL` after `stop`, once nothing uses the node's directory or ports. Otherwise how the process has ended. */
-  ended: Promise<string>
-  /** In place of a kill. Unlike a kill, it may change the node's files. */
-  stop(): void
 }
 
 /**

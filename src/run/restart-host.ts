@@ -1,8 +1,8 @@
 // Runs a lab that needs `generated-calls`. It starts servers of its own, so the lab has only `restarts` and its checks.
 
-import {realWallMs} from '../base/io/node/real-time.ts'
 import {lacksOfEngine, unmetNeed} from '../base/contracts/capabilities.ts'
 import type {OpenItem} from '../base/contracts/work.ts'
+import {realWallMs} from '../base/io/node/real-time.ts'
 import {count} from '../base/plural.ts'
 import {parseDuration} from '../base/units.ts'
 import {contractOf, DEFAULT_ENGINE} from '../engines/index.ts'

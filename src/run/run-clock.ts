@@ -3,7 +3,7 @@ import {contractOf} from '../engines/index.ts'
 import {hasCommand} from '../lab/request.ts'
 import type {ResolvedRun} from './resolved-run.ts'
 
-/** `whyNot` is absent where the user expects real time. A service may depend on programs that chronik has not started. */
+/** `whyNot` is absent where the user expects real time. A service may depend on programs that are not on the clock. */
 export function skipsIdleTime(run: ResolvedRun): {skips: boolean; whyNot?: string} {
   if (run.cluster || run.app || hasCommand(run.request) || run.request.noShortcuts) return {skips: false}
   const {sharedClock} = contractOf(run)

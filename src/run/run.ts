@@ -251,7 +251,14 @@ export function reportWriteError(dir: string, error: unknown): unknown {
 export function assemble(
   run: ResolvedRun,
   events: HostEvents,
-  o: {dir: string; startedWallMs: number; tookMs: number; whyRealTime?: string; interrupted: boolean; error?: Report['error']},
+  o: {
+    dir: string
+    startedWallMs: number
+    tookMs: number
+    whyRealTime?: string
+    interrupted: boolean
+    error?: Report['error']
+  },
 ): Report {
   const again = rerunCommand(run.request, {hasSeed: !events.cluster?.cluster.command || !events.search})
   const steps = events.steps.map(s => ({
@@ -365,7 +372,10 @@ function hostLine(text: string): HostLine | undefined {
 /** The host exits by itself when its standard input closes, after it has released its cluster. */
 function startHost(log: ChildLog, env: NodeJS.ProcessEnv, skipsIdleTime: boolean) {
   const flags = [`--max-old-space-size=${HEAP_MB}`, ...HEAP_AT_START]
-  const [program, ...args] = withReaper([process.execPath, ...flags, ...programArgs('suite-host')], skipsIdleTime ? 'skipping' : 'none')
+  const [program, ...args] = withReaper(
+    [process.execPath, ...flags, ...programArgs('suite-host')],
+    skipsIdleTime ? 'skipping' : 'none',
+  )
   return execa(program, args, {
     stdio: ['pipe', log, log, 'pipe'],
     env,

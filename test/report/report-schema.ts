@@ -367,6 +367,8 @@ export const reportSchema = z.strictObject({
   seed: z.string(),
   plant: z.string().optional(),
   powerLoss: z.literal(true).optional(),
+  skippedMs: count.optional(),
+  whyRealTime: z.string().optional(),
   machine: z.strictObject({
     platform: z.string(),
     arch: z.string(),

@@ -1,6 +1,6 @@
-import {realWallMs} from '../../base/io/node/real-time.ts'
 import {relative} from 'node:path'
 import {nodeFiles} from '../../base/io/node/read-only-files.ts'
+import {realWallMs} from '../../base/io/node/real-time.ts'
 import {readSideLog} from './lossy/unsynced.ts'
 import {PAGE} from './undo/contents.ts'
 import {FileHistory} from './undo/file-history.ts'

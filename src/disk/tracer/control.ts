@@ -122,8 +122,8 @@ export class TraceControl {
 
   /**
    * Discards the trace and the faults of a process that stays running, and tells its tracer that the directory has been
-   * restored. The process must be idle. Its traces have data, but no stacks. `command`: it is a command, and not a node;
-   * its `tracesOutput` takes effect only when it starts.
+   * restored. The process must be idle. Its traces have data, but no stacks. `command`: it is a command, and not a
+   * node; its `tracesOutput` takes effect only when it starts.
    */
   beginRunOfReusedProcess(command?: {tracesOutput: boolean}): void {
     const head = Buffer.alloc(RULE_BYTES * (RULES_MAX + 1))

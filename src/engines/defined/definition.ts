@@ -1,7 +1,7 @@
 import type {EngineContract} from '../../base/contracts/engine.ts'
 import type {LoneRunner} from '../../base/contracts/lone-node.ts'
+import type {Program, ReusableProcess} from '../../base/contracts/reusable-process.ts'
 import type {EngineDefinition, EngineNode} from '../api.ts'
-import type {Program, ReusableProcess} from '../engine.ts'
 
 /** An engine file, or a built-in engine. Only a built-in one can have these further fields. */
 export interface Definition<Port extends string = string> extends EngineDefinition<Port> {
@@ -21,7 +21,7 @@ export interface Definition<Port extends string = string> extends EngineDefiniti
   /** In place of `alone`, for a broker whose lone nodes share a process. Undefined: this machine cannot run that. */
   loneRunner?(node: EngineNode<Port>): Promise<LoneRunner<EngineNode<Port>> | undefined>
   /**
-   * For a broker whose runtime starts slowly: a process that can run a node again and again, each time with new objects.
+   * For a broker whose runtime starts slowly: a process that can run a node repeatedly, each time with new objects.
    * The crash search checks states in it. `start` gets the words of `command`, with the node's write tracking.
    */
   reusable?: {

@@ -5,9 +5,9 @@ import {readFileSync} from 'node:fs'
 import {createInterface} from 'node:readline'
 import type {Writable} from 'node:stream'
 import {execa, type Subprocess} from 'execa'
+import type {Program, ReusableProcess} from '../../base/contracts/reusable-process.ts'
 import {GUARD_DISMISSED, guarded} from '../../base/io/node/guarded.ts'
 import {timeoutClock} from '../../base/io/node/timeout-clock.ts'
-import type {Program, ReusableProcess} from '../engine.ts'
 
 const READY_MS = 30_000
 const STOP_MS = 5_000

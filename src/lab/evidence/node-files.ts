@@ -22,8 +22,6 @@ import {itemsInFile} from '../../engines/disk/items.ts'
 import type {DecodedLog, DiskReader} from '../../engines/disk/reader.ts'
 import type {DamageableFile, FileRecord, NodeFiles} from './node-files-api.ts'
 
-/** Blocks are shared where the file system can do that. */
-
 /** Deleted topics and backups of truncated tails, which the broker never reads again. */
 const ASIDE = /\.deleted-[^/]+\/|\/cut\//
 

@@ -52,8 +52,8 @@ export interface Subject {
   /** Present if a check or a replay can reuse a running process. It ends the processes that are kept for that. */
   stopReusedProcesses?(): Promise<void>
   /**
-   * A reused process keeps only its runtime, such as a JVM's compiled code, and creates the program anew for each check.
-   * It makes no replays.
+   * A reused process keeps only its runtime, such as a JVM's compiled code, and creates the program anew for each
+   * check. It makes no replays.
    */
   readonly reusesOnlyRuntime?: boolean
 }

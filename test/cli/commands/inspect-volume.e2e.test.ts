@@ -27,7 +27,9 @@ describe('the volumes of several brokers', () => {
   it('wal diff names the first offset and the epochs that differ', async () => {
     const {code, stdout} = await home.run(['wal', 'diff', 'brokers'])
     expect(code).toBe(1)
-    expect(stdout).toMatch(/from 0 to 19; DIVERGED at offset 20\n +a\/data.* epoch \d .*\n +key .*\n +b\/data.* epoch 6\d /)
+    expect(stdout).toMatch(
+      /from 0 to 19; DIVERGED at offset 20\n +a\/data.* epoch \d .*\n +key .*\n +b\/data.* epoch 6\d /,
+    )
   })
 
   it('wal diff does not call what it cannot read identical, or compacted', async () => {

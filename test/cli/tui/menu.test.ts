@@ -98,7 +98,7 @@ describe('fault menu', () => {
 
   it('runs the command that it shows, and offers it again', () => {
     const menu = open(faults(), {...killedLeader(), clusterFlag: ' -c five'})
-    const form = press(menu, ...'clock', 'enter', 'right', 'down', ...'-1h', 'down', ...'5s').model
+    const form = press(menu, ...'clock', 'enter', 'right', 'down', ...'-1h', 'down', 'down', ...'5s').model
     const line = 'clock --leader --by=-1h --for 5s -c five'
     expect(drawn(form, {columns: 60, rows: 12})).toContain(`$ chronik ${line}`)
     const {model, effects} = press(form, 'enter')

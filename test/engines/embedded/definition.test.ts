@@ -25,7 +25,6 @@ it("passes the validation of a user's file, and has the same faults and capabili
 
 it.each([
   ['crashPoints', 'crash-points'],
-  ['setClock', 'clock'],
   ['plants', 'plants'],
   ['repair', 'repair'],
   ['repair', 'wal-format'],

@@ -33,13 +33,13 @@ describe.each(['3.5.0', KAFKA_VERSION])('warm JVMs of Kafka %s', {timeout: 600_0
     const {failoverTimeoutMs: leaderWithinMs, lacks} = cluster.lab
     const {contract: engine} = await engineOf(created.snapshot)
     const about = {nodes: [1], quorum: 1, replicas: 1, leaderWithinMs, losesUnsynced: true, lacks, engine}
-    const options = {about, signal, workloads: []}
+    const options = {about, signal, workloads: [], learned: {hasSmallValues: false, recoveriesWithoutTerm: 0}}
     const session = new Session(cluster, undefined, options)
     for (const stage of [firstStart, createTopic, writeFew]) await stage(session)
     await session.end()
     state = killAt(session.timeline, 1, session.timeline.endedAtMs - 1) as ClusterState
     const reused = reusable && new ReusedNodes(cluster, reusable.backgroundMs)
-    subject = new ClusterSubject(cluster, {} as never, {...options, reused, learned: {}, exits: {} as never})
+    subject = new ClusterSubject(cluster, {} as never, {...options, reused, exits: {} as never})
   }, 600_000)
   afterAll(() => cluster?.close())
 

@@ -84,7 +84,7 @@ describe('generated schedules', () => {
 
   it('refuses faults that do not exist or that the engine lacks', () => {
     expect(() => drawn({}, 'kill,flood')).toThrow('Unknown fault "flood"')
-    expect(() => drawn({engine: 'kafka'}, 'clock')).toThrow('The fault clock is not available')
+    expect(() => drawn({engine: 'rabbitmq'}, 'clock')).toThrow('The fault clock is not available')
   })
 
   it('text in a lab file stays text', () => {

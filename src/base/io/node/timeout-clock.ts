@@ -15,7 +15,7 @@ const FRESH_MS = 20
 const SAMPLES_KEPT = 20_000
 /** Sampling continues for this many intervals after the last wait, because the next one often starts soon. */
 const IDLE_SAMPLES_MAX = 10
-/** The second half of a limit of at least this length passes in real time. Shorter ones often run out in a correct run. */
+/** The second half of a limit of this length passes in real time. Shorter ones often run out in a correct run. */
 const CONFIRMED_MS_MIN = 10_000
 /** A caller that polls such a limit does not say when it has finished, so each poll keeps real time only this long. */
 const HOLD_MS = 3_000
@@ -76,8 +76,7 @@ export class TimeoutClock {
    */
   leftOf(limitMs: number, sinceMs: number): number {
     const leftMs = limitMs - this.countedSince(sinceMs)
-    if (limitMs >= CONFIRMED_MS_MIN && leftMs > 0 && leftMs <= limitMs / 2)
-      this.#holdRealTime(Math.min(leftMs, HOLD_MS))
+    if (isConfirmed(limitMs) && leftMs > 0 && leftMs <= limitMs / 2) this.#holdRealTime(Math.min(leftMs, HOLD_MS))
     return leftMs
   }
 
@@ -276,11 +275,15 @@ export class TimeoutClock {
   }
 }
 
+function isConfirmed(limitMs: number): boolean {
+  return limitMs >= CONFIRMED_MS_MIN && Number.isFinite(limitMs)
+}
+
 /** A long limit is polled from its middle on, so that it keeps real time. */
 function untilNextPoll(limitMs: number, leftMs: number): number {
   const untilMiddleMs = leftMs - limitMs / 2
   const longPollMs = untilMiddleMs > 0 ? untilMiddleMs : HOLD_MS / 3
-  return Math.min(leftMs, limitMs >= CONFIRMED_MS_MIN ? longPollMs : Infinity, TIMER_MS_MAX)
+  return Math.min(leftMs, isConfirmed(limitMs) ? longPollMs : Infinity, TIMER_MS_MAX)
 }
 
 /** Measures the limits of this process. */

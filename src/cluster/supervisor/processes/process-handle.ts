@@ -5,6 +5,7 @@ import {execa} from 'execa'
 import type {InsideRequest} from '../../../base/contracts/inside.ts'
 import type {NodeConfig, ReadyLine} from '../../../base/contracts/node-config.ts'
 import type {NodeLive} from '../../../base/contracts/node-state.ts'
+import type {ReusableProcess} from '../../../base/contracts/reusable-process.ts'
 import {
   ANOTHER_DISK,
   type NodeFailure,
@@ -18,14 +19,7 @@ import {newMark} from '../../../base/io/node/process-mark.ts'
 import {timeoutClock} from '../../../base/io/node/timeout-clock.ts'
 import {within} from '../../../base/io/node/within.ts'
 import {describeOperation} from '../../../disk/tracer/sites.ts'
-import type {
-  Engine,
-  EngineCluster,
-  Measured,
-  NodeLaunch,
-  ProcessIncarnation,
-  ReusableProcess,
-} from '../../../engines/engine.ts'
+import type {Engine, EngineCluster, Measured, NodeLaunch, ProcessIncarnation} from '../../../engines/engine.ts'
 import {isFilePoint, parseFilePoint} from '../../faults/file-point.ts'
 import {OutputCapture} from '../../output/capture.ts'
 import {keptLog} from '../../output/kept-logs.ts'

@@ -1,6 +1,5 @@
 // Copies an image to and from a real directory.
 
-import {realWallMs} from '../../../base/io/node/real-time.ts'
 import {
   type BigIntStats,
   chmodSync,
@@ -15,6 +14,7 @@ import {
   utimesSync,
 } from 'node:fs'
 import {decodeName, pathBytes} from '../../../base/io/node/file-names.ts'
+import {realWallMs} from '../../../base/io/node/real-time.ts'
 import {type FileMetadata, readAttributes, restoreMetadata} from '../../tracer/file-metadata.ts'
 import {type FileId, idOf} from '../undo/file-id.ts'
 import {listInHashOrder} from './directory-order.ts'

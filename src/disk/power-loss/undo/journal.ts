@@ -1,4 +1,3 @@
-import {realWallMs} from '../../../base/io/node/real-time.ts'
 import {
   closeSync,
   existsSync,
@@ -18,6 +17,7 @@ import {join} from 'node:path'
 import {ChronikError, EXIT} from '../../../base/errors.ts'
 import {decodeName} from '../../../base/io/node/file-names.ts'
 import {nodeFiles} from '../../../base/io/node/read-only-files.ts'
+import {realWallMs} from '../../../base/io/node/real-time.ts'
 import {type FileId, idOf} from './file-id.ts'
 import type {Mechanism} from './mechanism.ts'
 

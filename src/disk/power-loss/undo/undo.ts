@@ -1,9 +1,9 @@
 // Applies the undo journal of a dead program, as a power loss would.
 
-import {realWallMs} from '../../../base/io/node/real-time.ts'
 import {closeSync, constants, openSync, realpathSync} from 'node:fs'
 import {join} from 'node:path'
 import {DEFAULT_FILE_SYSTEM, type FileSystemModel} from '../../../base/contracts/power-loss.ts'
+import {realWallMs} from '../../../base/io/node/real-time.ts'
 import {oneOf, type Random} from '../../../base/random.ts'
 import {RULES} from '../file-system-rules.ts'
 import {drawKept, type Kept} from '../lossy/durable-image.ts'

@@ -1,8 +1,8 @@
 // Starts a Kafka node as the only voter of its quorum, and reads what it has recovered.
 import type {LoneRecovery, LoneRunner} from '../../../base/contracts/lone-node.ts'
+import type {Program} from '../../../base/contracts/reusable-process.ts'
 import {timeoutClock} from '../../../base/io/node/timeout-clock.ts'
 import {type EngineNode, isOlder} from '../../api.ts'
-import type {Program} from '../../engine.ts'
 import {findKafka, type KafkaInstall} from '../find.ts'
 import {javaEnv, javaFolder, warmJavaArgs} from '../jvm.ts'
 import {propertiesText} from '../properties.ts'

@@ -31,8 +31,8 @@ export class ProcessReuse {
   }
 
   /**
-   * Counts a pass of a reused process. False: a new process must repeat it, as it does the first of each kind. A process
-   * can also go wrong with age, so one in `sample` is repeated too.
+   * Counts a pass of a reused process. False: a new process must repeat it, as it does the first of each kind. A
+   * process can also go wrong with age, so one in `sample` is repeated too.
    */
   acceptsPass(kinds: readonly string[], sample = 256): boolean {
     const isFirst = kinds.some(kind => this.isNew(kind))

@@ -41,7 +41,7 @@ it('writes the disk, the output, a report, a script and a lab', async () => {
 })
 
 it('shows a finding while the search goes on, and reports it under the same number', async () => {
-  vi.useFakeTimers({toFake: ['setInterval', 'clearInterval']})
+  vi.useFakeTimers({toFake: ['setTimeout', 'clearTimeout']})
   const events: string[] = []
   const outcome = () => {
     events.push('check')

@@ -5,7 +5,7 @@ import type {ClusterTimeline} from './cluster-timeline.ts'
 import type {TracedCluster} from './traced-cluster.ts'
 
 export class ReusedNodes {
-  /** How long the nodes must run between their first writes and the first read, so that their background work has had its turn. */
+  /** How long the nodes must run between their first writes and the first read, so that their background work runs. */
   readonly backgroundMs: number
   readonly #cluster: TracedCluster
   readonly #processes = new Map<number, ProcessId>()
