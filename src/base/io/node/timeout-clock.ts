@@ -51,7 +51,7 @@ export class TimeoutClock {
   #tickedAtMs = 0
   #heldUntilMs = 0
   #skippedAtSampleMs = 0
-  /** The share of the last interval that was spent waiting. It is assumed to hold until the next sample. */
+  /** The share of the last interval's real time that was spent waiting. It is assumed to hold until the next sample. */
   #waitedShare = 0
   #withheldMs = 0
   #ranMs = 0
@@ -66,7 +66,7 @@ export class TimeoutClock {
   /** How much of a limit that began at `sinceMs` of `performance.now()` is used up. Never record or print it. */
   countedSince(sinceMs: number): number {
     const nowMs = this.#wallMs()
-    const unsampledMs = Math.max(0, nowMs - Math.max(sinceMs, this.#sampledAtMs))
+    const unsampledMs = Math.max(0, Math.min(nowMs - sinceMs, this.#realMsSinceSample(nowMs)))
     return countedBetween(this.#samples, sinceMs, nowMs) - unsampledMs * this.#waitedShare
   }
 
@@ -214,11 +214,12 @@ export class TimeoutClock {
     const lateMs = Math.max(0, wallMs - this.#tickedAtMs - SAMPLE_EVERY_MS)
     const {ranMs, waitedMs} = this.#sinceSample()
     // The processes mostly wait for each other's responses, so their times are summed, capped at the elapsed time.
-    const fits = Math.min(1, this.#realMsSinceSample() / (ranMs + waitedMs || 1))
+    const realMs = this.#realMsSinceSample(wallMs)
+    const fits = Math.min(1, realMs / (ranMs + waitedMs || 1))
     const withheldMs = Math.max(lateMs, waitedMs * fits)
     this.#withheldMs += withheldMs
     this.#ranMs += ranMs
-    this.#waitedShare = withheldMs / passedMs
+    this.#waitedShare = Math.min(1, withheldMs / (realMs || 1))
     this.#addSample(wallMs)
     this.#idleSamples = this.#waits > 0 ? 0 : this.#idleSamples + 1
     if (this.#idleSamples > IDLE_SAMPLES_MAX) this.stop()
@@ -234,7 +235,7 @@ export class TimeoutClock {
   }
 
   #holdRealTime(ms: number): void {
-    if (skippedMs() === 0 || this.#heldUntilMs > this.#wallMs() + ms - HOLD_MS / 3) return
+    if (skippedMs() === 0 || this.#heldUntilMs >= this.#wallMs() + Math.min(ms, (2 * HOLD_MS) / 3) - 1) return
     this.#heldUntilMs = this.#wallMs() + ms
     setTimeout(holdRealTime(), ms).unref()
   }
@@ -244,8 +245,8 @@ export class TimeoutClock {
     else this.#tickedAtMs = this.#wallMs()
   }
 
-  #realMsSinceSample(): number {
-    return this.#wallMs() - this.#sampledAtMs - (skippedMs() - this.#skippedAtSampleMs)
+  #realMsSinceSample(nowMs = this.#wallMs()): number {
+    return nowMs - this.#sampledAtMs - (skippedMs() - this.#skippedAtSampleMs)
   }
 
   #addSample(atMs: number): void {
