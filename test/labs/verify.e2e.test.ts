@@ -46,8 +46,9 @@ describe('verify recovery', () => {
     expect(lines[12]).toBe('      BEFORE (disk)             AFTER (node), __raft_metadata/0')
     for (const n of [1, 2, 3])
       expect(lines[12 + n]).toMatch(new RegExp(`^n${n} {4}(term \\d+ vote \\d+ commit \\d+) +\\1 +same$`))
-    expect(lines[16]).toBe('report ~/.local/state/chronik/runs/latest/report.html (chronik report open)')
-    expect(lines[17]).toMatch(
+    const [reportLine, lastLine] = lines.slice(16).filter(line => !line.startsWith('time '))
+    expect(reportLine).toBe('report ~/.local/state/chronik/runs/latest/report.html (chronik report open)')
+    expect(lastLine).toMatch(
       /^122 passed, 0 failed, 0 unknown {4}\d+\.\d s {4}based on client history, Raft state and disk contents$/,
     )
     const r = report()

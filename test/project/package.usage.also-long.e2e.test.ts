@@ -145,7 +145,9 @@ describe('package', () => {
         'native/build.sh',
         ...filesIn('native/dwarf'),
         ...filesIn('native/highway'),
-        ...readdirSync(join(projectRoot, 'native')).flatMap(name => (/\.[ch]$/.test(name) ? `native/${name}` : [])),
+        ...readdirSync(join(projectRoot, 'native')).flatMap(name =>
+          /\.(c|h|lds)$/.test(name) ? `native/${name}` : [],
+        ),
         'native/tracer-arm64',
         'native/tracer-x64',
         'native/unsynced-arm64.so',

@@ -126,6 +126,7 @@ export class RapidFaults {
       this.#pace = new Pace(measured.electionMs, cluster.failoverTimeoutMs)
       return true
     }
+    await this.#requests.settle()
     if (run.reportFailures(SAFETY)) return false
     if (measured.problem === 'no effect') await run.check('fault-happened')
     else
@@ -146,6 +147,7 @@ export class RapidFaults {
     do {
       const before = rapidWorkOf(this.counts)
       await this.#requests.during(() => this.#injectRound(isOver))
+      await this.#requests.settle()
       const recovery = await this.#awaitRecovery()
       const acceptsWrites = recovery === 'complete' || recovery === 'a node is behind'
       // A node that stays behind has often diverged, which says more than the timeout.

@@ -29,27 +29,34 @@ export class RapidRequests {
   /** Undefined: every node gets writes. */
   #writable: readonly NodeId[] | undefined
   #hasBurst = false
+  #inFlight: Promise<unknown> = Promise.resolve()
 
   constructor(context: RequestContext) {
     this.#context = context
   }
 
-  /** Runs `work` while requests are sent to every node. */
+  /** Runs `work` while requests are sent to every node. Those in flight go on. */
   async during<T>(work: () => Promise<T>): Promise<T> {
-    const {electionMs, send, signal} = this.#context
+    const {send, signal} = this.#context
     const stop = new AbortController()
     const sending = send(this.#target(), AbortSignal.any([stop.signal, signal])).catch(error => {
       this.#errors.push(error)
     })
+    this.#inFlight = Promise.all([this.#inFlight, sending])
     const result = await work().finally(() => {
       stop.abort()
       this.#restrictWrites(undefined)
     })
-    const waited = new AbortController()
-    await Promise.race([sending, after(IN_FLIGHT_ELECTIONS * electionMs(), waited.signal)])
-    waited.abort()
     this.throwIfFailed()
     return result
+  }
+
+  /** Gives the requests in flight time to end, so that a check has their outcomes. */
+  async settle(): Promise<void> {
+    const waited = new AbortController()
+    await Promise.race([this.#inFlight, after(IN_FLIGHT_ELECTIONS * this.#context.electionMs(), waited.signal)])
+    waited.abort()
+    this.throwIfFailed()
   }
 
   /** Changes to the requests of a step, while `inject` puts its faults in force. */

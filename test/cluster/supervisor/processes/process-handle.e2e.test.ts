@@ -45,7 +45,17 @@ describe("a node's process", () => {
     expect(told.argv).toEqual([process.execPath, join(dir, 'program.mjs'), join(odd, 'node1.conf')])
     expect(JSON.stringify(told)).not.toContain('secret of the peers')
     const ofMalloc = ['MALLOC_ARENA_MAX', 'MALLOC_MMAP_THRESHOLD_', 'MALLOC_TRIM_THRESHOLD_']
-    const allowed = ['PATH', 'HOME', 'TMPDIR', 'TZ', 'LANG', 'LC_ALL', 'CHRONIK_TEST_RUN', ...ofMalloc]
+    const allowed = [
+      'PATH',
+      'HOME',
+      'TMPDIR',
+      'TZ',
+      'LANG',
+      'LC_ALL',
+      'CHRONIK_TEST_RUN',
+      'CHRONIK_NODE_CLOCK',
+      ...ofMalloc,
+    ]
     expect(Object.keys(told.env).filter(name => !allowed.includes(name) && !name.startsWith('__'))).toEqual([])
     // The configuration has the secret: nobody else may read it.
     expect(statSync(join(odd, 'node1.conf')).mode & 0o777).toBe(0o600)
