@@ -257,20 +257,23 @@ public final class WarmNodes {
     @Override
     void stop() {
       logFile.close();
-      time.hurry();
+      time.expireTimersOf(Thread.currentThread());
       super.stop();
     }
   }
 
   /** A skip moves only the monotonic clock. Retention and the timestamps of records use the wall clock. */
   private static final class SkippingTime implements Time {
-    private static final int HURRY = 1_000;
+    private static final long LAG_MS = 60_000;
     private final AtomicLong skippedNs = new AtomicLong();
-    private volatile long hurriesFromMs = Long.MAX_VALUE;
+    private volatile Thread lagging;
 
-    /** Speeds up the wall clock, because the quorum's leader would wait 5 s for a successor. */
-    void hurry() {
-      hurriesFromMs = System.currentTimeMillis();
+    /**
+     * Sets this thread's wall clock back, so that a timer that it starts has expired for all others. In a shutdown, the
+     * quorum's leader would wait 5 s for a successor.
+     */
+    void expireTimersOf(Thread thread) {
+      lagging = thread;
     }
 
     void skip(long ms) {
@@ -282,8 +285,7 @@ public final class WarmNodes {
     }
 
     public long milliseconds() {
-      long nowMs = System.currentTimeMillis();
-      return nowMs > hurriesFromMs ? nowMs + HURRY * (nowMs - hurriesFromMs) : nowMs;
+      return System.currentTimeMillis() - (Thread.currentThread() == lagging ? LAG_MS : 0);
     }
 
     public void sleep(long ms) {
