@@ -29,6 +29,7 @@ static struct watched {
   uint64_t ino;
   int fd, is_unobserved;
   int has_changed; /* in the last pass */
+  int is_short;    /* when it was last read, it had data, and ended within its first page */
   uint64_t cost;   /* of the last observation */
   uint64_t capacity;
   unsigned char *copy, *states; /* of `capacity` pages; those that were never touched take no memory */
@@ -81,6 +82,7 @@ static uint64_t scan_chunk(struct watched *it, uint64_t first, uint64_t pages, e
   static uint64_t chunk[CHUNK_PAGES][PAGE / sizeof(uint64_t)];
   long bytes = sys(SYS_pread64, it->fd, chunk, pages * PAGE, first * PAGE);
   if (bytes < 0) cannot_record_file(MAPPED_FILE, it->fd);
+  it->is_short = first == 0 && bytes > 0 && bytes < PAGE;
   pages = bytes < 0 ? 0 : span_of(0, bytes).end;
   if (!pages || !reserve(it, first + pages)) return 0;
   memset((char *)chunk + bytes, 0, pages * PAGE - bytes);
@@ -99,6 +101,8 @@ static uint64_t scan_chunk(struct watched *it, uint64_t first, uint64_t pages, e
 
 /** Holes are skipped: a write through a mapping fills them at once. */
 static void scan(struct watched *it, struct span span, enum scan how) {
+  /* One call in place of four. Kafka keeps a short index mapped for each segment. */
+  if (it->is_short && span.first == 0 && span.end > 0 && scan_chunk(it, 0, 1, how) && it->is_short) return;
   for (uint64_t page = span.first, end = page; page < span.end;) {
     if (page >= end) {
       long data = sys(SYS_lseek, it->fd, page * PAGE, SEEK_DATA), hole = data < 0 ? -1 : sys(SYS_lseek, it->fd, data, SEEK_HOLE);
@@ -159,6 +163,7 @@ void pages_changed(const struct slot *slot, uint64_t from, uint64_t to) {
   struct span span = span_of(from, to);
   lock_trace();
   struct watched *it = find(slot);
+  if (it) it->is_short = 0;
   if (it && to != TO_THE_END) reserve(it, span.end);
   for (uint64_t page = span.first; it && page < span.end && page < it->capacity; page++) it->states[page] = UNKNOWN;
   unlock_trace();
