@@ -38,6 +38,8 @@ interface SharedChoices {
   secondStarts: SecondStarts
   /** The crashes in error handlers that have passed, and that later runs with an error leave out. */
   passedInHandlers: Set<string>
+  /** For each error that has been chosen for a series, the trace that this series repeats. */
+  seriesOfErrors: Map<string, Timeline>
   /** Absent if an equal state of another trace is checked again. */
   checks: SharedChecks | undefined
   reuse: ProcessReuse
@@ -81,6 +83,7 @@ export class SearchState {
       secondCrashes: ordersRecoveries ? new SecondCrashes(this.ledger, this.findings) : undefined,
       secondStarts: new SecondStarts(),
       passedInHandlers: new Set(),
+      seriesOfErrors: new Map(),
       checks: options.noShortcuts ? undefined : new Map(),
       reuse: new ProcessReuse(),
     }

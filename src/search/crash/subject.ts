@@ -38,6 +38,11 @@ export interface Subject {
   /** Repeats a run with a fault. */
   replay(injection: Injection, options?: Pick<CheckOptions, 'reusesProcess'>): Promise<Replay | MissedReplay>
   /**
+   * Injects errors of one source in one run, in this order, and restarts only the nodes that have met each. The result
+   * lacks those that it has not reached, or has no exact trace of. It injects no further one once `isLate`.
+   */
+  replaySeries?(errors: readonly Injection[], isLate: () => boolean): Promise<ReadonlyMap<Injection, Replay>>
+  /**
    * Repeats one of its own timelines with the hooks of Python and Node.js. A run that fails or is late gives what it
    * has. The subject learns nothing from it.
    */

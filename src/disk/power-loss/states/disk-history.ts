@@ -112,6 +112,11 @@ export class DiskHistory {
     return fork
   }
 
+  /** Treats the pages of the fsyncs that failed before the cut as still dirty. Only for a new fork of `killedAt`. */
+  forgetFailedSyncsBefore(cut: number): void {
+    for (const step of this.failedWritesAt(cut)) this.steps[step.index] = {...step, failedAt: Infinity}
+  }
+
   /** The same changes, as if these syncs were not made, and these writes were neither synchronous nor atomic. */
   withoutSyncs(isOmitted: (step: Step) => boolean): DiskHistory {
     const other = new DiskHistory(this.#base.copy())

@@ -14,7 +14,7 @@ import {
   type Violation,
 } from '../subject.ts'
 import {contentsOf} from '../trace/state-digest.ts'
-import {type CrashState, imageOf, isCleanStop, type Timeline} from '../trace/timeline.ts'
+import {type CrashState, getsSecondCrashes, imageOf, isCleanStop, type Timeline} from '../trace/timeline.ts'
 
 /** The checks that all workers have begun, by the digest of the disk and the output. */
 export type SharedChecks = Map<string, Promise<SharedOutcome>>
@@ -61,7 +61,7 @@ export class Checker {
       return options.wantsTrace?.(recovery) ?? false
     }
     // The recovery from a second crash gets no further crash, so it need not be traced.
-    const isTraced = options.wantsTrace !== undefined && !state.timeline.origin
+    const isTraced = options.wantsTrace !== undefined && getsSecondCrashes(state.timeline)
     const outcome = this.#run(state, {...options, wantsTrace: isTraced ? wantsTrace : undefined}, outcomes)
     const isPass = outcome.then(
       ({result}) => result === 'pass',

@@ -11,8 +11,9 @@ import {type Crash, type Purpose, stateOf, type Task, type TaskGroup} from '../p
 import type {SearchState} from '../search-state.ts'
 import type {CheckOptions, CheckOutcome, Scope, Subject} from '../subject.ts'
 import {asKill, keeping, lostSteps} from '../trace/state-losses.ts'
-import {type CrashState, endOf, faultOf, type Injection, type Timeline} from '../trace/timeline.ts'
+import {type CrashState, endOf, faultOf, getsSecondCrashes, type Injection, type Timeline} from '../trace/timeline.ts'
 import {Checker} from './checker.ts'
+import {ErrorSeries} from './error-series.ts'
 import {Injector} from './injector.ts'
 import {checkReusing} from './reusing-check.ts'
 
@@ -33,6 +34,7 @@ export interface Recoveries {
 type LonePass = (state: CrashState) => Promise<boolean>
 
 export class FullCheck {
+  readonly series: ErrorSeries
   readonly #subject: Subject
   readonly #search: SearchState
   readonly #checker: Checker
@@ -53,7 +55,8 @@ export class FullCheck {
       shared.checks,
     )
     shared.reuse.onDistrust(() => this.#checker.forgetAll())
-    this.#injector = new Injector(subject, search, this)
+    this.series = new ErrorSeries(subject, search)
+    this.#injector = new Injector(subject, search, this, this.series)
   }
 
   /** The number of different states that it has checked, and of the faults that it has injected. */
@@ -104,6 +107,7 @@ export class FullCheck {
     const state = this.#stateOf(crash, group)
     const scope = this.#scopeOf(crash, state, purpose)
     const outcome = await this.#check(state, scope, purpose)
+    if (outcome.result === 'pass' && outcome.recovery) await this.#recoveries.add(outcome.recovery, key !== undefined)
     if (group && outcome.result === 'fail') results.firstStep.addFailure(group)
     const rest = outcome.result === 'fail' ? withoutAcceptedLoss(state, outcome, this.#search) : undefined
     if (rest) return this.outcomeOf({...crash, kill: rest, variant: undefined}, purpose)
@@ -150,6 +154,14 @@ export class FullCheck {
     return outcome.result === 'pass' && !hasSecondCrashes
   }
 
+  /** Only checks a crash: it adds nothing to the coverage, and leaves no suspect and no second crash behind. */
+  async probe(crash: Crash, purpose: Purpose): Promise<CheckOutcome> {
+    const state = this.#stateOf(crash, purpose.group)
+    const outcome = await this.#check(state, this.#scopeOf(crash, state, purpose), purpose)
+    const rest = outcome.result === 'fail' ? withoutAcceptedLoss(state, outcome, this.#search) : undefined
+    return rest ? this.probe({...crash, kill: rest, variant: undefined}, purpose) : outcome
+  }
+
   #acceptsIn(state: CrashState): CheckOptions['isAccepted'] {
     return failed => withoutAcceptedLoss(state, failed, this.#search) !== undefined
   }
@@ -161,11 +173,11 @@ export class FullCheck {
     isRequired: boolean,
     repeat: Repetition | undefined,
   ): ReturnType<Recoveries['wants']> {
-    const {origin, event} = state.timeline
-    const isFirstCrash = !origin && !event && !scope.writes && this.#search.severity.isPossible(state)
-    return isFirstCrash && !interruptsHandlingOfFsync(state)
-      ? this.#recoveries.wants(recovery, isRequired, repeat)
-      : undefined
+    const {timeline} = state
+    const isFirstCrash = getsSecondCrashes(timeline) && !timeline.event && !scope.writes
+    if (!isFirstCrash || !this.#search.severity.isPossible(state) || interruptsHandlingOfFsync(state)) return undefined
+    const wanted = this.#recoveries.wants(recovery, isRequired, repeat)
+    return wanted === 'optional' && timeline.injected?.isInSeries ? undefined : wanted
   }
 
   #repetitionOf(state: CrashState, scope: Scope, repeat: Repetition): Repetition {
@@ -189,7 +201,7 @@ export class FullCheck {
     return {skipped, writes, startsFirst, startsOnce, keys: crash.isAtEnd ? 'once' : 'sample'}
   }
 
-  /** Also plans second crashes, during this recovery. */
+  /** A pass has the trace of its recovery if that gets second crashes. */
   async #check(state: CrashState, scope: Scope, purpose: Purpose): Promise<CheckOutcome> {
     const {findings, results, ledger, shared} = this.#search
     const isRequired = purpose.key !== undefined
@@ -227,7 +239,6 @@ export class FullCheck {
       this.#checker.forget(state, scope)
       outcome = await decided(await this.#checker.check(state, options))
     }
-    if (outcome.result === 'pass' && outcome.recovery) await this.#recoveries.add(outcome.recovery, isRequired)
     return outcome
   }
 

@@ -2,14 +2,16 @@
 import type {Ending} from '../../../base/contracts/work.ts'
 import {siteName} from '../../../disk/tracer/sites.ts'
 import {investigateReplay} from '../diagnosis/investigation.ts'
-import {crashesAfterKills} from '../plan/injections.ts'
+import {atAnyOperation, crashesAfterKills} from '../plan/injections.ts'
 import type {Crash, Purpose, TaskGroup} from '../plan/task.ts'
 import type {SearchState} from '../search-state.ts'
-import type {Subject} from '../subject.ts'
-import {type Injection, killAt, type Timeline} from '../trace/timeline.ts'
+import type {CheckOutcome, Replay, Subject} from '../subject.ts'
+import {type Injection, savedStateOf, type Timeline} from '../trace/timeline.ts'
+import type {ErrorSeries} from './error-series.ts'
 
 interface Checks {
   check(crash: Crash, purpose: Purpose): Promise<Ending>
+  probe(crash: Crash, purpose: Purpose): Promise<CheckOutcome>
   passesAlone(crash: Crash, purpose: Purpose): Promise<boolean>
   passesPlainly(crash: Crash, purpose: Purpose, repeatRun: (key: string) => Promise<Ending>): Promise<boolean>
 }
@@ -26,23 +28,63 @@ interface CrashAfterFault {
 
 /** A required error gets so many runs, because a run can miss its operation by chance. */
 const ATTEMPTS = 3
+const OUT_OF_TIME: Ending = {result: 'open', reason: 'out of time'}
 
 export class Injector {
   readonly #subject: Subject
   readonly #search: SearchState
   readonly #checks: Checks
+  readonly #series: ErrorSeries
 
-  constructor(subject: Subject, search: SearchState, checks: Checks) {
+  constructor(subject: Subject, search: SearchState, checks: Checks, series: ErrorSeries) {
     this.#subject = subject
     this.#search = search
     this.#checks = checks
+    this.#series = series
+  }
+
+  /**
+   * Only a pass in a series counts. Otherwise the error is repeated alone, and any finding comes from that run. Harm
+   * that only the series has shown is not excused, and leaves the error without a verdict.
+   */
+  async run(injection: Injection, purpose: OfGroup): Promise<Ending> {
+    const {group, key} = purpose
+    const isLate = (): boolean => !this.#hasTime
+    const inSeries = key === undefined ? undefined : await this.#series.take(key, injection.source, isLate)
+    if (!inSeries) return this.#runAlone(injection, purpose)
+    const setback = await this.#setbackOf(inSeries.replay, purpose)
+    if (!setback) {
+      this.#search.results.add(group, 'pass')
+      return {result: 'pass'}
+    }
+    const ending = isLate() ? OUT_OF_TIME : await this.#runAlone(injection, purpose)
+    if (setback.harm === undefined) return ending
+    const isExplained = ending.result === 'fail' || inSeries.series.hasDoneHarm
+    inSeries.series.hasDoneHarm = true
+    const detail = `after several errors in one run, and not shown by the last one alone: ${setback.harm}`
+    return isExplained ? ending : {result: 'open', reason: 'no verdict', detail}
+  }
+
+  /** Undefined: the error has passed. Without `harm`, it needs a run of its own for another reason. */
+  async #setbackOf(replay: Replay, purpose: OfGroup): Promise<{harm?: string} | undefined> {
+    if (replay.failed) return {harm: replay.failed.violations[0].message}
+    const crashes = this.#crashesOf(replay.timeline, purpose)
+    let harm: string | undefined
+    const probe = async (crash: Crash): Promise<Ending> => {
+      const outcome = await this.#checks.probe(crash, purpose)
+      if (outcome.result !== 'pass') harm = outcome.result === 'fail' ? outcome.violations[0].message : outcome.because
+      // A recovery that gets second crashes may lead to findings too.
+      return {result: outcome.result === 'pass' && !outcome.recovery ? 'pass' : 'fail'}
+    }
+    for (const crash of crashes) if ((await this.#check(crash, purpose, probe)).result !== 'pass') return {harm}
+    return crashes.length > 0 ? undefined : {}
   }
 
   /**
    * Only a pass of a reused process counts. Anything else is tried again in a new one, and so is the first pass of each
    * error at each site, because a handler may act only once in a process.
    */
-  async run(injection: Injection, purpose: OfGroup): Promise<Ending> {
+  async #runAlone(injection: Injection, purpose: OfGroup): Promise<Ending> {
     const {reuse} = this.#search.shared
     const hasPassed = await this.#passesInReusedProcess(injection, purpose)
     const {rule, step} = injection
@@ -123,12 +165,16 @@ export class Injector {
     )
   }
 
-  async #check({crash, needsCluster, sharedKey}: CrashAfterFault, purpose: Purpose): Promise<Ending> {
+  async #check(
+    {crash, needsCluster, sharedKey}: CrashAfterFault,
+    purpose: Purpose,
+    checkInFull = (one: Crash): Promise<Ending> => this.#checks.check(one, purpose),
+  ): Promise<Ending> {
     const {passedInHandlers} = this.#search.shared
     if (sharedKey !== undefined && passedInHandlers.has(sharedKey)) return {result: 'pass'}
-    if (!this.#hasTime) return {result: 'open', reason: 'out of time'}
+    if (!this.#hasTime) return OUT_OF_TIME
     const hasPassedAlone = !needsCluster && (await this.#checks.passesAlone(crash, purpose))
-    const ending: Ending = hasPassedAlone ? {result: 'pass'} : await this.#checks.check(crash, purpose)
+    const ending: Ending = hasPassedAlone ? {result: 'pass'} : await checkInFull(crash)
     if (sharedKey !== undefined && ending.result === 'pass') passedInHandlers.add(sharedKey)
     return ending
   }
@@ -180,14 +226,8 @@ function isMiss(ending: Ending): boolean {
 }
 
 function fromSavedState(injection: Injection): Injection | undefined {
-  const {source, node, step} = injection
-  const atMs = source.savedAtMs.findLast(ms => ms <= step.operation.endedMs)
-  return atMs === undefined ? undefined : {...injection, from: killAt(source, node, atMs)}
-}
-
-/** Which node reaches a site, and how often, differs between runs. */
-function atAnyOperation(injection: Injection): Injection {
-  return {...injection, rule: {...injection.rule, skip: 0}, isOnAnyNode: true}
+  const from = savedStateOf(injection)
+  return from && {...injection, from}
 }
 
 /** The shortest run comes first. */

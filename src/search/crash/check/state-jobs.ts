@@ -152,7 +152,7 @@ export class StateJobs {
       for (const task of tasks)
         if (priorityOf(task) === priority && (second?.belongsTo(task.key, group.timeline) ?? true)) yield jobOf(task)
     }
-    const isReady = second && (() => second.mayBegin)
+    const isReady = second ? (): boolean => second.mayBegin : this.#full.series.offer(group, tasks)
     for (const priority of new Set(tasks.map(priorityOf))) {
       const jobs = jobsOf(priority)
       this.#jobs.add({

@@ -75,6 +75,11 @@ export function killsAt(source: Timeline, at: NodeStep): Injection {
   return {...at, source, fault: 'all-nodes', rule: ruleFor(source, at, {action})}
 }
 
+/** Which node reaches a site, and how often, differs between runs. */
+export function atAnyOperation(injection: Injection): Injection {
+  return {...injection, rule: {...injection.rule, skip: 0}, isOnAnyNode: true}
+}
+
 /** Returns the rule for a run that starts from the state which the original trace had at `fromMs`. */
 export function ruleSince(injection: Injection, fromMs: number): FaultRule {
   return injection.isOnAnyNode ? injection.rule : ruleFor(injection.source, injection, injection.rule, fromMs)

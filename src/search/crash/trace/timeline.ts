@@ -58,6 +58,8 @@ export interface Injection extends NodeStep {
   isRepetition?: boolean
   /** The rule is set on all nodes, because the node that reaches the site differs between runs. */
   isOnAnyNode?: true
+  /** Its run has had other errors before the moment `from`, so nothing is reported about its timeline. */
+  isInSeries?: true
 }
 
 /** All times are those of `monotonicMs`, which the traces of all nodes share. A subject adds what its clients saw. */
@@ -268,4 +270,15 @@ export function isCleanStop({timeline, atMs, losses}: CrashState): boolean {
 /** The crash from which the program was recovering. Undefined: this is the first one. */
 export function firstCrashOf({timeline: {origin, injected}}: Pick<CrashState, 'timeline'>): CrashState | undefined {
   return origin && !injected?.from && !isCleanStop(origin) ? origin : undefined
+}
+
+/** The last saved state of the source before the planned operation. Undefined: a run has to begin at the start. */
+export function savedStateOf({source, node, step}: Injection): CrashState | undefined {
+  const atMs = source.savedAtMs.findLast(ms => ms <= step.operation.endedMs)
+  return atMs === undefined ? undefined : killAt(source, node, atMs)
+}
+
+/** Only the recoveries of a run from the first start get second crashes. An error in a series may stand for one. */
+export function getsSecondCrashes({origin, injected}: Timeline): boolean {
+  return !origin || (injected?.isInSeries === true && savedStateOf(injected) === undefined)
 }

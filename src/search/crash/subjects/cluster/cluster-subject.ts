@@ -26,7 +26,7 @@ import {
   type TraceScript,
   Untraceable,
 } from '../../subject.ts'
-import {MAIN_SCRIPT} from '../../trace/timeline.ts'
+import {type Injection, MAIN_SCRIPT, savedStateOf} from '../../trace/timeline.ts'
 import type {ClusterState, ClusterTimeline} from './cluster-timeline.ts'
 import {isOptionalEvent, obstacleOf} from './events/index.ts'
 import {repeatWithHooks} from './hooked-session.ts'
@@ -38,6 +38,7 @@ import {type ClusterInjection, ClusterReplay, savedMoments} from './replay.ts'
 import type {ReusedNodes} from './reused-nodes.ts'
 import {finishBackgroundWork, firstStart, type Stage, stopCleanly} from './scenario.ts'
 import {allScripts, type ClusterScript, EVENT_SCRIPTS, type Features, scriptsOf} from './scripts.ts'
+import {ClusterSeries} from './series.ts'
 import {LARGE_VALUE_BYTES, Session, type SessionOptions, Violated} from './session.ts'
 import type {TraceExits} from './trace-exits.ts'
 import type {TracedCluster} from './traced-cluster.ts'
@@ -136,6 +137,13 @@ export class ClusterSubject implements Subject {
     const session = this.#session(source.script, from ? {...from, timeline: source} : source.origin, true)
     const stages = source.origin ? [recoveryScript] : this.#stagesOf(source.script)
     return new ClusterReplay(session, injection).run(stages)
+  }
+
+  replaySeries(errors: readonly ClusterInjection[], isLate: () => boolean): Promise<Map<Injection, Replay>> {
+    const [{source}] = errors
+    const saved = savedStateOf(errors[0])
+    const session = this.#session(source.script, saved && {...saved, timeline: source}, true)
+    return new ClusterSeries(session, source, this.#stagesOf(source.script)).run(errors, isLate)
   }
 
   async repeatWithHooks(original: ClusterTimeline, limits: HookedRunLimits): Promise<HookedRun> {

@@ -1,13 +1,13 @@
 // Runs a script again with a fault.
 import type {NodeId} from '../../../../base/ids.ts'
 import {timeoutClock} from '../../../../base/io/node/timeout-clock.ts'
-import type {TraceControl} from '../../../../disk/tracer/control.ts'
 import {ruleSince} from '../../plan/injections.ts'
 import type {MissedReplay, Replay} from '../../subject.ts'
 import type {Injection} from '../../trace/timeline.ts'
 import type {ClusterTimeline} from './cluster-timeline.ts'
 import type {Stage} from './scenario.ts'
 import {type Session, Violated} from './session.ts'
+import type {TracedCluster, TracedNode} from './traced-cluster.ts'
 
 const SLOT = 14
 /** How long the other nodes get to reach a site after the first. */
@@ -23,11 +23,38 @@ export function savedMoments({stagesFromMs, topicCreatedAtMs}: ClusterTimeline):
   return stagesFromMs.filter(ms => ms - topicCreatedAtMs > Math.max(SKIPPED_MS_MIN, startMs / 2))
 }
 
+/** The rule of one fault, in the nodes that may meet it. */
+export class ArmedFault {
+  readonly #injection: Injection
+  readonly #nodes: readonly TracedNode[]
+
+  /** Sets the rule. `fromMs`: the moment of the source at which the run is now. Default: its start. */
+  constructor({nodes}: TracedCluster, injection: Injection, fromMs?: number) {
+    const {fault, node, isOnAnyNode, rule} = injection
+    this.#injection = injection
+    this.#nodes = nodes.filter(({id}) => fault === 'all-nodes' || isOnAnyNode || id === node)
+    for (const {control} of this.#nodes)
+      control.setRule(SLOT, fromMs === undefined ? rule : ruleSince(injection, fromMs))
+  }
+
+  /** The nodes that have met it. */
+  get hit(): NodeId[] {
+    return this.#nodes.flatMap(({id, control}) => (control.fired(SLOT) > 0 ? id : []))
+  }
+
+  /** Withdraws an error from the nodes that have not met it. Returns the node whose fault is tested, if any has. */
+  settle(): NodeId | undefined {
+    const {fault, node} = this.#injection
+    if (fault === 'all-nodes') return this.hit.length > 0 ? node : undefined
+    for (const {control} of this.#nodes) control.setRule(SLOT, undefined)
+    return this.hit.at(0)
+  }
+}
+
 export class ClusterReplay {
   readonly #session: Session
   readonly #injection: ClusterInjection
-  /** Those in which the rule is set. */
-  #controls: TraceControl[] = []
+  #armed: ArmedFault | undefined
 
   constructor(session: Session, injection: ClusterInjection) {
     this.#session = session
@@ -47,7 +74,7 @@ export class ClusterReplay {
         options.signal.throwIfAborted()
         if (!(error instanceof Violated || this.#hasFired || from)) throw error
       })
-      node = this.#nodeWithFault()
+      node = this.#armed?.settle()
       if (node !== undefined)
         await (fault === 'error' ? writeAfterError(session, node) : writeUntilAllAreKilled(session))
     } finally {
@@ -62,18 +89,7 @@ export class ClusterReplay {
   }
 
   get #hasFired(): boolean {
-    return this.#controls.some(control => control.fired(SLOT) > 0)
-  }
-
-  /**
-   * Undefined: no rule has fired. An error that was waiting on all nodes is withdrawn from those that have not met it.
-   */
-  #nodeWithFault(): NodeId | undefined {
-    if (!this.#hasFired) return undefined
-    if (!this.#injection.isOnAnyNode) return this.#injection.node
-    const {nodes} = this.#session.cluster
-    for (const {control} of nodes) if (control.fired(SLOT) === 0) control.setRule(SLOT, undefined)
-    return nodes.find(({control}) => control.fired(SLOT) > 0)?.id
+    return (this.#armed?.hit.length ?? 0) > 0
   }
 
   async #runStages(stages: readonly Stage[]): Promise<void> {
@@ -86,26 +102,16 @@ export class ClusterReplay {
     // Only a rule that counts from the first start can still select its operation in a later stage.
     const first = from ? source.stagesFromMs.indexOf(from.atMs) : 0
     // The first operation of a site may be another one than the planned one, such as an fsync at the start.
-    const planned = source.stagesFromMs.findLastIndex(ms => ms <= step.operation.endedMs)
+    const planned = source.stageOf(step)
     const armed = isOnAnyNode ? Math.max(first, planned) : first
     for (let nth = first; nth < (from ? first + 1 : stages.length) && !this.#hasFired; nth++) {
-      if (nth === armed) this.#setRule()
+      if (nth === armed) this.#armed = new ArmedFault(session.cluster, this.#injection, from?.atMs)
       await stages[nth](session, source)
     }
   }
-
-  #setRule(): void {
-    const injection = this.#injection
-    const {from, fault, node, isOnAnyNode, rule} = injection
-    const isOnAllNodes = fault === 'all-nodes' || isOnAnyNode
-    this.#controls = this.#session.cluster.nodes.flatMap(({id, control}) =>
-      isOnAllNodes || id === node ? control : [],
-    )
-    for (const control of this.#controls) control.setRule(SLOT, from ? ruleSince(injection, from.atMs) : rule)
-  }
 }
 
-async function restart(session: Session): Promise<void> {
+export async function restart(session: Session): Promise<void> {
   session.phase('a restart')
   await session.start()
   await session.write(1)
@@ -114,7 +120,7 @@ async function restart(session: Session): Promise<void> {
 }
 
 /** Before and after the disk has recovered. */
-async function writeAfterError(session: Session, node: NodeId): Promise<void> {
+export async function writeAfterError(session: Session, node: NodeId): Promise<void> {
   const {lab, nodes} = session.cluster
   const attempt = async (isLarge: boolean): Promise<void> => {
     if (lab.snapshot().nodes.some(({id, state}) => id === node && state === 'up')) await session.append({isLarge})

@@ -12,7 +12,7 @@ import {
   type Subject,
   Untraceable,
 } from '../../subject.ts'
-import {MAIN_SCRIPT} from '../../trace/timeline.ts'
+import {type Injection, MAIN_SCRIPT} from '../../trace/timeline.ts'
 import type {ClusterSubject} from './cluster-subject.ts'
 import type {ClusterState, ClusterTimeline} from './cluster-timeline.ts'
 import {hasNetworkFaults} from './events/index.ts'
@@ -91,6 +91,10 @@ export class RoutedSubject implements Subject {
 
   replay(injection: ClusterInjection): Promise<Replay | MissedReplay> {
     return this.#subjectOf(injection.source.script).replay(injection)
+  }
+
+  replaySeries(errors: readonly ClusterInjection[], isLate: () => boolean): Promise<Map<Injection, Replay>> {
+    return this.#subjectOf(errors[0].source.script).replaySeries(errors, isLate)
   }
 
   repeatWithHooks(original: ClusterTimeline, limits: HookedRunLimits): Promise<HookedRun> {

@@ -6,7 +6,6 @@ import {brokersOf} from '../../../../base/contracts/layout.ts'
 import {clientPorts} from '../../../../base/io/node/client-ports.ts'
 import {nameOfSite} from '../../../../disk/power-loss/states/power-loss.ts'
 import {monotonicMs} from '../../../../disk/tracer/records.ts'
-import {TOPIC_TAG} from '../../../../disk/tracer/sites.ts'
 import {contractOf} from '../../../../engines/index.ts'
 import {leaderOf} from '../../../../lab/leaders.ts'
 import {makeTopic, removeTopic} from '../../../../protocol/client/admin.ts'
@@ -35,8 +34,8 @@ const MAINTENANCE = {rounds: 70, roundMs: 50}
 const REQUEST_MS = 5_000
 const AT_ONCE = {'segment.ms': '300', 'file.delete.delay.ms': '200'}
 const MAINTAINED_TOPICS = {
-  [`expiring-${TOPIC_TAG}`]: {...AT_ONCE, 'retention.ms': '1000'},
-  [`compacted-${TOPIC_TAG}`]: {...AT_ONCE, 'cleanup.policy': 'compact', 'min.cleanable.dirty.ratio': '0.01'},
+  expiring: {...AT_ONCE, 'retention.ms': '1000'},
+  compacted: {...AT_ONCE, 'cleanup.policy': 'compact', 'min.cleanable.dirty.ratio': '0.01'},
 }
 
 export async function firstStart(session: Session): Promise<void> {
@@ -152,7 +151,7 @@ async function whileSlow(session: Session, nodes: readonly TracedNode[], write: 
 }
 
 async function deleteTopic(session: Session): Promise<void> {
-  const log = {...LOG, topic: `deleted-${TOPIC_TAG}`}
+  const log = {...LOG, topic: `deleted-${session.timeline.tag}`}
   const client = session.client()
   session.phase(`${session.terms.container} creation`)
   await client.create(log.topic, {partitions: 1, replicas: session.options.about.replicas}, REQUEST_MS)
@@ -171,7 +170,8 @@ async function maintainTopics(session: Session): Promise<void> {
   const topics: string[] = []
   try {
     session.phase('topic creation')
-    for (const [name, settings] of Object.entries(MAINTAINED_TOPICS)) {
+    for (const [word, settings] of Object.entries(MAINTAINED_TOPICS)) {
+      const name = `${word}-${session.timeline.tag}`
       const configs = Object.entries(settings).map(([name, value]) => ({name, value}))
       const topic = {name, numPartitions: 1, replicationFactor: session.options.about.replicas, configs}
       const created = await makeTopic(kafka, topic, REQUEST_MS).catch(() => undefined)

@@ -312,10 +312,11 @@ export class Session {
     this.timeline.endedAtMs = monotonicMs()
   }
 
-  async kill(): Promise<void> {
+  /** Default: all nodes. The clients and the workloads end in any case. */
+  async kill(nodes?: NodeId[]): Promise<void> {
     this.#running.abort()
     this.#running = new AbortController()
-    await this.cluster.kill()
+    await this.cluster.kill(nodes)
     await this.#closeClients()
   }
 

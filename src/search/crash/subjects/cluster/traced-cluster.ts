@@ -222,10 +222,10 @@ export class TracedCluster {
     return count
   }
 
-  /** Adds the last changes that were made through mappings. All nodes must be down. */
-  collectMapped(timeline: Timeline): void {
+  /** Adds the last changes that were made through mappings. These nodes, by default all, must be down. */
+  collectMapped(timeline: Timeline, nodes?: NodeId[]): void {
     if (this.whyUnrecorded() !== undefined) return
-    for (const {id, dataDir} of this.nodes)
+    for (const {id, dataDir} of this.#among(nodes))
       timeline.disk(id).addLastMappedWrites(path => readFileIfAny(`${dataDir}/${path}`))
   }
 
@@ -234,9 +234,9 @@ export class TracedCluster {
     return this.nodes.some(({control}) => control.hasRefusedIoUring) ? IO_URING_REFUSED : undefined
   }
 
-  async kill(): Promise<void> {
-    await this.lab.actUnrecorded({do: 'kill', who: {role: 'all'}, timeoutMs: 0})
-    const ended = this.nodes.filter(({control, journalDir}) => !control.isReused && hasJournal(journalDir))
+  async kill(nodes?: NodeId[]): Promise<void> {
+    await this.lab.actUnrecorded({do: 'kill', who: nodes ? {nodes} : {role: 'all'}, timeoutMs: 0})
+    const ended = this.#among(nodes).filter(({control, journalDir}) => !control.isReused && hasJournal(journalDir))
     // A tracer outlives its program by a moment, and may still append to the trace.
     await Promise.all(ended.map(({journalDir}) => writerHasEnded(journalDir)))
   }
@@ -257,15 +257,19 @@ export class TracedCluster {
   }
 
   /** Why the timeline does not describe the disks of the stopped nodes; undefined if it does. */
-  whyIncomplete({disks}: Pick<Timeline, 'disks'>): string | undefined {
+  whyIncomplete({disks}: Pick<Timeline, 'disks'>, nodes?: NodeId[]): string | undefined {
     const unrecorded = this.whyUnrecorded()
     if (unrecorded !== undefined) return unrecorded
-    for (const {id, dataDir, restored} of this.nodes) {
+    for (const {id, dataDir, restored} of this.#among(nodes)) {
       const disk = disks.get(id) as DiskHistory
       const path = differenceOnDisk(disk.current, dataDir, disk.mapped, restored)
       if (path !== undefined) return `n${id} changed ${path} in a way that the trace does not show`
     }
     return undefined
+  }
+
+  #among(ids: readonly NodeId[] | undefined): TracedNode[] {
+    return this.nodes.filter(({id}) => ids?.includes(id) ?? true)
   }
 
   async close(): Promise<void> {

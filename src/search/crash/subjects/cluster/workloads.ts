@@ -7,7 +7,6 @@ import {runCheck} from '../../../../checks/check.ts'
 import {emptyEvidence} from '../../../../checks/evidence.ts'
 import type {Verdict} from '../../../../checks/verdict.ts'
 import {monotonicMs} from '../../../../disk/tracer/records.ts'
-import {TOPIC_TAG} from '../../../../disk/tracer/sites.ts'
 import {definedWorkloads} from '../../../../lab/workloads.ts'
 import {CallHistory} from '../../../../workloads/calls/call-history.ts'
 import type {DefinedWorkload} from '../../../../workloads/calls/defined-workload.ts'
@@ -113,7 +112,7 @@ export async function workloadsOf(session: Session, retryMs = session.limitMs): 
     replicas: options.about.replicas,
     signal: ended,
     history: new CallHistory(timeline.calls, monotonicMs),
-    tag: TOPIC_TAG,
+    tag: timeline.tag,
     seed: 0,
     failoverTimeoutMs: retryMs / 2,
     brokers: () => clients.brokers().map(broker => broker.id),
