@@ -21,6 +21,8 @@ import {killStarting, type TracedCluster} from './traced-cluster.ts'
 export const LOG = {topic: 'crash-states', partition: 0}
 
 const RETRY_MS = 20
+/** Each attempt costs CPU time, so the pause before the next one grows to this share of the wait so far. */
+const BACKOFF = {share: 0.1, maxMs: 250}
 const VALUE_BYTES = 60
 /** Some values span several pages, so that a write can be torn. */
 export const LARGE_VALUE_BYTES = 9_000
@@ -297,7 +299,8 @@ export class Session {
   /** Waits for work that does not notice an injected fault or an exit by itself. */
   async interruptible(work: Promise<unknown>): Promise<void> {
     const done = work.then(() => true)
-    while (!(await Promise.race([done, setTimeout(RETRY_MS, false)]))) {
+    const beganMs = performance.now()
+    while (!(await Promise.race([done, setTimeout(pauseSince(beganMs), false)]))) {
       this.#checkpoint()
       this.requireNoExit()
     }
@@ -351,7 +354,7 @@ export class Session {
   async #retry(failure: string, attempt: () => Promise<string | undefined>, graceMs = 0): Promise<void> {
     const {timeouts} = this.cluster
     const errors = new Set<string>()
-    for (const beganMs = performance.now(); ; await setTimeout(RETRY_MS)) {
+    for (const beganMs = performance.now(); ; await setTimeout(pauseSince(beganMs))) {
       this.#checkpoint()
       const error = await attempt()
       const tookMs = timeoutClock.countedSince(beganMs)
@@ -403,6 +406,10 @@ export class Session {
       throw new Violated('loss', `the topic is gone, with ${formatCount(lost.length)} acknowledged records`, {lost})
     }
   }
+}
+
+function pauseSince(beganMs: number): number {
+  return Math.min(BACKOFF.maxMs, Math.max(RETRY_MS, BACKOFF.share * (performance.now() - beganMs)))
 }
 
 function isFailed({failure, state}: NodeView): boolean {
