@@ -30,9 +30,10 @@ const WRITES_MS_MIN = 2_500
  */
 const SLOW_WRITES = {afterMs: 5_000, writers: 10}
 const SLOW_DISK = {slot: 13, ms: 20, writes: 12, writesWithOneFast: 6}
-const MAINTENANCE = {rounds: 70, roundMs: 50}
+/** Segments roll by time. A slow machine would get one in each round, and each makes the tracer slower still. */
+const MAINTENANCE = {rounds: 70, roundMs: 50, segmentMs: 300, segmentsMax: 24}
 const REQUEST_MS = 5_000
-const AT_ONCE = {'segment.ms': '300', 'file.delete.delay.ms': '200'}
+const AT_ONCE = {'segment.ms': `${MAINTENANCE.segmentMs}`, 'file.delete.delay.ms': '200'}
 const MAINTAINED_TOPICS = {
   expiring: {...AT_ONCE, 'retention.ms': '1000'},
   compacted: {...AT_ONCE, 'cleanup.policy': 'compact', 'min.cleanable.dirty.ratio': '0.01'},
@@ -179,13 +180,15 @@ async function maintainTopics(session: Session): Promise<void> {
     }
     if (topics.length === 0) return
     session.phase('retention and compaction')
-    for (let n = 0; n < MAINTENANCE.rounds; n++) {
+    for (let n = 0, segments = 0; n < MAINTENANCE.rounds && segments < MAINTENANCE.segmentsMax; n++) {
+      const beganMs = monotonicMs()
       const record = {key: utf8(`key-${n % 3}`), value: utf8(`value-${n}`.padEnd(500, '.'))}
       await Promise.all([
         ...topics.map(topic => producer.sendAll(topic, 0, [record])),
         session.write(1),
         setTimeout(MAINTENANCE.roundMs),
       ])
+      segments += Math.min(1, (monotonicMs() - beganMs) / MAINTENANCE.segmentMs)
     }
     session.phase('topic deletion')
     for (const topic of topics) await removeTopic(kafka, topic, REQUEST_MS).catch(() => undefined)
