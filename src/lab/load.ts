@@ -73,7 +73,7 @@ export interface LoadContext {
   window(w: WindowRecord, mayTimeOut: boolean): void
   waits: WaitLimits
   throttle: Throttle
-  /** The cluster's metadata has no leader. Absent: the load keeps its rate during elections. */
+  /** A group has no leader. Absent: the load keeps its rate during elections. */
   isLeaderless?(): boolean
   onLeader(listener: (group: GroupName) => void): void
   /** Has the lab injected a fault yet? */
@@ -174,10 +174,10 @@ export class LabLoad implements Load {
       secondClient: clients.platformatic,
       tag,
       throttle: this.#context.throttle,
-      electionPace:
-        hasOwnClient && isLeaderless && (rate ?? spec.rate) === undefined ? new ElectionPace(isLeaderless) : undefined,
       progressed: () => this.#wake(),
     })
+    if (hasOwnClient && isLeaderless && (rate ?? spec.rate) === undefined)
+      this.#context.throttle.electionPace = new ElectionPace(isLeaderless, this.#context.failoverTimeoutMs)
     // Kafka's clients learn of a new leader from the old one's error, or from its closed connection.
     if (hasOwnClient) this.#context.onLeader(group => this.#basic?.leaderElected(group))
     try {
@@ -361,9 +361,10 @@ export class LabLoad implements Load {
     let counts = this.#acknowledgedOn
     const seen = (): number => counts.reduce((sum, have, p) => sum + have - before[p], 0)
     const enough = (): boolean => seen() >= n && counts.every((have, p) => have > before[p])
-    const {history, signal, waits} = this.#context
+    const {history, signal, throttle, waits} = this.#context
     const wait = async (limit: Limit): Promise<{limitMs: number; toMs: number}> => {
-      await this.#waitFor(enough, limit)
+      const waiting = this.#waitFor(enough, limit)
+      await (throttle.electionPace?.awaitingWrites(waiting) ?? waiting)
       // A timeout may be followed by writes without load, which do not count.
       counts = [...counts]
       if (seen() > 0 && !enough()) limit.wasSlow?.()

@@ -5,7 +5,6 @@ import {classifyFailure} from './clients/classify.ts'
 import type {LogReader, ProducerKind} from './clients/driver.ts'
 import {connectWithRetry} from './connect-with-retry.ts'
 import {type DrainContext, drain} from './drain.ts'
-import type {ElectionPace} from './election-pace.ts'
 import type {Throttle} from './throttle.ts'
 import type {Workload} from './workload.ts'
 
@@ -33,8 +32,6 @@ export interface BasicSpec {
   /** Part of every value, so that values differ between runs. */
   tag: string
   throttle: Throttle
-  /** Absent: the rate stays the same during elections. */
-  electionPace?: ElectionPace
   /** Called when `tried` or `acknowledged` may have changed. */
   progressed(): void
 }
@@ -95,8 +92,10 @@ export class BasicWorkload implements Workload {
   /** A write that went to the previous leader may never get a response, so its producer goes on beside it. */
   leaderElected(group: GroupName): void {
     const electedAtMs = performance.now()
-    const {electionPace, topic} = this.spec
-    electionPace?.leaderElected([...this.acknowledged.keys()].find(partition => group === groupName(topic, partition)))
+    const {throttle, topic} = this.spec
+    const partition = [...this.acknowledged.keys()].find(partition => group === groupName(topic, partition))
+    throttle.electionPace?.leaderElected(partition)
+    if (!throttle.everyMsMin) throttle.beginTurn()
     const overtaken = this.#appenders.map(async appender => {
       await after(OVERTAKE_AFTER_MS)
       if (await appender.overtake(electedAtMs)) this.#count(appender)
@@ -110,6 +109,7 @@ export class BasicWorkload implements Workload {
 
   burst(writes: number): void {
     this.#unpaced = this.#appenders.map(() => writes)
+    this.spec.throttle.beginTurn()
   }
 
   async finalRead(withinMs: number): Promise<void> {
@@ -119,7 +119,7 @@ export class BasicWorkload implements Workload {
 
   async #produce(appender: Appender, place: number, stop: AbortSignal): Promise<void> {
     const now = (): number => performance.now()
-    const {electionPace, progressed, rate, throttle} = this.spec
+    const {progressed, rate, throttle} = this.spec
     const {acks, kind, partition} = appender.spec
     const everyMs = (1_000 * this.#appenders.length) / rate
     const invoked = (): void => {
@@ -136,38 +136,37 @@ export class BasicWorkload implements Workload {
         next = now()
       }
       const value = this.nextValue(partition, kind)
-      const beganMs = now()
       const sent = await throttle.write(partition, () => appender.append(value, invoked), stop)
       if (!sent) next = Math.max(now() + SEND_RETRY_MS, throttle.isLowered ? next : 0)
       if (sent) this.#count(appender)
       else progressed()
-      if (sent && electionPace && !(this.#unpaced[place] > 0)) await electionPace.beforeNext(beganMs)
+      // A producer without a leader goes on trying, because it measures for how long writes are blocked.
+      if ((sent || throttle.everyMsMin) && !(this.#unpaced[place] > 0)) await throttle.nextTurn()
     }
   }
 
   #count({spec: {acks, partition}}: Appender): void {
-    const {electionPace, producers, progressed} = this.spec
+    const {producers, progressed, throttle} = this.spec
     if (acks !== 0 && acks === producers[0].acks) this.acknowledged[partition]++
-    electionPace?.acknowledged(partition)
+    throttle.electionPace?.acknowledged(partition)
     progressed()
   }
 
   /** What a reader has seen before a crash must still be there afterwards. */
   async #follow(reader: LogReader, partition: number, stop: AbortSignal): Promise<void> {
     const {history} = this.#context
-    const {electionPace, partitions, rate, throttle, topic} = this.spec
+    const {partitions, rate, throttle, topic} = this.spec
     // Reads that are more frequent than writes find nothing new.
     const everyMs = Math.min(Math.max(READ_EVERY_MS.min, (1_000 * partitions) / rate), READ_EVERY_MS.max)
     for (let from = this.begins[partition]; !stop.aborted; ) {
       await throttle.beforeCall(stop)
       if (stop.aborted) return
-      const beganMs = performance.now()
       const read = history.invoke({process: `reader-${partition}`, do: 'read', topic, partition, from})
       try {
         const {records, highWatermark} = await reader.fetch(topic, partition, from, FETCH_WAIT_MS)
         history.read(read, records, highWatermark)
         if (records.length > 0) from = records[records.length - 1].offset + 1
-        await Promise.all([after(everyMs), electionPace?.beforeNext(beganMs)])
+        await after(everyMs)
       } catch (thrown) {
         const {error} = classifyFailure(thrown)
         history.ended(read, 'info', error)

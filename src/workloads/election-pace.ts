@@ -1,57 +1,55 @@
-import {setMaxListeners} from 'node:events'
-import {after} from './after.ts'
+import type {ClusterSnapshot} from '../base/contracts/supervisor-protocol.ts'
 
 /** Elections that end sooner get the full load throughout. */
 const SLOW_AFTER_MS = 500
 /** The cluster's state shows a new leader within this time. */
 const AFTER_ELECTION_MS = 100
-/** The time from one request of a client to its next. */
-const SLOW_EVERY_MS = 200
 
 /**
- * Slows the load down while an election takes long. The partitions that still have a leader would otherwise get
- * thousands of records while the run only waits for a timer. The full rate is back before the next fault.
+ * Says when an election takes so long that the load slows down. The partitions that still have a leader would otherwise
+ * get thousands of records while the run only waits for a timer. The full rate is back before the next fault.
  */
 export class ElectionPace {
   readonly #isLeaderless: () => boolean
-  /** When each partition, and the metadata, was last known to have a leader. */
-  readonly #ledAtMs = new Map<number | 'metadata', number>()
+  readonly #slowMsMax: number
+  /** When each partition, and all groups of the cluster, were last known to have a leader. */
+  readonly #ledAtMs = new Map<number | 'all groups', number>()
   #electedAtMs = Number.NEGATIVE_INFINITY
-  #resumed: AbortController | undefined
+  #waitsForWrites = 0
 
-  /** `isLeaderless`: the cluster's metadata has no leader. */
-  constructor(isLeaderless: () => boolean) {
+  /** A group that has had no leader for `slowMsMax` may never get one, and no longer slows the load down. */
+  constructor(isLeaderless: () => boolean, slowMsMax: number) {
     this.#isLeaderless = isLeaderless
+    this.#slowMsMax = slowMsMax
   }
 
   acknowledged(partition: number): void {
     this.#ledAtMs.set(partition, performance.now())
-    if (this.#resumed && !this.#isSlow) this.#resume()
   }
 
   /** `partition`: the one that has the new leader, if it belongs to the load. */
   leaderElected(partition?: number): void {
     this.#electedAtMs = performance.now()
     if (partition !== undefined) this.#ledAtMs.set(partition, this.#electedAtMs)
-    this.#resume()
   }
 
-  /** Delays a client whose last request began at `beganMs` and has succeeded. */
-  async beforeNext(beganMs: number): Promise<void> {
-    if (!this.#isSlow) return
-    this.#resumed ??= new AbortController()
-    setMaxListeners(0, this.#resumed.signal)
-    await after(beganMs + SLOW_EVERY_MS - performance.now(), this.#resumed.signal)
+  /** While the lab waits for a number of writes, only a partition of the load itself can slow it down. */
+  awaitingWrites<T>(wait: Promise<T>): Promise<T> {
+    this.#waitsForWrites++
+    return wait.finally(() => this.#waitsForWrites--)
   }
 
-  get #isSlow(): boolean {
+  get isSlow(): boolean {
     const nowMs = performance.now()
-    if (!this.#isLeaderless()) this.#ledAtMs.set('metadata', nowMs)
-    return nowMs - this.#electedAtMs > AFTER_ELECTION_MS && nowMs - Math.min(...this.#ledAtMs.values()) > SLOW_AFTER_MS
+    if (this.#waitsForWrites > 0 || !this.#isLeaderless()) this.#ledAtMs.set('all groups', nowMs)
+    const isLong = (atMs: number): boolean => nowMs - atMs > SLOW_AFTER_MS && nowMs - atMs < this.#slowMsMax
+    return nowMs - this.#electedAtMs > AFTER_ELECTION_MS && [...this.#ledAtMs.values()].some(isLong)
   }
+}
 
-  #resume(): void {
-    this.#resumed?.abort()
-    this.#resumed = undefined
-  }
+/** Does the metadata, or any Raft group of a running node, lack a leader? */
+export function hasLeaderlessGroup({health, nodes}: Pick<ClusterSnapshot, 'health' | 'nodes'>): boolean {
+  const replicas = nodes.flatMap(({live, state}) => (state === 'up' && live?.groups) || [])
+  const led = new Set(replicas.flatMap(({group, role}) => (role === 'leader' ? group : [])))
+  return health === 'NO LEADER' || replicas.some(({group}) => !led.has(group))
 }

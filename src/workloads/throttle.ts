@@ -1,14 +1,22 @@
 import {after} from './after.ts'
+import type {ElectionPace} from './election-pace.ts'
 
 /** A lowered load writes at this share of its rate, and the other workloads pause before each call. */
 const LOWERED = {share: 1 / 4, pauseMs: 500}
 const SINGLE_WRITE_GAP_MS = 100
 const POLL_MS = 50
+/** The time from one request of a client to its next, during a long election. */
+const IN_ELECTION_EVERY_MS = 200
 
 /** Lets the clients of a load run at their full rate, at a lower one, or not at all apart from single writes. */
 export class Throttle {
   /** While this is set, the clients that use this throttle begin no request, not even a single write. */
   isSuspended = false
+  /** While this is set, each client begins at most one request in the time that it returns. */
+  everyMsMin: (() => number) | undefined
+  /** Absent: the rate stays the same during elections. */
+  electionPace: ElectionPace | undefined
+  #turn: {begins: Promise<void>; early: AbortController} | undefined
   #isLowered = false
   /** While the load is paused: the partitions that have acknowledged a single write. */
   #served: Set<number> | undefined
@@ -38,9 +46,32 @@ export class Throttle {
     }
   }
 
+  get delaysCalls(): boolean {
+    return this.#isLowered || this.isSuspended || this.#everyMs > 0
+  }
+
+  /** Delays a client of a slowed load. All of them share one timer, so that the cluster is idle between their turns. */
+  async nextTurn(): Promise<void> {
+    const everyMs = this.#everyMs
+    if (everyMs === 0) return this.beginTurn()
+    if (!this.#turn) {
+      const early = new AbortController()
+      const begins = after(everyMs, early.signal).then(() => {
+        this.#turn = undefined
+      })
+      this.#turn = {begins, early}
+    }
+    await this.#turn.begins
+  }
+
+  /** Lets the clients that wait for their turn go on now. */
+  beginTurn(): void {
+    this.#turn?.early.abort()
+  }
+
   /** Delays any request other than those of `write`. */
   async beforeCall(stop: AbortSignal): Promise<void> {
-    if (this.#isLowered) await after(LOWERED.pauseMs, stop)
+    await (this.#isLowered ? after(LOWERED.pauseMs, stop) : this.nextTurn())
     while ((this.#served || this.isSuspended) && !stop.aborted) await after(POLL_MS, stop)
   }
 
@@ -58,5 +89,9 @@ export class Throttle {
     })
     this.#lastWrite = written.catch(() => undefined)
     return written
+  }
+
+  get #everyMs(): number {
+    return Math.max(this.everyMsMin?.() ?? 0, this.electionPace?.isSlow ? IN_ELECTION_EVERY_MS : 0)
   }
 }

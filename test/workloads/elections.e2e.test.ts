@@ -3,7 +3,7 @@ import type {AppendResult, LogClient} from '../../src/base/contracts/log-client.
 import {BasicWorkload} from '../../src/workloads/basic.ts'
 import {LogClientSource} from '../../src/workloads/clients/checked-client.ts'
 import {LogClientDriver} from '../../src/workloads/clients/log-client-driver.ts'
-import {ElectionPace} from '../../src/workloads/election-pace.ts'
+import {ElectionPace, hasLeaderlessGroup} from '../../src/workloads/election-pace.ts'
 import {Recorder} from '../../src/workloads/recorder.ts'
 import {Throttle} from '../../src/workloads/throttle.ts'
 import {useFakeTimers} from './fake-timers.ts'
@@ -37,8 +37,7 @@ async function started(append: LogClient['append'], electionPace?: ElectionPace)
       secondClient: false,
       readsOnlyAtEnd: true,
       tag: 'x',
-      throttle: new Throttle(),
-      electionPace,
+      throttle: Object.assign(new Throttle(), {electionPace}),
       progressed() {},
     },
   )
@@ -86,7 +85,10 @@ describe('the basic workload during an election', () => {
     let [isDown, offset] = [false, 0]
     const append: LogClient['append'] = async ({partition}) =>
       isDown && group === 'a partition' && partition === 0 ? {rejected: 'no leader'} : {offset: offset++}
-    const {load, writesIn, end} = await started(append, new ElectionPace(() => isDown && group === 'the metadata'))
+    const {load, writesIn, end} = await started(
+      append,
+      new ElectionPace(() => isDown && group === 'the metadata', 10_000),
+    )
     expect((await writesIn(1_000))[1]).toBe(100)
     isDown = true
     expect((await writesIn(400))[1]).toBe(40)
@@ -96,5 +98,50 @@ describe('the basic workload during an election', () => {
     load.leaderElected(group === 'a partition' ? 't/0' : 'meta/0')
     expect((await writesIn(400))[1]).toBeGreaterThanOrEqual(40)
     await end()
+  })
+})
+
+describe('the pace during an election', () => {
+  beforeEach(() => useFakeTimers(0))
+
+  async function slowPace() {
+    let isLeaderless = false
+    const pace = new ElectionPace(() => isLeaderless, 10_000)
+    expect(pace.isSlow).toBe(false)
+    isLeaderless = true
+    await vi.advanceTimersByTimeAsync(600)
+    expect(pace.isSlow).toBe(true)
+    return pace
+  }
+
+  it('is not slow for a group that never gets a leader', async () => {
+    const pace = await slowPace()
+    await vi.advanceTimersByTimeAsync(10_000)
+    expect(pace.isSlow).toBe(false)
+  })
+
+  it('is not slow for another group while the lab waits for writes', async () => {
+    const pace = await slowPace()
+    void pace.awaitingWrites(new Promise(() => undefined))
+    expect(pace.isSlow).toBe(false)
+  })
+
+  it('gives all slowed clients their turn at once', async () => {
+    const throttle = Object.assign(new Throttle(), {electionPace: await slowPace()})
+    const call = () => throttle.beforeCall(new AbortController().signal).then(() => performance.now())
+    const first = call()
+    await vi.advanceTimersByTimeAsync(150)
+    const second = call()
+    await vi.advanceTimersByTimeAsync(500)
+    expect([await first, await second]).toEqual([800, 800])
+  })
+
+  it.each([
+    ['up', false],
+    ['killed', true],
+  ])('with a leader that is %s, finds a group without one: %s', (state, isLeaderless) => {
+    const node = (state: string, role: string) => ({state, live: {groups: [{group: 'queue/0', role}]}})
+    const nodes = [node(state, 'leader'), node('up', 'follower')]
+    expect(hasLeaderlessGroup({health: 'DEGRADED', nodes} as never)).toBe(isLeaderless)
   })
 })

@@ -16,6 +16,7 @@ export const etcdDefinition: Definition<never> = {
   nodeId: number => `n${number}`,
   portLayout: {first: 12_379, step: 10, offsets: {peer: 1}, listenOffset: 2},
   exclusiveClientPort: true,
+  pollMs: 500,
   accepts: ['binary', 'properties', 'release'],
   latestRelease: ETCD.latest,
   release: options => releaseOfProgram(ETCD, options),

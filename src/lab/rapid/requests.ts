@@ -6,8 +6,10 @@ import type {EveryNode} from '../../workloads/every-node/pace.ts'
 import type {Throttle} from '../../workloads/throttle.ts'
 import type {LeaderWatch} from './leader-watch.ts'
 
-/** A node that may lead gets so many writes and reads in the time of an election, within these limits. */
-const REQUESTS = {perElection: 5, everyMsMin: 15, everyMsMax: 200}
+/** A node that may lead gets between so many writes and reads in the time of an election. */
+const PER_ELECTION = {min: 5, max: 12}
+/** The preferred time between two of them. The lower limit takes precedence over their number. */
+const EVERY_MS = {min: 15, max: 200}
 const WRITES_IN_BURST = 4
 /** In election times: how long the requests in flight get to end after a heal. */
 const IN_FLIGHT_ELECTIONS = 3
@@ -16,7 +18,7 @@ export interface RequestContext {
   /** Sends requests until `stop` is aborted, and resolves once those in flight have ended. */
   send(target: EveryNode, stop: AbortSignal): Promise<void>
   /** Controls the lab's own load. */
-  throttle: Pick<Throttle, 'isSuspended'>
+  throttle: Pick<Throttle, 'beginTurn' | 'everyMsMin' | 'isSuspended'>
   watch: Pick<LeaderWatch, 'mayLead' | 'writing'>
   runningBrokers(): NodeId[]
   electionMs(): number
@@ -37,7 +39,8 @@ export class RapidRequests {
 
   /** Runs `work` while requests are sent to every node. Those in flight go on. */
   async during<T>(work: () => Promise<T>): Promise<T> {
-    const {send, signal} = this.#context
+    const {send, signal, throttle} = this.#context
+    throttle.everyMsMin = () => this.#everyMs
     const stop = new AbortController()
     const sending = send(this.#target(), AbortSignal.any([stop.signal, signal])).catch(error => {
       this.#errors.push(error)
@@ -46,6 +49,8 @@ export class RapidRequests {
     const result = await work().finally(() => {
       stop.abort()
       this.#restrictWrites(undefined)
+      throttle.everyMsMin = undefined
+      throttle.beginTurn()
     })
     this.throwIfFailed()
     return result
@@ -78,14 +83,19 @@ export class RapidRequests {
     this.#context.throttle.isSuspended = writable !== undefined
   }
 
+  get #everyMs(): number {
+    const electionMs = this.#context.electionMs()
+    const preferredMs = Math.min(EVERY_MS.max, electionMs / PER_ELECTION.min)
+    return Math.max(EVERY_MS.min, preferredMs, electionMs / PER_ELECTION.max)
+  }
+
   #target(): EveryNode {
-    const {electionMs, runningBrokers, watch} = this.#context
-    const {everyMsMax, everyMsMin, perElection} = REQUESTS
+    const {runningBrokers, watch} = this.#context
     return {
       nodes: runningBrokers,
       mayLead: node => this.#writable?.includes(node) || watch.mayLead(node),
       writing: node => watch.writing(node),
-      everyMs: () => Math.min(everyMsMax, Math.max(everyMsMin, electionMs() / perElection)),
+      everyMs: () => this.#everyMs,
       writesAtOnce: node => {
         if (this.#writable) return this.#writable.includes(node) ? 1 : 0
         return this.#hasBurst && watch.mayLead(node) ? WRITES_IN_BURST : 1

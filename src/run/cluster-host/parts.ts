@@ -26,6 +26,7 @@ import {LabTopics} from '../../lab/topics.ts'
 import {type CrashStatesContext, LabCrashStates} from '../../search/crash/subjects/cluster/cluster-search.ts'
 import type {ClusterVariant} from '../../search/crash/subjects/cluster/routed-subject.ts'
 import {CallHistory} from '../../workloads/calls/call-history.ts'
+import {hasLeaderlessGroup} from '../../workloads/election-pace.ts'
 import {Throttle} from '../../workloads/throttle.ts'
 import {whyWritesAreUntracked} from '../disks.ts'
 import {emit, endOfRun, now, searchHostOf} from '../hosting.ts'
@@ -185,7 +186,7 @@ export class LabParts {
       },
       window: (window, mayTimeOut) => this.context.waited(window, mayTimeOut),
       waits: cluster.waits,
-      isLeaderless: request.noShortcuts ? undefined : () => cluster.snapshot().health === 'NO LEADER',
+      isLeaderless: request.noShortcuts ? undefined : () => hasLeaderlessGroup(cluster.snapshot()),
       onLeader: listener => cluster.onLeader(listener),
       wasDisturbed: () => book.wasDisturbed,
       faults: () => book.evidence.faults,

@@ -68,7 +68,7 @@ export class RecordingProcess {
 
   async #record(f: string, request: unknown, amend: (completion: Completion) => Completion): Promise<Call> {
     const {definition, history, signal, throttle} = this.#context
-    if (throttle?.isLowered || throttle?.isSuspended) await throttle.beforeCall(signal)
+    if (throttle?.delaysCalls) await throttle.beforeCall(signal)
     // This ends a generator that ignores its signal.
     if (this.#client.isClosed) signal.throwIfAborted()
     const final = this.#context.isFinal || undefined
