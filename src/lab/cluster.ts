@@ -424,8 +424,7 @@ export class LabCluster implements Cluster {
     const lacks = {...this.#brokerLacks, links: this.whyNot('peers'), ...this.cannot}
     const driver = {
       act: (action: Action) => this.act(action),
-      // Only elections need the CPU time that a busy machine withholds.
-      now: nodes.length > 1 ? () => timeoutClock.countedSince(0) : this.#book.now,
+      now: this.#book.now,
       sleep: (ms: number) => after(ms, this.#signal),
       signal: this.#signal,
     }

@@ -1,7 +1,6 @@
 import {causesErrors, type DiskFaults} from '../../base/contracts/inside.ts'
 import {isDown} from '../../base/contracts/supervisor-protocol.ts'
 import type {NodeId} from '../../base/ids.ts'
-import {timeoutClock} from '../../base/io/node/timeout-clock.ts'
 import {oneOf, SeededRandom} from '../../base/random.ts'
 import {type Action, changesNodes} from '../../cluster/faults/catalogue.ts'
 import {nodesWithRole} from '../../cluster/faults/roles.ts'
@@ -44,9 +43,7 @@ export class Injector {
     this.#isOver = isOver
     this.#context = context
     const {cluster, now, signal} = context
-    // The pauses between the steps are extended by the waits for a CPU.
-    const countedMs = (): number => timeoutClock.countedSince(0)
-    this.#driver = {act: action => cluster.act(action), now: countedMs, sleep: ms => after(ms, signal), signal}
+    this.#driver = {act: action => cluster.act(action), now, sleep: ms => after(ms, signal), signal}
     this.#monitor = monitor
     this.#number = incident
     this.#withinMs = Math.round(Math.max(TRIGGER_MS_MIN, TRIGGER_SHARE * cluster.failoverTimeoutMs))
