@@ -44,6 +44,16 @@ describe.for(['preload', 'ptrace'] as const)('%s', mechanism => {
     expect((await traced(PAGES, code)).steps).toEqual(['write m at 0 > never', 'fsync ./'])
   })
 
+  test('records the mapped writes to a file that is shorter than a page, also after it has grown', async () => {
+    const code = `${MAP}; n = mmap.mmap(rw('n'), 0); n[0] = 1; sync('.'); n[0] = 2; sync('.')
+n.resize(8192); n[4096] = 3; sync('.')`
+    const {steps, difference} = await traced({...PAGES, n: 'o'}, code)
+    expect([steps.filter(step => step.startsWith('write')), difference]).toEqual([
+      ['write n at 0 > never', 'write n at 0 > never', 'write n at 4,096 > never'],
+      undefined,
+    ])
+  })
+
   test('allows no kill between mapped writes whose order it has not seen', async () => {
     const {history} = await traced(
       {...PAGES, n: 'o'},
