@@ -17,6 +17,9 @@
 /** The pause after a step in which threads were idle. It grows while they stay busy. */
 #define PAUSE_NS_MIN (50 * US)
 #define PAUSE_NS_MAX (1 * MS)
+/** While nothing can be skipped, it grows further, to a share of the time since the last skip. */
+#define BUSY_PAUSE_NS_MAX (8 * MS)
+#define BUSY_PAUSE_DIVISOR 50
 /** The pause of a clock that neither skips nor has faults. */
 #define REST_NS (50 * MS)
 /** While threads are busy, new waits are looked for this often, but for at most a twentieth of the time. */
@@ -62,7 +65,7 @@ static int skip_to_first_timeout(void) {
 }
 
 int64_t govern(void) {
-  static int64_t pause_ns, next_search_ns;
+  static int64_t pause_ns, next_search_ns, skipped_at_ns;
   prepare_process();
   update_threads();
   if (!skips && !shared_clock->has_drift_or_jump) return REST_NS;
@@ -78,5 +81,7 @@ int64_t govern(void) {
   if (!skips) return PAUSE_NS_MAX;
   pause_ns = has_skipped ? PAUSE_NS_MIN : pause_ns + pause_ns / 2 + US;
   if (pause_ns > PAUSE_NS_MAX) pause_ns = PAUSE_NS_MAX;
-  return pause_ns;
+  if (has_skipped || shared_clock->has_drift_or_jump) skipped_at_ns = began_ns;
+  int64_t busy_pause_ns = (began_ns - skipped_at_ns) / BUSY_PAUSE_DIVISOR;
+  return busy_pause_ns < pause_ns ? pause_ns : busy_pause_ns < BUSY_PAUSE_NS_MAX ? busy_pause_ns : BUSY_PAUSE_NS_MAX;
 }
