@@ -7,6 +7,7 @@ import {NATS_SERVER} from '../../src/engines/nats/program.ts'
 import {type Report, verdictsOf} from '../../src/report/report.ts'
 import {BrokerHome} from '../helpers/broker-home.ts'
 import {projectRoot} from '../helpers/chronik.ts'
+import {hasClock} from '../helpers/clock.ts'
 
 /**
  * `topic`: the log that a client's writes go to, if that is not the metadata log. `lacksOnly`: every check passes,
@@ -131,6 +132,13 @@ describe.each(ENGINES)('the commands on $name', ({engine, topic, hasHistory}) =>
   it('wal diff ends with a conclusion', async () => {
     expect(await home.typed('wal diff')).toMatch(/^OK: /m)
   })
+
+  it.runIf(hasClock)('clock shifts a node and changes its rate, until it is healed', async () => {
+    await home.typed('clock 2 --by 2s --rate 1.5')
+    expect(await home.rows('fault ls')).toMatchObject([{kind: 'clock', nodes: [2], state: 'in force'}])
+    await home.typed('heal')
+    expect(await home.rows('fault ls')).toEqual([])
+  })
 })
 
 vi.setConfig({maxConcurrency: 3})
@@ -147,6 +155,7 @@ describe.concurrent('verify recovery checks the logs, hits an election, and comp
     expect(passed).toEqual(expect.arrayContaining([...checks, 'acknowledged-on-quorum']))
     if (lacksOnly)
       expect(verdictsOf(report).flatMap(v => (v.result === 'pass' ? [] : (v.lacks ?? v)))).toEqual(lacksOnly)
+    if (hasClock) expect(report.whyRealTime).toBeUndefined()
     expect(report.steps.filter(({missed}) => missed)).toEqual([])
     const resultOf = (title: string) => report.steps.find(step => step.title === title)?.result
     expect(resultOf('crash during an election')).toBe('pass')

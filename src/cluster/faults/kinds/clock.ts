@@ -5,7 +5,11 @@ import {duration, durationFlag, selectorFlags} from '../arguments.ts'
 import type {ActionDefinition, FaultType} from '../definition.ts'
 import {integer, MS_MAX, maybeMs, who} from '../fields.ts'
 
-const SHIFT_MS_MAX = 7_200_000
+/**
+ * Of a random jump. It or its heal sets the clock back, and timers on the wall clock, such as those of Kafka's quorum,
+ * then stand still for as long. No broker promises to recover in time from a large one.
+ */
+const SHIFT_MS_MAX = 5_000
 
 const RATE_RANGE = `must be between ${CLOCK_RATES.min} and ${CLOCK_RATES.max}`
 
@@ -22,7 +26,7 @@ export interface ClockAction {
 
 export const clock: ActionDefinition<ClockAction> & FaultType<ClockAction, 'clock'> = {
   name: 'clock',
-  summary: 'shift the wall clock by up to two hours',
+  summary: 'shift the wall clock by up to 5 s',
   needs: ['clock'],
   effect: 'degraded',
   simulated: ['clock-jump'],

@@ -6,8 +6,9 @@ import {describe, expect, it} from 'vitest'
 import {onPath} from '../../../../src/base/io/node/on-path.ts'
 import {tracerPath} from '../../../../src/disk/tracer/tracer-path.ts'
 import {projectRoot} from '../../../helpers/chronik.ts'
+import {hasClock} from '../../../helpers/clock.ts'
 import {tempDir} from '../../../helpers/temp-dir.ts'
-import {fixture, hasClock, onClock} from './shared-clock.setup.ts'
+import {fixture, onClock} from './shared-clock.setup.ts'
 
 const WAYS = ['sleep', 'sleep-until', 'poll', 'ppoll', 'select', 'epoll', 'condition', 'wall-condition', 'semaphore']
 WAYS.push('signal', 'socket', 'system-call')

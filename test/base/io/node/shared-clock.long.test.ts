@@ -3,8 +3,9 @@ import {join} from 'node:path'
 import {execa} from 'execa'
 import {expect, it} from 'vitest'
 import {onPath} from '../../../../src/base/io/node/on-path.ts'
+import {hasClock} from '../../../helpers/clock.ts'
 import {tempDir} from '../../../helpers/temp-dir.ts'
-import {fixture, hasClock, onClock} from './shared-clock.setup.ts'
+import {fixture, onClock} from './shared-clock.setup.ts'
 
 const SECONDS = 180
 

@@ -2,9 +2,6 @@ import {join} from 'node:path'
 import {execa} from 'execa'
 import {withReaper} from '../../../../src/disk/tracer/tracer-path.ts'
 import {projectRoot} from '../../../helpers/chronik.ts'
-import {canTrace} from '../../../search/crash/subjects/programs/search.ts'
-
-export const hasClock = canTrace && process.arch === 'x64'
 
 export const fixture = (name: string) => join(projectRoot, 'test/fixtures/clock', name)
 
