@@ -1,3 +1,4 @@
+import {holdRealTimeAfter} from '../base/io/node/real-time.ts'
 import {timeoutClock} from '../base/io/node/timeout-clock.ts'
 import {describeCpuShare} from '../base/units.ts'
 
@@ -84,13 +85,15 @@ export class WaitLimits {
     this.#wasRestarted = false
     const beganMs = performance.now()
     let wasSlow = false
+    // A check may fail by this limit, however short it is.
+    const release = holdRealTimeAfter(limitMs / 2)
     const result = await run({
       ms: limitMs,
       whyImpossible: lasting(() => whyImpossible?.() ?? this.#whyClusterIsDown()),
       wasSlow: () => {
         wasSlow = true
       },
-    })
+    }).finally(release)
     const [countedMs, tookMs] = [timeoutClock.countedSince(beganMs), performance.now() - beganMs]
     const wasStarved = countedMs >= limitMs && countedMs < STARVED_BELOW * tookMs
     if (!isMet(result) && limitMs > 0)

@@ -1,6 +1,6 @@
 // The time that passes for the user. In a test run, `performance.now()`, `Date.now()` and timers skip idle time.
 import {TIMER_MS_MAX} from './clock.ts'
-import {skippedMs} from './shared-clock.ts'
+import {holdRealTime, skippedMs} from './shared-clock.ts'
 
 /** A timer that has fired early waits at least so long again, or it would fire many times near its end. */
 const AGAIN_MS_MIN = 50
@@ -42,4 +42,14 @@ export function everyRealMs(ms: number, run: () => void): () => void {
   }
   let cancel = afterRealMs(ms, due)
   return () => cancel()
+}
+
+/** Keeps real time from `ms` on the cluster's clock until the returned function is called. */
+export function holdRealTimeAfter(ms: number): () => void {
+  let release = (): void => clearTimeout(timer)
+  const hold = (): void => {
+    release = holdRealTime()
+  }
+  const timer = setTimeout(hold, Math.min(ms, TIMER_MS_MAX)).unref()
+  return () => release()
 }

@@ -32,6 +32,7 @@ async function inHost(body: string, clock?: 'real time') {
     import {inRealTime, skippedMs, whyRealTime} from ${from('base/io/node/shared-clock.ts')}
     import {timeoutClock} from ${from('base/io/node/timeout-clock.ts')}
     import {NODE_CLOCK, NodeClock} from ${from('cluster/supervisor/processes/node-clock.ts')}
+    import {WaitLimits} from ${from('lab/wait-limits.ts')}
     const skippedIn = async work => {
       const before = skippedMs()
       await work()
@@ -126,6 +127,17 @@ describe.runIf(hasClock)('the clock', () => {
       })
       return {timed, polled}`)
     expect(Math.min(timed, polled)).toBeGreaterThan(4_800)
+  })
+
+  it("lets the second half of a lab's short wait pass in real time, and skips again after it", async () => {
+    const {waitedMs, skippedAfterMs} = await inHost(`
+      const fromMs = realMs()
+      await new WaitLimits(5_000).wait(2_000, ({ms}) => sleep(ms), () => false)
+      const [waitedMs, skippedBeforeMs] = [realMs() - fromMs, skippedMs()]
+      await sleep(2_000)
+      return {waitedMs, skippedAfterMs: skippedMs() - skippedBeforeMs}`)
+    expect(waitedMs).toBeGreaterThan(900)
+    expect(skippedAfterMs).toBeGreaterThan(0)
   })
 
   const NODE = `
