@@ -141,10 +141,9 @@ describe.each(ENGINES)('the commands on $name', ({engine, topic, hasHistory}) =>
   })
 })
 
-vi.setConfig({maxConcurrency: 3})
-
-describe.concurrent('verify recovery checks the logs, hits an election, and compares each recovery exactly', () => {
-  // The slowest engine starts first. The end-to-end tests run this suite on the embedded broker.
+// Each run is limited by the CPUs, and its load keeps its rate, so side by side they take longer.
+describe('verify recovery checks the logs, hits an election, and compares each recovery exactly', () => {
+  // The end-to-end tests run this suite on the embedded broker.
   it.for(ENGINES.filter(({engine}) => engine !== 'embedded'))('$name', async ({engine, hasSnapshotPoint, lacksOnly}, {
     expect,
   }) => {

@@ -43,7 +43,10 @@ describe('verify recovery', () => {
     expect(lines[11]).toMatch(
       /^PASS {2}11 replicas compared +1 check .* (\d+) of \1 replicas of \d+ partitions compared/,
     )
-    expect(lines[12]).toBe('      BEFORE (disk)             AFTER (node), __raft_metadata/0')
+    // The width of a column follows the digits of its terms and indexes.
+    expect(lines[12]).toBe(
+      `${'      BEFORE (disk)'.padEnd(lines[13].lastIndexOf('term '))}AFTER (node), __raft_metadata/0`,
+    )
     for (const n of [1, 2, 3])
       expect(lines[12 + n]).toMatch(new RegExp(`^n${n} {4}(term \\d+ vote \\d+ commit \\d+) +\\1 +same$`))
     const [reportLine, lastLine] = lines.slice(16).filter(line => !line.startsWith('time '))
