@@ -5,6 +5,7 @@ import {dirname, join} from 'node:path'
 import {afterAll, beforeAll, beforeEach, describe, expect, it} from 'vitest'
 import {ChronikError} from '../../../src/base/errors.ts'
 import {Home} from '../../helpers/chronik.ts'
+import {sized} from '../../helpers/sized.ts'
 import {tempDir} from '../../helpers/temp-dir.ts'
 import type {Scenario} from './carry-out.ts'
 import {ETCD_SCENARIOS, OLD_ETCD_SCENARIOS, YOUNG_ETCD_SCENARIOS} from './etcd.ts'
@@ -35,7 +36,8 @@ const CASES = Object.entries(SCENARIOS).flatMap(([broker, scenarios]) => {
     const id = one.steps.at(-1)
     byStep.set(/^(restore-stream|remove-quorum-state|truncate-wal)$/.test(`${id}`) ? `${id} ${one.size}` : `${id}`, one)
   }
-  return [...byStep.values()].map(scenario => ({broker, ...scenario, id: scenario.steps.at(-1)}))
+  const chosen = [...byStep.values()].filter((_, at) => at % sized({ci: 4, long: 1, large: 1}) === 0)
+  return chosen.map(scenario => ({broker, ...scenario, id: scenario.steps.at(-1)}))
 })
 
 const home = new Home()
