@@ -27,7 +27,10 @@ export default defineConfig({
         // Expected screens show times of day.
         env: {TZ: 'UTC'},
         pool: 'forks',
-        setupFiles: ['test/helpers/clean-up.ts', ...(project.isolate === false ? ['test/helpers/no-mocks.ts', 'test/helpers/forget-fake-time.ts'] : [])],
+        setupFiles: [
+          'test/helpers/clean-up.ts',
+          ...(project.isolate === false ? ['test/helpers/no-mocks.ts', 'test/helpers/forget-fake-time.ts'] : []),
+        ],
         hookTimeout: 120_000,
         disableConsoleIntercept: true,
       },

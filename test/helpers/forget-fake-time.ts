@@ -4,6 +4,9 @@ import {timeoutClock} from '../../src/base/io/node/timeout-clock.ts'
 
 afterEach(() => {
   if (!vi.isFakeTimers() && !vi.isMockFunction(performance.now)) return
+  // The test may have replaced methods of the clock.
+  vi.restoreAllMocks()
   timeoutClock.stop()
-  ;(timeoutClock.cpuWaits() as unknown[]).length = 0
+  const samples = timeoutClock.cpuWaits() as unknown[]
+  samples.length = 0
 })
