@@ -70,9 +70,9 @@ export class Controller implements Cluster {
   readonly startedWallMs = Date.now()
   readonly random: Random
   readonly #handle: (config: NodeConfig) => NodeHandle
-  /** The faults that the engine cannot inject. */
   /** Why this machine gives the nodes no clock faults, although the engine permits them. */
   readonly whyNoClock: string | undefined
+  /** The faults that the engine cannot inject. */
   readonly #cannot: Lacks
   readonly membership: EngineMembership | undefined
   readonly repair: EngineRepair | undefined

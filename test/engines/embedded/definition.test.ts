@@ -36,3 +36,10 @@ it.each([
   const {contract} = engineFrom('without', {...embeddedDefinition, [member]: undefined})
   expect(lacksOfEngine(contract)[need]).toContain(`\`${member}\``)
 })
+
+it('without setClock and without the shared clock it lacks clock, and the reason names that member', () => {
+  const lacked = (changes: object) =>
+    lacksOfEngine(engineFrom('without', {...embeddedDefinition, intercept: false, ...changes}).contract).clock
+  expect(lacked({})).toBeUndefined()
+  expect(lacked({setClock: undefined})).toContain('`setClock`')
+})
