@@ -6,6 +6,7 @@ import type {NodeConfig} from '../../../base/contracts/node-config.ts'
 import {probeFrame, probeResponse} from '../../../base/contracts/peer-probe.ts'
 import {systemCode} from '../../../base/errors.ts'
 import type {NodeId} from '../../../base/ids.ts'
+import {timeoutClock} from '../../../base/io/node/timeout-clock.ts'
 import {within} from '../../../base/io/node/within.ts'
 import type {RequestHeader} from '../../../protocol/kafka/request-header.ts'
 import type {Relay} from './relay.ts'
@@ -85,19 +86,18 @@ export async function probeProxy(relay: Relay, withinMs: number): Promise<Probed
 function probe(relay: Relay, withinMs: number, exchange: ProbeExchange): Promise<Probed> {
   const swallowed = (): number => relay.forth.swallowedBytes + relay.back.swallowedBytes
   const before = swallowed()
-  return new Promise<Probed>(settle => {
-    const resolve = (probed: Probed): void => void settle(probed)
+  return new Promise<Probed>(resolve => {
     const way = relay.dial()
     const socket = exchange.within?.(way) ?? way
     let begun = performance.now()
     let got: Uint8Array = new Uint8Array(0)
     const end = (probed: Probed): void => {
-      clearTimeout(timer)
+      cancelTimeout()
       clearInterval(look)
       socket.destroy()
       resolve(probed)
     }
-    const timer = setTimeout(() => end({seen: 'nothing'}), withinMs)
+    const cancelTimeout = timeoutClock.after(withinMs, () => end({seen: 'nothing'}))
     const look = setInterval(() => {
       if (swallowed() > before) end({seen: 'dropped'})
     }, POLL_MS)
