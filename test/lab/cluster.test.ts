@@ -1,6 +1,6 @@
 import {mkdirSync, writeFileSync} from 'node:fs'
 import {join} from 'node:path'
-import {describe, expect, it} from 'vitest'
+import {describe, expect, it, onTestFinished, vi} from 'vitest'
 import type {EngineName} from '../../src/base/contracts/engine.ts'
 import type {ClusterSnapshot, NodeReading} from '../../src/base/contracts/supervisor-protocol.ts'
 import {runCheck} from '../../src/checks/check.ts'
@@ -175,12 +175,15 @@ it('a start of all nodes waits only for those that did not run before', async ()
   expect([...asked]).toEqual([2])
 })
 
+function skipWaits(): void {
+  vi.useFakeTimers().setTimerTickMode('nextTimerAsync')
+  onTestFinished(() => void vi.useRealTimers())
+}
+
 describe('a foreign broker', () => {
   const leads = [group({role: 'leader', serving: true, leader: 1})]
   function clusterOf(live: Parameters<typeof reading>[1], parts: object = {}, runDir = '/') {
-    // Each look at the clock takes a minute, so that no wait takes any time.
-    let ms = 0
-    const book = new EvidenceBook(() => (ms += 60_000))
+    const book = new EvidenceBook(() => performance.now())
     const snapshot = {engine: 'kafka', group: METADATA, nodes: [{id: 1, state: 'up'}], ...parts} as ClusterSnapshot
     const client = {ask: async () => [reading(1, live)]} as unknown as SupervisorClient
     const {signal} = new AbortController()
@@ -199,6 +202,7 @@ describe('a foreign broker', () => {
   })
 
   it('that does not respond has unknown topics, not none', async () => {
+    skipWaits()
     const {book, cluster} = clusterOf({topics: [], topicsUnknown: true}, {health: 'HEALTHY'})
     await cluster.topics()
     expect([book.evidence.metadata, await cluster.isTopicMissing('t')]).toEqual([[], false])
@@ -206,6 +210,7 @@ describe('a foreign broker', () => {
   })
 
   it('without a leader is unusable before the first fault, and fails after it', async () => {
+    skipWaits()
     const {book, cluster} = clusterOf({})
     await expect(cluster.leader()).rejects.toMatchObject({code: 'CHRONIK_UNUSABLE', exitCode: 3})
     book.beforeAction({do: 'kill', who: {nodes: [2]}})
