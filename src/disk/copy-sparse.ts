@@ -8,15 +8,12 @@ import {
   ftruncateSync,
   lstatSync,
   openSync,
-  readSync,
   writeSync,
 } from 'node:fs'
-import {dataEnd} from './tracer/data-end.ts'
+import {dataBlocks} from './data-blocks.ts'
 
 /** Smaller files are not worth a search for zeros. */
 const LARGE_BYTES = 1 << 20
-/** Small enough for the processor's cache. */
-const BLOCK_BYTES = 1 << 17
 
 /**
  * Copies a file, and leaves holes in place of its blocks of zeros. Brokers preallocate their logs, so that a file of
@@ -44,17 +41,10 @@ export function copySparseTree(source: string, target: string): void {
 }
 
 function copyBlocks(from: number, target: string, {mode, size}: {mode: number; size: number}): void {
-  const [block, zeros] = [Buffer.alloc(BLOCK_BYTES), Buffer.alloc(BLOCK_BYTES)]
   const to = openSync(target, 'w', mode)
   try {
-    const end = Math.min(size, dataEnd(from))
-    for (let at = 0, bytes = 0; at < end; at += bytes) {
-      bytes = readSync(from, block, 0, Math.min(BLOCK_BYTES, end - at), at)
-      // A running node has truncated it.
-      if (bytes === 0) break
-      const isData = block.compare(zeros, 0, bytes, 0, bytes) !== 0
-      for (let done = 0; isData && done < bytes; ) done += writeSync(to, block, done, bytes - done, at + done)
-    }
+    for (const {at, block} of dataBlocks({fd: from, size}))
+      for (let done = 0; done < block.length; ) done += writeSync(to, block, done, block.length - done, at + done)
     ftruncateSync(to, Math.min(size, fstatSync(from).size))
     fchmodSync(to, mode)
   } finally {

@@ -1,12 +1,20 @@
-import type {FileReader} from '../../base/io/node/file-reader.ts'
-import {dataEnd} from '../../disk/tracer/data-end.ts'
+import {readSync} from 'node:fs'
+import {dataEnd} from './tracer/data-end.ts'
 
-const ZEROS = Buffer.alloc(1 << 16)
+/** Small enough for the processor's cache. */
+const ZEROS = Buffer.alloc(1 << 17)
 
-/** The blocks of a file from this offset on that are not all zeros. Its preallocated rest is not read. */
-export function* dataBlocks(file: FileReader, from: number): Generator<{at: number; block: Buffer}> {
-  for (let at = from, end = Math.min(file.size, dataEnd(file.fd)); at < end; at += ZEROS.length) {
-    const block = file.read(at, ZEROS.length)
-    if (!block.equals(ZEROS.subarray(0, block.length))) yield {at, block}
+/**
+ * The blocks of an open file from this offset on that are not all zeros. Its preallocated rest is not read. A block is
+ * valid only until the next one is asked for.
+ */
+export function* dataBlocks({fd, size}: {fd: number; size: number}, from = 0): Generator<{at: number; block: Buffer}> {
+  const buffer = Buffer.alloc(ZEROS.length)
+  for (let at = from, end = Math.min(size, dataEnd(fd)); at < end; ) {
+    const bytes = readSync(fd, buffer, 0, Math.min(buffer.length, end - at), at)
+    // A running node has truncated it.
+    if (bytes === 0) return
+    if (buffer.compare(ZEROS, 0, bytes, 0, bytes) !== 0) yield {at, block: buffer.subarray(0, bytes)}
+    at += bytes
   }
 }

@@ -5,8 +5,8 @@
  */
 import {crc32c} from '../../../base/crc32c.ts'
 import {FileReader, withFile} from '../../../base/io/node/file-reader.ts'
+import {dataBlocks} from '../../../disk/data-blocks.ts'
 import type {FilePosition} from '../../api.ts'
-import {dataBlocks} from '../../disk/data-blocks.ts'
 import {decodeEnvelope, type Envelope, type WalRecord} from './records.ts'
 
 const WORD = 8
