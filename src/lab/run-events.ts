@@ -27,10 +27,8 @@ export type HostLine =
   /** Replaces the last such line. `pending`: findings that are no verdicts yet, to report if the host dies. */
   | {say: 'search'; coverage: CrashCoverage; pending: Array<{title: string; judgement: Judgement; number?: string}>}
   | {say: 'stepDone'; step: StepReport}
-  /** For how long processes of the run had to wait for a CPU so far. */
-  | {say: 'withheld'; ms: number}
-  /** The idle time that the clock has skipped so far, and what has kept it from skipping more. */
-  | {say: 'clock'; skippedMs: number; whyRealTime?: string}
+  /** How long the run has waited for a CPU so far, how much idle time it has skipped, and why it has not skipped more. */
+  | {say: 'clock'; withheldMs: number; skippedMs: number; whyRealTime?: string}
   | {
       say: 'end'
       times: Record<string, number>
@@ -45,7 +43,6 @@ export type HostLine =
       findings?: string[]
       limits?: Limit[]
       table: BeforeAfter[]
-      withheldMs?: number
       interrupted: boolean
       /** Processes of the scratch cluster that were ended. */
       stopped: number

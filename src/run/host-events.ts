@@ -13,7 +13,6 @@ export class HostEvents {
   end: Extract<HostLine, {say: 'end'}> | undefined
   search: Extract<HostLine, {say: 'search'}> | undefined
   clock: Extract<HostLine, {say: 'clock'}> | undefined
-  withheldMs: number | undefined
   readonly steps: StepReport[] = []
   #openedMs = 0
   #open: StepReport | undefined
@@ -25,11 +24,8 @@ export class HostEvents {
       this.cluster &&= {say: 'cluster', cluster: {...this.cluster.cluster, ...line.given}}
     else if (line.say === 'search') this.search = line
     else if (line.say === 'clock') this.clock = line
-    else if (line.say === 'withheld') this.withheldMs = line.ms
-    else if (line.say === 'end') {
-      this.end = line
-      this.withheldMs = line.withheldMs
-    } else if (line.say === 'step') {
+    else if (line.say === 'end') this.end = line
+    else if (line.say === 'step') {
       const {number, title, atMs} = line
       this.#openedMs = performance.now()
       this.#open = {number, title, result: 'unknown', atMs, tookMs: 0, note: '', checks: []}

@@ -99,7 +99,7 @@ export function startSuite(run: ResolvedRun, emit: (line: HostLine) => void): Ru
     if (line.say === 'verdict' && ++checks > CHECKS_MAX) return stop(`The lab ran more than ${CHECKS_MAX} checks`)
     events.take(line)
     if (line.say === 'lab' && typeof line.withinMs === 'number') limit.takes(line.withinMs)
-    if (line.say === 'withheld') limit.withheld(line.ms)
+    if (line.say === 'clock') limit.withheld(line.withheldMs)
     if (line.say === 'extend') limit.extend(line.ms)
     emit(line)
   }).then(async how => {
@@ -274,7 +274,7 @@ export function assemble(
   }
   const report: Report = {
     schema: 1,
-    ...machine(events.withheldMs),
+    ...machine(events.clock?.withheldMs),
     run: basename(o.dir),
     suite: events.lab?.name ?? run.lab.name,
     ...(events.lab?.phase === undefined ? {} : {phase: events.lab.phase}),

@@ -34,8 +34,8 @@ export async function runSuite(run: HostedRun, signal: AbortSignal): Promise<voi
 }
 
 function reportTimes(): void {
-  emit({say: 'withheld', ms: Math.round(timeoutClock.withheldMs)})
-  emit({say: 'clock', skippedMs: Math.round(skippedMs()), whyRealTime: whyRealTime()})
+  const withheldMs = Math.round(timeoutClock.withheldMs)
+  emit({say: 'clock', withheldMs, skippedMs: Math.round(skippedMs()), whyRealTime: whyRealTime()})
 }
 
 function requireSuitableFlags(run: HostedRun, {about}: Lab): void {

@@ -1,6 +1,5 @@
 // Runs a lab or a search for which the suite host starts no cluster.
 
-import {timeoutClock} from '../base/io/node/timeout-clock.ts'
 import {SeededRandom} from '../base/random.ts'
 import type {Lab} from '../lab/api.ts'
 import {ApiGuard} from '../lab/api-guard.ts'
@@ -48,7 +47,6 @@ export async function runWithoutCluster(
   recorder.close()
   return {
     times: recorder.times,
-    withheldMs: Math.round(timeoutClock.withheldMs),
     table: [],
     interrupted: signal.aborted,
     stopped: 0,

@@ -46,7 +46,6 @@ export function withRunEvent(view: VerifyView, line: HostLine): VerifyView {
     case 'show':
     case 'widerSearch':
     case 'clock':
-    case 'withheld':
       return view
     case 'verdict':
       return changed(view, line.step, step => ({...step, checks: [...step.checks, line.verdict]}))

@@ -1,5 +1,4 @@
 import {sumRapidCounts} from '../../base/contracts/rapid-faults.ts'
-import {timeoutClock} from '../../base/io/node/timeout-clock.ts'
 import {beforeAndAfter} from '../../lab/before-after.ts'
 import {errorOf, type HostEnd} from '../hosting.ts'
 import type {LeftCluster} from './leave.ts'
@@ -22,7 +21,6 @@ export function summaryOf(parts: LabParts, {times, error, counted, left}: StageR
   const fsync = missingSyncSetting && sync && `${sync.brokerName ?? sync.name}=${sync.value}`
   return {
     times,
-    withheldMs: Math.round(timeoutClock.withheldMs),
     load: load.report(),
     faults: [...new Set(book.evidence.faults.flatMap(({what, landed}) => (landed ? what : [])))],
     rapidFaults: sumRapidCounts(context.rapidRuns.map(({counts}) => counts)),
