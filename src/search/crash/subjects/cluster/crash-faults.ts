@@ -3,7 +3,7 @@
 import {removedBy} from '../../../../base/contracts/power-loss.ts'
 import type {NodeId} from '../../../../base/ids.ts'
 import {timeoutClock} from '../../../../base/io/node/timeout-clock.ts'
-import {type About, emptyEvidence, type FaultRecord} from '../../../../checks/evidence.ts'
+import {type About, type Evidence, emptyEvidence, type FaultRecord} from '../../../../checks/evidence.ts'
 import {Permissions} from '../../../../checks/promise/permissions.ts'
 import type {Step} from '../../../../disk/power-loss/states/disk-history.ts'
 import {firstWrites} from '../../trace/acknowledgements.ts'
@@ -32,10 +32,12 @@ export function faultsBefore(recovery: Timeline, data: Data): FaultRecord[] {
 
 /** What the crashes before a recovery permit for metadata, whose place the trace does not show. */
 export function permissionsAfter(recovery: Timeline, about: About): Permissions {
-  return new Permissions(
-    {...emptyEvidence(), cpuWaits: timeoutClock.cpuWaits(), faults: faultsBefore(recovery, 'other workloads')},
-    about,
-  )
+  return new Permissions(evidenceWith({faults: faultsBefore(recovery, 'other workloads')}), about)
+}
+
+/** The evidence for one check of the search. Its limits are extended by the waits for a CPU, as in a lab. */
+export function evidenceWith(parts: Partial<Evidence>): Evidence {
+  return {...emptyEvidence(), cpuWaits: timeoutClock.cpuWaits(), ...parts}
 }
 
 /** A crash ends those that are still in force. */

@@ -2,12 +2,10 @@
 
 import {setTimeout} from 'node:timers/promises'
 import type {NodeId} from '../../../../base/ids.ts'
-import {timeoutClock} from '../../../../base/io/node/timeout-clock.ts'
 import {formatCount} from '../../../../base/units.ts'
 import {runCheck} from '../../../../checks/check.ts'
 import {conclude} from '../../../../checks/conclusion.ts'
 import {replicasAgree} from '../../../../checks/definitions/all.ts'
-import {emptyEvidence} from '../../../../checks/evidence.ts'
 import type {AnomalyKind} from '../../../../checks/history/anomaly.ts'
 import {anomalyText} from '../../../../checks/history/anomaly-text.ts'
 import {assess, reasonsOf} from '../../../../checks/promise/assess.ts'
@@ -15,13 +13,12 @@ import {type Judgement, pass, unknown, type Verdict} from '../../../../checks/ve
 import {workOf} from '../../../../checks/work-of-verdicts.ts'
 import {monotonicMs} from '../../../../disk/tracer/records.ts'
 import {contractOf} from '../../../../engines/index.ts'
-import {EvidenceBook} from '../../../../lab/evidence/evidence-book.ts'
 import {ReplicaComparison} from '../../../../lab/replicas/comparison.ts'
 import {kafkaNodeFetcher} from '../../../../workloads/clients/node-reader.ts'
 import {type CheckOptions, type CheckOutcome, Untraceable, type Violation} from '../../subject.ts'
 import {isCleanStop} from '../../trace/timeline.ts'
 import {idOfValue} from './cluster-timeline.ts'
-import {faultsBefore, permissionsAfter} from './crash-faults.ts'
+import {evidenceWith, faultsBefore, permissionsAfter} from './crash-faults.ts'
 import {electAmong} from './events/correlated-crash.ts'
 import {placementsOf} from './one-replica.ts'
 import type {ReusedNodes} from './reused-nodes.ts'
@@ -162,13 +159,11 @@ async function resume(session: Session, writes: number): Promise<number> {
 export async function checkRecords(session: Session, lastOffset: number): Promise<Judgement> {
   await session.readAll(lastOffset)
   const {timeline, options} = session
-  const evidence = {
-    ...emptyEvidence(),
-    cpuWaits: timeoutClock.cpuWaits(),
+  const evidence = evidenceWith({
     readings: await placementsOf(session),
     history: [...timeline.history.operations],
     faults: faultsBefore(timeline, 'main workload'),
-  }
+  })
   const [lost, wrong] = [LOSSES, WRONG_DATA].map(kinds => assess(evidence, options.about, kinds))
   if (lost.violation.count > 0) throw lossIn(session, lost.violation.count)
   if (wrong.violation.count > 0)
@@ -195,12 +190,7 @@ export async function checkReplicas({cluster, timeline, options}: Session): Prom
   const {lab} = cluster
   const now = (): number => performance.now()
   const faults = faultsBefore(timeline, 'main workload')
-  const evidence = {
-    ...new EvidenceBook(now).evidence,
-    history: [...timeline.history.operations],
-    faults,
-    cpuWaits: timeoutClock.cpuWaits(),
-  }
+  const evidence = evidenceWith({history: [...timeline.history.operations], faults})
   const addressOf = (id: NodeId) => lab.snapshot().nodes.filter(node => node.id === id)[0].kafka
   const comparison = new ReplicaComparison({
     cluster: lab,

@@ -4,7 +4,6 @@ import {WORKLOAD_NAMES} from '../../../../base/contracts/workload-names.ts'
 import {timeoutClock} from '../../../../base/io/node/timeout-clock.ts'
 import {formatDuration} from '../../../../base/units.ts'
 import {runCheck} from '../../../../checks/check.ts'
-import {emptyEvidence} from '../../../../checks/evidence.ts'
 import type {Verdict} from '../../../../checks/verdict.ts'
 import {monotonicMs} from '../../../../disk/tracer/records.ts'
 import {definedWorkloads} from '../../../../lab/workloads.ts'
@@ -12,7 +11,7 @@ import {CallHistory} from '../../../../workloads/calls/call-history.ts'
 import type {DefinedWorkload} from '../../../../workloads/calls/defined-workload.ts'
 import {checkOf} from '../../../../workloads/calls/workload-check.ts'
 import {Workloads} from '../../../../workloads/workload.ts'
-import {faultsBefore} from './crash-faults.ts'
+import {evidenceWith, faultsBefore} from './crash-faults.ts'
 import {afterFinalRead, retryMsOf} from './final-read-limit.ts'
 import {placementsOf} from './one-replica.ts'
 import {type Session, Violated} from './session.ts'
@@ -88,14 +87,7 @@ export async function checkWorkloads(session: Session, skipped: readonly string[
   const read = {retryMs, tookMs: monotonicMs() - beganMs}
   const faults = faultsBefore(session.timeline, 'other workloads')
   const readings = await placementsOf(session)
-  const evidence = {
-    ...emptyEvidence(),
-    cpuWaits: timeoutClock.cpuWaits(),
-    readings,
-    calls,
-    history: [...history.operations],
-    faults,
-  }
+  const evidence = evidenceWith({readings, calls, history: [...history.operations], faults})
   return new Map(
     begun.map(({definition}) => {
       const verdict = runCheck(checkOf(definition, {mayBeEmpty: true}), evidence, session.options.about, '')
