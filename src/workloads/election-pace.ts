@@ -47,8 +47,17 @@ export class ElectionPace {
   }
 }
 
+/** The load asks before each request, and a snapshot may list hundreds of replicas. */
+const answers = new WeakMap<object, boolean>()
+
 /** Does the metadata, or any Raft group of a running node, lack a leader? */
-export function hasLeaderlessGroup({health, nodes}: Pick<ClusterSnapshot, 'health' | 'nodes'>): boolean {
+export function hasLeaderlessGroup(snapshot: Pick<ClusterSnapshot, 'health' | 'nodes'>): boolean {
+  const answer = answers.get(snapshot) ?? lacksLeader(snapshot)
+  answers.set(snapshot, answer)
+  return answer
+}
+
+function lacksLeader({health, nodes}: Pick<ClusterSnapshot, 'health' | 'nodes'>): boolean {
   const replicas = nodes.flatMap(({live, state}) => (state === 'up' && live?.groups) || [])
   const led = new Set(replicas.flatMap(({group, role}) => (role === 'leader' ? group : [])))
   return health === 'NO LEADER' || replicas.some(({group}) => !led.has(group))
