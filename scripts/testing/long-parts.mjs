@@ -44,7 +44,7 @@ export const PARTS = {
     minutes: 14,
   },
   'no-shortcuts': {
-    about: 'the crash search gives each planted mistake the same verdict with --no-shortcuts',
+    about: 'the crash search and rapid faults give planted mistakes the same verdict with --no-shortcuts',
     minutes: 25,
   },
   'self-test-plants': {

@@ -18,5 +18,15 @@ export async function verify(...args: string[]) {
 }
 
 /** A mistake ends the run at once, so the count only has to make a miss very unlikely. */
-export const findMistake = (mistake: string) =>
-  verify('raft', '-e', './reordering.ts', '--set', `mistake=${mistake}`, '--leader-changes', '1000', '--fail-fast')
+export const findMistake = (mistake: string, ...flags: string[]) =>
+  verify(
+    'raft',
+    '-e',
+    './reordering.ts',
+    '--set',
+    `mistake=${mistake}`,
+    '--leader-changes',
+    '1000',
+    '--fail-fast',
+    ...flags,
+  )
