@@ -8,7 +8,8 @@
 
 #define FILE_BYTES (VDSO_BYTES + sizeof(struct shared_clock))
 
-_Static_assert(offsetof(struct shared_clock, obstacle) == 16 && offsetof(struct shared_clock, threads) == 303368 &&
+_Static_assert(offsetof(struct shared_clock, obstacle) == 16 && offsetof(struct shared_clock, threads) == 317704 &&
+                 offsetof(struct shared_clock, clusters) == 256 && sizeof(struct cluster_clock) == 24 &&
                  offsetof(struct clock_thread, needs_real_time) == 4 && sizeof(struct clock_thread) == 40,
                "update src/base/io/node/shared-clock.ts");
 
@@ -54,6 +55,11 @@ int64_t kernel_ns(clockid_t id) {
 
 int64_t time_ns(int node, clockid_t id) { return node_time_ns(shared_clock, node, id, kernel_ns); }
 
+int has_run_time(int node) {
+  const struct node_clock *it = shared_clock->nodes + node;
+  return it->version == 0 && shared_clock->clusters[it->cluster].skipped_ns == 0;
+}
+
 int64_t run_ns_until(int node, clockid_t id, int64_t at_ns) {
   int64_t left = at_ns - time_ns(node, id), drift = shared_clock->nodes[node].drift;
   return drift ? (int64_t)(left * 1000.0 / (1000 + drift)) : left;
@@ -96,12 +102,21 @@ static void change(struct node_clock *node, int64_t jump_ns, int64_t drift) {
   __atomic_fetch_add(&node->version, 1, __ATOMIC_SEQ_CST);
 }
 
+static int cluster_of_parent(int process) {
+  char status[256];
+  read_proc(process, "status", status, sizeof status);
+  int parent = number_after(status, "\nPPid:");
+  for (int number = 1; parent && number < CLUSTER_CLOCKS; number++)
+    if (shared_clock->clusters[number].supervisor == parent) return number;
+  return 0;
+}
+
 void add_node(int process) {
   for (int tries = 0; tries < NODE_CLOCKS; tries++) {
     uint32_t number = __atomic_add_fetch(&shared_clock->last_node, 1, __ATOMIC_RELAXED) % NODE_CLOCKS;
     struct node_clock *node = shared_clock->nodes + number;
     if (number == 0 || shared_clock->threads[node->owner].node == number) continue;
-    *node = (struct node_clock){.owner = process};
+    *node = (struct node_clock){.owner = process, .cluster = cluster_of_parent(process)};
     shared_clock->threads[process].node = number;
     return;
   }

@@ -17,6 +17,8 @@ int open_clock_of(int tracer);
 int64_t kernel_ns(clockid_t id);
 /** Node 0 has the time of the run. */
 int64_t time_ns(int node, clockid_t id);
+/** Whether a node's clocks have never differed from those of the run. */
+int has_run_time(int node);
 /** How much of the run's time passes until a node's clock shows `at_ns`. Negative if it has already. */
 int64_t run_ns_until(int node, clockid_t id, int64_t at_ns);
 

@@ -14,6 +14,8 @@
 #define SLACK_NS (2 * MS)
 /** Limits the damage if a thread only seems idle, as when it waits for a timer of TCP. */
 #define SKIP_NS_MAX (25 * MS)
+/** A cluster that skips alone competes for the CPUs with the other processes, so it takes few, long steps. */
+#define CLUSTER_STEP_NS (50 * MS)
 /** The pause after a step in which threads were idle. It grows while they stay busy. */
 #define PAUSE_NS_MIN (50 * US)
 #define PAUSE_NS_MAX (1 * MS)
@@ -64,6 +66,18 @@ static int skip_to_first_timeout(void) {
   return 1;
 }
 
+/** Returns whether some cluster may skip, now or once it is idle. */
+static int skip_in_clusters(void) {
+  int is_allowed = 0;
+  for (int number = 1; number < CLUSTER_CLOCKS; number++) {
+    struct cluster_clock *it = shared_clock->clusters + number;
+    if (it->allowed_ns - it->skipped_ns < CLUSTER_STEP_NS) continue;
+    is_allowed = 1;
+    if (is_cluster_idle(number)) it->skipped_ns += CLUSTER_STEP_NS;
+  }
+  return is_allowed;
+}
+
 int64_t govern(void) {
   static int64_t pause_ns, next_search_ns, skipped_at_ns;
   prepare_process();
@@ -77,11 +91,12 @@ int64_t govern(void) {
     next_search_ns = began_ns + (share_ns > SEARCH_NS_MIN ? share_ns : SEARCH_NS_MIN);
   }
   int has_skipped = skips && is_idle && skip_to_first_timeout();
+  int has_waiting_cluster = skips && !has_skipped && skip_in_clusters();
   end_due_waits();
   if (!skips) return PAUSE_NS_MAX;
   pause_ns = has_skipped ? PAUSE_NS_MIN : pause_ns + pause_ns / 2 + US;
   if (pause_ns > PAUSE_NS_MAX) pause_ns = PAUSE_NS_MAX;
-  if (has_skipped || shared_clock->has_drift_or_jump) skipped_at_ns = began_ns;
+  if (has_skipped || has_waiting_cluster || shared_clock->has_drift_or_jump) skipped_at_ns = began_ns;
   int64_t busy_pause_ns = (began_ns - skipped_at_ns) / BUSY_PAUSE_DIVISOR;
   return busy_pause_ns < pause_ns ? pause_ns : busy_pause_ns < BUSY_PAUSE_NS_MAX ? busy_pause_ns : BUSY_PAUSE_NS_MAX;
 }

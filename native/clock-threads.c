@@ -193,6 +193,22 @@ int has_any_thread_run(void) {
   return __atomic_load_n(&shared_clock->started_count, __ATOMIC_ACQUIRE) != started_count;
 }
 
+static int is_node_of(const struct process *it, int cluster) { return shared_clock->nodes[shared_clock->threads[it->id].node].cluster == cluster; }
+
+/** The supervisor counts, because its proxies may hold a message. */
+static int is_part_of(const struct process *it, int cluster) { return is_node_of(it, cluster) || it->id == shared_clock->clusters[cluster].supervisor; }
+
+int is_cluster_idle(int cluster) {
+  int has_node = 0;
+  for (struct process *it = processes; it; it = it->next) {
+    if (is_part_of(it, cluster) && is_any_busy(it, 0)) return 0;
+    has_node |= is_node_of(it, cluster);
+  }
+  for (struct process *it = processes; it; it = it->next)
+    if (is_part_of(it, cluster) && cpu_ns_of(it) != it->cpu_ns) return 0;
+  return has_node && __atomic_load_n(&shared_clock->started_count, __ATOMIC_ACQUIRE) == started_count;
+}
+
 /** The times of the run, which are read once for all threads. */
 struct now {
   int64_t monotonic_ns, wall_ns;
@@ -202,9 +218,10 @@ static struct now now(void) { return (struct now){time_ns(0, CLOCK_MONOTONIC), t
 
 static int64_t ns_left(const struct thread *it, struct now at) {
   int node = shared_clock->threads[it->id].node;
+  const struct node_clock *clock = shared_clock->nodes + node;
   if (it->deadline_ns == NO_TIMEOUT) return INT64_MAX;
-  if (shared_clock->nodes[node].version == 0 && it->clock == CLOCK_MONOTONIC) return it->deadline_ns - at.monotonic_ns;
-  if (shared_clock->nodes[node].version == 0 && it->clock == CLOCK_REALTIME) return it->deadline_ns - at.wall_ns;
+  if (clock->version == 0 && it->clock == CLOCK_REALTIME) return it->deadline_ns - at.wall_ns;
+  if (clock->version == 0 && it->clock == CLOCK_MONOTONIC) return it->deadline_ns - at.monotonic_ns - shared_clock->clusters[clock->cluster].skipped_ns;
   return run_ns_until(node, it->clock, it->deadline_ns);
 }
 

@@ -108,7 +108,7 @@ static struct timespec for_kernel(int node, clockid_t clock, int64_t at_ns) {
   return timespec_of(kernel_ns(clock) + (left_ns > 0 ? left_ns : 0));
 }
 
-static int is_unchanged(int node) { return shared_clock->skipped_ns == 0 && shared_clock->nodes[node].version == 0; }
+static int is_unchanged(int node) { return shared_clock->skipped_ns == 0 && has_run_time(node); }
 
 static int begin_wait(struct stop *it) {
   struct wait wait;

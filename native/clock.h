@@ -2,7 +2,8 @@
  * The clock that a tree of processes shares (docs/internals/clock.md). It is one file in memory. Page 0 is a
  * substitute for the kernel's vDSO, through which programs read the time, and `struct shared_clock` follows it.
  *
- * The time of the run is the kernel's time plus `skipped_ns`. The time of a node differs from that by its faults.
+ * The time of the run is the kernel's time plus `skipped_ns`. The time of a node differs from that by its faults, and
+ * its monotonic time by what its cluster has skipped alone.
  */
 #pragma once
 #include <stdint.h>
@@ -10,6 +11,7 @@
 
 #define VDSO_BYTES 4096
 #define NODE_CLOCKS 1024
+#define CLUSTER_CLOCKS 256
 /** Linux has no higher thread id. The file is sparse, so unused records take no memory. */
 #define THREAD_IDS (1 << 22)
 #define STARTED_THREADS 65536
@@ -22,6 +24,14 @@ struct vdso_arguments {
   long node;
 };
 
+/** What one cluster skips while the rest of the run is busy. Number 0 skips nothing, and is for all other nodes. */
+struct cluster_clock {
+  volatile int64_t skipped_ns;
+  /* The suite host writes these. */
+  volatile int64_t allowed_ns; /* the limit of `skipped_ns` */
+  volatile int32_t supervisor; /* the parent of its nodes */
+};
+
 /** The clock faults of one node. Number 0 has none, and is for all other processes. */
 struct node_clock {
   uint32_t version; /* odd during a change */
@@ -30,6 +40,7 @@ struct node_clock {
   int64_t drift;    /* what it gains in 1,000 units of the run's time; negative if it is slow */
   int64_t since_ns; /* the run's monotonic time at the last change of `drift` */
   int64_t ahead_ns; /* what it had gained until then */
+  int32_t cluster;
 };
 
 /** What the tracers and the governor know about a thread. */
@@ -51,6 +62,7 @@ struct shared_clock {
   int32_t governor;
   volatile int32_t has_drift_or_jump; /* some node has had a clock fault */
   char obstacle[OBSTACLE_BYTES];      /* the first reason for which a process has needed real time */
+  struct cluster_clock clusters[CLUSTER_CLOCKS];
   struct node_clock nodes[NODE_CLOCKS];
   uint32_t last_node;
   /* A queue of new threads, from the tracers to the governor. An empty place is 0. */
@@ -82,7 +94,7 @@ static inline int64_t node_time_ns(const struct shared_clock *clock, int number,
     uint32_t version = __atomic_load_n(&node->version, __ATOMIC_ACQUIRE);
     int64_t skipped = clock->skipped_ns, ns = kernel_ns(id) + skipped;
     int64_t gained = node->drift ? gained_ns(node, id == CLOCK_MONOTONIC ? ns : kernel_ns(CLOCK_MONOTONIC) + skipped) : node->ahead_ns;
-    ns += gained + (is_wall_clock(id) ? node->jump_ns : 0);
+    ns += gained + (is_wall_clock(id) ? node->jump_ns : clock->clusters[node->cluster].skipped_ns);
     __atomic_thread_fence(__ATOMIC_ACQUIRE);
     if (version % 2 == 0 && version == __atomic_load_n(&node->version, __ATOMIC_RELAXED)) return ns;
   }

@@ -9,7 +9,8 @@ export const CLOCK_UNAVAILABLE = 'CHRONIK_CLOCK_UNAVAILABLE'
 /** Offsets in the file, which native/clock.h defines. */
 const SKIPPED_AT = 4_096
 const OBSTACLE = {at: SKIPPED_AT + 16, bytes: 240}
-const THREADS = {at: SKIPPED_AT + 303_368, bytes: 40}
+const CLUSTERS = {at: SKIPPED_AT + 256, bytes: 24, count: 256, allowedAt: 8, supervisorAt: 16}
+const THREADS = {at: SKIPPED_AT + 317_704, bytes: 40}
 const NEEDS_REAL_TIME_AT = 4
 
 const descriptor = once((): number | undefined => {
@@ -43,6 +44,31 @@ export function isOnClock(pid: number): boolean {
 export function whyRealTime(): string | undefined {
   const [obstacle] = read(OBSTACLE.at, OBSTACLE.bytes).toString().split('\0')
   return process.env[CLOCK_UNAVAILABLE] || obstacle || undefined
+}
+
+/** The monotonic clock of one cluster's nodes, which can skip their idle time while other processes are busy. */
+export interface ClusterClock {
+  /** How far it is ahead of this process's clock. */
+  skippedMs(): number
+  /** It may skip so much from now on. This replaces the last allowance. */
+  allow(ms: number): void
+}
+
+let clusters = 0
+
+/** For the nodes that this supervisor starts from now on. Without a shared clock, it never skips. */
+export function addClusterClock(supervisorPid: number): ClusterClock {
+  if (++clusters >= CLUSTERS.count) return {skippedMs: () => 0, allow() {}}
+  const at = CLUSTERS.at + clusters * CLUSTERS.bytes
+  const skippedNs = (): bigint => read(at, 8).readBigInt64LE()
+  write(at + CLUSTERS.supervisorAt, Buffer.from(Int32Array.of(supervisorPid).buffer))
+  return {
+    skippedMs: () => Number(skippedNs()) / 1e6,
+    allow(ms) {
+      const allowedNs = skippedNs() + BigInt(Math.round(ms * 1e6))
+      write(at + CLUSTERS.allowedAt, Buffer.from(BigInt64Array.of(allowedNs).buffer))
+    },
+  }
 }
 
 let holds = 0

@@ -29,7 +29,7 @@ async function inHost(body: string, clock?: 'real time') {
     import {once} from 'node:events'
     import {setTimeout as sleep} from 'node:timers/promises'
     import {afterRealMs, realMs} from ${from('base/io/node/real-time.ts')}
-    import {inRealTime, skippedMs, whyRealTime} from ${from('base/io/node/shared-clock.ts')}
+    import {addClusterClock, inRealTime, skippedMs, whyRealTime} from ${from('base/io/node/shared-clock.ts')}
     import {timeoutClock} from ${from('base/io/node/timeout-clock.ts')}
     import {NODE_CLOCK, NodeClock} from ${from('cluster/supervisor/processes/node-clock.ts')}
     import {WaitLimits} from ${from('lab/wait-limits.ts')}
@@ -175,6 +175,40 @@ describe.runIf(hasClock)('the clock', () => {
       return [changed, await read()]`)
     expect([changed.tookMs, changed.aheadMs].map(inTens)).toEqual([seconds, 20 - seconds])
     expect([healed.tookMs, healed.aheadMs, healed.ms - changed.ms].map(inTens)).toEqual([20, 0, 20])
+  })
+
+  it("lets one cluster's timers skip what it is allowed, while another process works", async () => {
+    const {readings, skippedAfter} = await inHost(`
+      const cluster = addClusterClock(process.pid)
+      ${NODE}
+      const worker = spawn('sh', ['-c', 'echo; while :; do :; done'])
+      await once(worker.stdout, 'data')
+      const timer = setInterval(() => cluster.allow(1_000), 20)
+      const readings = [await read(), await read()]
+      clearInterval(timer)
+      cluster.allow(0)
+      await sleep(100)
+      const before = cluster.skippedMs()
+      await sleep(300)
+      worker.kill()
+      return {readings, skippedAfter: cluster.skippedMs() - before}`)
+    const [first, second] = readings
+    expect(second.ms - first.ms).toBeGreaterThan(19_990)
+    expect(second.tookMs).toBeLessThan(19_000)
+    expect([inTens(second.aheadMs), skippedAfter]).toEqual([0, 0])
+  })
+
+  it('skips nothing in a cluster while one of its nodes works', async () => {
+    const skipped = await inHost(`
+      const cluster = addClusterClock(process.pid)
+      const node = spawn('sh', ['-c', 'echo; while :; do :; done'], {env: NODE_CLOCK})
+      await once(node.stdout, 'data')
+      cluster.allow(20_000)
+      await sleep(500)
+      const skippedMs = cluster.skippedMs()
+      node.kill()
+      return skippedMs`)
+    expect(skipped).toBe(0)
   })
 
   it('keeps real time if a server runs in a process that is not on it', async ({onTestFinished}) => {

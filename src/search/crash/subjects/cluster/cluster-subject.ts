@@ -58,6 +58,9 @@ interface SubjectOptions extends SessionOptions {
 
 const SMALL_VALUES = `no write was acknowledged after a value of ${formatCount(LARGE_VALUE_BYTES)} bytes, so only small values were used; let the program store or refuse such a value`
 
+/** The search checks such a state again, in real time. */
+const EXCEEDED_LIMIT = "a wait took longer than its limit on the cluster's clock"
+
 export class ClusterSubject implements Subject {
   readonly promise: PromisedDurability
   readonly planner = CLUSTER_PLAN
@@ -127,8 +130,10 @@ export class ClusterSubject implements Subject {
 
   async check(state: ClusterState, options: CheckOptions): Promise<CheckOutcome> {
     const session = this.#session(state.timeline.script, state, !options.isThorough, options.keys === 'sample')
+    session.options.keepsRealTime = options.isThorough
     const outcome = await recover(session, options, options.reusesProcess ? this.reused : undefined)
-    const because = this.#cluster.clients.violation
+    const isLate = outcome.result === 'pass' && session.skipper.hasExceededLimit
+    const because = this.#cluster.clients.violation ?? (isLate ? EXCEEDED_LIMIT : undefined)
     return because === undefined ? outcome : {result: 'unknown', because}
   }
 

@@ -116,7 +116,7 @@ export async function restart(session: Session): Promise<void> {
   await session.start()
   await session.write(1)
   // A topic can take writes before the metadata group has a leader, and the rule must not count that election.
-  if (session.cluster.lab.has('failover')) await session.cluster.lab.leader()
+  if (session.cluster.lab.has('failover')) await session.skipper.during(session.cluster.lab.leader())
 }
 
 /** Before and after the disk has recovered. */

@@ -82,7 +82,7 @@ export async function stopCleanly(session: Session): Promise<void> {
   const isOrdered = lab.has('failover') && lab.has('raft-state') && !contractOf(lab.snapshot()).rules.acksFromIsr
   const leader = isOrdered && (await lab.seen(seen => leaderOf(seen.readings, lab.snapshot().group), {withinMs: 0}))
   if (leader) await lab.act({do: 'stop', who: {nodes: lab.nodes.flatMap(({id}) => (id === leader ? [] : id))}})
-  await lab.act({do: 'stop', who: {role: 'all'}})
+  await session.skipper.during(lab.act({do: 'stop', who: {role: 'all'}}))
 }
 
 /** The number of sites that the run has had so far. */
@@ -144,7 +144,7 @@ async function whileSlow(session: Session, nodes: readonly TracedNode[], write: 
   const rule = {action: 'delay', kinds: ['write', 'fsync', 'fdatasync', 'msync'], value: SLOW_DISK.ms} as const
   for (const {control} of nodes) control.setRule(SLOW_DISK.slot, rule)
   try {
-    await write()
+    await session.skipper.withoutSkipping(write)
     await session.settle(3 * SLOW_DISK.ms, 500)
   } finally {
     for (const {control} of nodes) control.setRule(SLOW_DISK.slot, undefined)

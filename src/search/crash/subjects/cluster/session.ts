@@ -17,6 +17,7 @@ import {isTimeout} from '../../../../workloads/clients/guarded-client.ts'
 import {type Failed, SearchTimeOver, type Violation} from '../../subject.ts'
 import {type ClusterState, type ClusterTimeline, idOfValue, markedValue} from './cluster-timeline.ts'
 import {killStarting, type TracedCluster} from './traced-cluster.ts'
+import {WaitSkipper} from './wait-skipper.ts'
 
 export const LOG = {topic: 'crash-states', partition: 0}
 
@@ -64,6 +65,8 @@ export interface SessionOptions {
   noShortcuts?: boolean
   /** A wait may end once it is far longer than usual. */
   usesShortTimeout?: boolean
+  /** The cluster skips no idle time of its own. */
+  keepsRealTime?: boolean
   /** It knows only a sample of the keys that were written before its origin. */
   isSampled?: boolean
   /** It sends no large value. */
@@ -82,6 +85,7 @@ export class Session {
   readonly cluster: TracedCluster
   readonly timeline: ClusterTimeline
   readonly options: SessionOptions
+  readonly skipper: WaitSkipper
   /** Polled between operations. True throws `FaultReached`. */
   hasReachedFault: () => boolean = () => false
   /** Polled between operations. True throws `SearchTimeOver`. */
@@ -101,6 +105,22 @@ export class Session {
     this.timeline = cluster.restore(origin, options.isSampled)
     if (options.noShortcuts) for (const {restored} of cluster.nodes) restored.forget()
     this.#sent = this.timeline.history.operations.reduce((last, {value}) => Math.max(last, +idOfValue(value)), 0)
+    this.skipper = new WaitSkipper(cluster.clock, {
+      limitMs: () => Math.min(this.limitMs, cluster.lab.failoverTimeoutMs),
+      lastResponseMs: () => this.#lastResponseMs,
+      maySkip: () => !options.keepsRealTime && !this.#hasCallsOfUser,
+    })
+  }
+
+  get #lastResponseMs(): number {
+    const {history, calls} = this.timeline
+    const last = [history.operations.findLast(isOk), calls.findLast(isOk)]
+    return Math.max(...last.map(request => request?.endedAtMs ?? -Infinity))
+  }
+
+  /** The user's workloads may check an expiry, which the nodes would reach sooner than chronik. */
+  get #hasCallsOfUser(): boolean {
+    return this.options.workloads.some(({name}) => this.timeline.calls.some(({workload}) => workload === name))
   }
 
   /** Aborted at the next kill, so that no client reaches the nodes of a later session. */
@@ -131,8 +151,8 @@ export class Session {
   /** Default: all nodes that are down. */
   async start(nodes?: NodeId[]): Promise<void> {
     await this.#closeClients()
-    const {lab, timeouts} = this.cluster
-    const beganMs = performance.now()
+    const {clock, lab, timeouts} = this.cluster
+    const [beganMs, skippedBeforeMs] = [performance.now(), clock.skippedMs()]
     const limitMs = this.#startLimitMs
     let late: NodeId[] = []
     const giveUp = (): void => {
@@ -140,8 +160,8 @@ export class Session {
     }
     const cancel = limitMs < Infinity ? timeoutClock.after(limitMs, giveUp) : undefined
     try {
-      await lab.actUnrecorded({do: 'start', timeoutMs: 0, ...(nodes && {who: {nodes}})})
-      timeouts.succeeded('start', timeoutClock.countedSince(beganMs))
+      await this.skipper.during(lab.actUnrecorded({do: 'start', timeoutMs: 0, ...(nodes && {who: {nodes}})}))
+      timeouts.succeeded('start', timeoutClock.countedSince(beganMs) + clock.skippedMs() - skippedBeforeMs)
     } catch (error) {
       if (!(error instanceof ChronikError && error.code === 'CHRONIK_NODE_FAILED')) throw error
       if (lab.snapshot().nodes.some(node => node.failure?.notStarted)) timeouts.expired(NOT_READY)
@@ -293,7 +313,7 @@ export class Session {
     const {lab} = this.cluster
     const {caughtUp} = lab.node(node)
     const isInVain = (): boolean => this.hasReachedFault() || lab.snapshot().nodes.some(({failure}) => failure)
-    await lab.seen(seen => isInVain() || caughtUp(seen), {withinMs: lab.failoverTimeoutMs})
+    await this.skipper.during(lab.seen(seen => isInVain() || caughtUp(seen), {withinMs: lab.failoverTimeoutMs}))
   }
 
   /** Waits for work that does not notice an injected fault or an exit by itself. */
@@ -351,14 +371,25 @@ export class Session {
   }
 
   /** `attempt` returns its error, or undefined on success. A shortened limit is extended by `graceMs`. */
-  async #retry(failure: string, attempt: () => Promise<string | undefined>, graceMs = 0): Promise<void> {
-    const {timeouts} = this.cluster
+  #retry(failure: string, attempt: () => Promise<string | undefined>, graceMs = 0): Promise<void> {
+    return this.skipper.during(this.#attemptUntilLimit(failure, attempt, graceMs))
+  }
+
+  /** Later limits are learnt from the time on the cluster's own clock, because a wait may not be able to skip. */
+  async #attemptUntilLimit(
+    failure: string,
+    attempt: () => Promise<string | undefined>,
+    graceMs: number,
+  ): Promise<void> {
+    const {clock, timeouts} = this.cluster
+    const skippedBeforeMs = clock.skippedMs()
     const errors = new Set<string>()
     for (const beganMs = performance.now(); ; await setTimeout(pauseSince(beganMs))) {
       this.#checkpoint()
       const error = await attempt()
       const tookMs = timeoutClock.countedSince(beganMs)
-      if (error === undefined) return timeouts.succeeded('request', tookMs - graceMs, errors)
+      if (error === undefined)
+        return timeouts.succeeded('request', tookMs + clock.skippedMs() - skippedBeforeMs - graceMs, errors)
       errors.add(error)
       this.#checkpoint()
       this.requireNoExit()
@@ -406,6 +437,10 @@ export class Session {
       throw new Violated('loss', `the topic is gone, with ${formatCount(lost.length)} acknowledged records`, {lost})
     }
   }
+}
+
+function isOk({result}: Operation | Call): boolean {
+  return result === 'ok'
 }
 
 function pauseSince(beganMs: number): number {

@@ -5,6 +5,7 @@ import {brokersOf} from '../../../../base/contracts/layout.ts'
 import type {LogAddress} from '../../../../base/contracts/log-client.ts'
 import type {NodeId} from '../../../../base/ids.ts'
 import type {Access} from '../../../../base/io/node/client-ports.ts'
+import {addClusterClock, type ClusterClock} from '../../../../base/io/node/shared-clock.ts'
 import {timeoutClock} from '../../../../base/io/node/timeout-clock.ts'
 import {isUnexpectedExit} from '../../../../checks/definitions/process.ts'
 import type {ExitRecord} from '../../../../checks/evidence.ts'
@@ -52,6 +53,7 @@ export class TracedCluster {
   readonly lab: LabCluster
   readonly dir: string
   readonly nodes: readonly TracedNode[]
+  readonly clock: ClusterClock
   readonly access: Access
   readonly clients: LogClientSource
   readonly storeCopies: StoreCopies | undefined
@@ -76,6 +78,7 @@ export class TracedCluster {
     this.#book = book
     this.lab = lab
     this.dir = dir
+    this.clock = addClusterClock(client.hello.pid)
     this.timeouts = newTimeouts(lab)
     this.nodes = snapshot.nodes.map(({id, dataDir}) => {
       const journalDir = `${dataDir}.unsynced`

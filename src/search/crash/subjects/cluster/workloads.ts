@@ -42,7 +42,9 @@ export async function whileRunning(
   const running = new Workloads()
   try {
     await session.interruptible(Promise.all(workloads.map(workload => running.start(workload))))
-    await work(count => session.interruptible(awaitSuccesses(session, running, count)))
+    await session.skipper.withoutSkipping(() =>
+      work(count => session.interruptible(awaitSuccesses(session, running, count))),
+    )
     await session.interruptible(Promise.all(workloads.map(workload => running.stop(workload, STOP_MS))))
   } finally {
     running.close()
@@ -78,13 +80,15 @@ export async function checkWorkloads(session: Session, skipped: readonly string[
   const all = await workloadsOf(session, retryMs)
   const begun = all.filter(({definition: {name}}) => hasBegun(name) && !skipped.includes(name))
   if (begun.length === 0) return new Map()
-  const beganMs = monotonicMs()
+  const clusterMs = (): number => monotonicMs() + session.cluster.clock.skippedMs()
+  const beganMs = clusterMs()
   try {
-    await session.interruptible(Promise.all(begun.map(workload => workload.finalRead(session.limitMs / 2))))
+    const reads = Promise.all(begun.map(workload => workload.finalRead(session.limitMs / 2)))
+    await session.skipper.during(session.interruptible(reads))
   } finally {
     for (const workload of begun) workload.close()
   }
-  const read = {retryMs, tookMs: monotonicMs() - beganMs}
+  const read = {retryMs, tookMs: clusterMs() - beganMs}
   const faults = faultsBefore(session.timeline, 'other workloads')
   const readings = await placementsOf(session)
   const evidence = evidenceWith({readings, calls, history: [...history.operations], faults})

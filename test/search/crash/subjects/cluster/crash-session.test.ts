@@ -2,6 +2,7 @@ import {spawn} from 'node:child_process'
 import {once} from 'node:events'
 import {expect, it, onTestFinished, vi} from 'vitest'
 import {ChronikError, EXIT} from '../../../../../src/base/errors.ts'
+import {addClusterClock} from '../../../../../src/base/io/node/shared-clock.ts'
 import {timeoutClock} from '../../../../../src/base/io/node/timeout-clock.ts'
 import {startTimeOf} from '../../../../../src/cluster/supervisor/processes/process-id.ts'
 import {AdaptiveTimeouts} from '../../../../../src/search/crash/subjects/cluster/adaptive-timeouts.ts'
@@ -26,7 +27,7 @@ function failingWith(error: string, node: object = {state: 'up'}) {
     actUnrecorded: vi.fn(),
   }
   const clients = {open: () => ({append, read: async () => ({error})})}
-  const cluster = {lab, timeouts, clients, restore: () => new ClusterTimeline(new Map())}
+  const cluster = {lab, clock: addClusterClock(0), timeouts, clients, restore: () => new ClusterTimeline(new Map())}
   const session = (usesShortTimeout: boolean) =>
     new Session(cluster as never, undefined, {
       about: {} as never,
@@ -72,6 +73,7 @@ function recording(responds: (write: {through?: number; bytes: number}) => strin
     nodes,
     lab: {brokers: nodes, has: () => false},
     timeouts: new AdaptiveTimeouts(0),
+    clock: addClusterClock(0),
     clients: {open},
     collect: () => 0,
     restore: () => new ClusterTimeline(new Map()),

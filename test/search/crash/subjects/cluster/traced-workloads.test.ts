@@ -19,6 +19,7 @@ async function trace(results: string[], eachMs: number) {
     timeline: {calls},
     ended: new AbortController().signal,
     limitMs: 10_000,
+    skipper: {withoutSkipping: (work: () => Promise<unknown>) => work()},
     interruptible: (work: Promise<unknown>) => work,
   }
   const workload = {

@@ -61,7 +61,7 @@ export class RaftGroup {
       throw new Unreachable(`${lab.whyNot('leader')}; the engine needs isLeader() or state()`)
     }
     const find = this.#hasIsr ? leaderOfPartition : leaderOf
-    const leader = await lab.seen(
+    const elected = lab.seen(
       ({readings}) =>
         find(
           readings.filter(({node}) => !except.includes(node)),
@@ -69,6 +69,7 @@ export class RaftGroup {
         ),
       {withinMs: lab.failoverTimeoutMs},
     )
+    const leader = await this.#session.skipper.during(elected)
     if (leader === undefined) throw new Missed('no leader was elected in time')
     return leader
   }
@@ -87,7 +88,7 @@ export class RaftGroup {
 
   async awaitCatchUp(node: NodeId): Promise<void> {
     const lab = this.#lab
-    if (!(await lab.seen(lab.node(node).caughtUp, {withinMs: lab.failoverTimeoutMs})))
+    if (!(await this.#session.skipper.during(lab.seen(lab.node(node).caughtUp, {withinMs: lab.failoverTimeoutMs}))))
       throw new Missed(`n${node} did not catch up in time${await this.#positions()}`)
     if (!this.#hasIsr && !lab.has('commit-index')) await this.#awaitCopy(node)
   }

@@ -42,7 +42,8 @@ export class WaitingRequests {
     try {
       const [first] = await Promise.all(clients.map(client => session.append({client})))
       requests.#from = first.offset ?? 0
-      await script(requests)
+      // A leader may measure its lease on the wall clock, which does not skip with its peers' timers.
+      await session.skipper.withoutSkipping(() => script(requests))
     } finally {
       await Promise.all(requests.#pending)
       await Promise.all(clients.map(client => client.close()))
