@@ -3,7 +3,7 @@ import {type GroupState, isInSync, type NodeLive} from '../base/contracts/node-s
 import {hasCommitIndex} from '../base/contracts/reported-indexes.ts'
 import type {NodeReading} from '../base/contracts/supervisor-protocol.ts'
 import {ChronikError, EXIT} from '../base/errors.ts'
-import type {GroupName, Index, NodeId} from '../base/ids.ts'
+import {type GroupName, groupName, type Index, type NodeId, type Offset} from '../base/ids.ts'
 import type {GroupReading} from '../checks/evidence.ts'
 import {addressOf, replicasOfEach} from '../checks/replicas.ts'
 import {wasDeleted} from '../checks/topic-orders.ts'
@@ -12,6 +12,13 @@ import type {ClusterState, Condition} from './api.ts'
 import type {ClusterObserver} from './cluster-observer.ts'
 import type {EvidenceBook} from './evidence/evidence-book.ts'
 import {leaderOf} from './leaders.ts'
+
+/** How far a group has got. `end`: the high watermark of its partition, if it has one. */
+interface Target {
+  group: GroupName
+  index: Index
+  end?: Offset
+}
 
 /** The conditions `caughtUp` and `opened` of a node, as far as its engine shows them. */
 export class CatchUp {
@@ -49,11 +56,11 @@ export class CatchUp {
       }
     // After a full restart no node has opened a topic yet, so also require the groups that were on its own disk.
     const held = this.#copied(id)?.filter(g => g.entries > 0) ?? []
-    let target: Map<string, Index> | undefined
+    let target: Map<string, Target> | undefined
     return state => {
       if (!target) {
         if (leaderOf(state.readings, state.snapshot.group) === undefined) return undefined
-        target = commits(state.readings)
+        target = targetsIn(state.readings)
       }
       const {live: own, source} = state.readings.find(r => r.node === id) ?? {}
       // A log file names no leader, so a node in the leader's term counts as its follower.
@@ -62,9 +69,11 @@ export class CatchUp {
       const replicas = replicasOfEach(state.readings)
       if (!own || !reportsOn(own, stillThere(held, state), replicas)) return undefined
       if (!this.#isInIsr(own)) return undefined
-      for (const [address, index] of target) {
+      for (const [address, {group, index, end}] of target) {
         const here = own.groups.find(g => addressOf(g) === address)
         if ((!here || here.former) && !replicas.get(address)?.includes(id)) continue
+        // An engine may withhold a replica's Raft state, as that of NATS does after some membership changes.
+        if (!here && this.#catchesUpByIsr && end !== undefined && (endOf(own, group) ?? -1) >= end) continue
         if (!here || Math.min(here.synced, here.commit, here.applied) < index || !follows(here)) return undefined
         if (!hasCommitIndex(here) && !isInTermOfLeader(here, state)) return undefined
       }
@@ -123,9 +132,15 @@ function stillThere(held: readonly GroupReading[], {readings, snapshot}: Cluster
   return live ? held.filter(g => !lacksTopicOf(live, g)) : held
 }
 
-function commits(readings: readonly NodeReading[]): Map<string, Index> {
-  const found = new Map<string, Index>()
-  for (const r of readings)
-    for (const g of r.live?.groups ?? []) found.set(addressOf(g), Math.max(found.get(addressOf(g)) ?? 0, g.commit))
+function targetsIn(readings: readonly NodeReading[]): Map<string, Target> {
+  const found = new Map<string, Target>()
+  for (const {live} of readings)
+    for (const g of live?.groups ?? [])
+      if (live && g.commit > (found.get(addressOf(g))?.index ?? -1))
+        found.set(addressOf(g), {group: g.group, index: g.commit, end: endOf(live, g.group)})
   return found
+}
+
+function endOf({partitions}: NodeLive, group: GroupName): Offset | undefined {
+  return partitions?.find(({topic, partition}) => groupName(topic, partition) === group)?.highWatermark
 }

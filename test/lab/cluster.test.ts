@@ -175,6 +175,27 @@ it('a start of all nodes waits only for those that did not run before', async ()
   expect([...asked]).toEqual([2])
 })
 
+it.for<[{isr: number[]; highWatermark: number} | undefined, boolean]>([
+  [{isr: [1, 2], highWatermark: 7}, true],
+  [{isr: [1, 2], highWatermark: 6}, false],
+  [{isr: [1], highWatermark: 7}, false],
+  [undefined, false],
+])('a replica without Raft state and with %j has caught up: %s', async ([own, isCaughtUp]) => {
+  const partition = {topic: 't', partition: 0, leader: 1, epoch: 1, replicas: [1, 2], isr: [1, 2], highWatermark: 7}
+  const leads = {role: 'leader' as const, serving: true, leader: 1, voters: [1, 2]}
+  const readings = [
+    reading(1, {groups: [group(leads), group({...leads, group: 't/0'})], partitions: [partition]}),
+    reading(2, {groups: [group({role: 'follower', leader: 1})], partitions: own ? [{...partition, ...own}] : []}),
+  ]
+  const nodes = [1, 2].map(id => ({id, state: 'up'}))
+  const snapshot = {engine: 'nats', group: METADATA, nodes} as ClusterSnapshot
+  const client = {ask: async () => readings} as unknown as SupervisorClient
+  const book = new EvidenceBook(() => performance.now())
+  const {signal} = new AbortController()
+  const cluster = new LabCluster({client, snapshot, book, runDir: '/', seed: 1, signal, isTemporary: true})
+  expect((await cluster.seen(cluster.node(2).caughtUp, {withinMs: 0})) !== undefined).toBe(isCaughtUp)
+})
+
 function skipWaits(): void {
   vi.useFakeTimers().setTimerTickMode('nextTimerAsync')
   onTestFinished(() => void vi.useRealTimers())
