@@ -117,6 +117,7 @@ static int replace_vdso(struct guest *it) {
   long arguments = address + VDSO_BYTES - sizeof(struct vdso_arguments);
   return sys(SYS_ptrace, PTRACE_POKETEXT, it->process, arguments, word_at(it->process, entry + 8) + offset_of_gettime()) == 0 &&
          sys(SYS_ptrace, PTRACE_POKETEXT, it->process, arguments + 8, shared_clock->threads[it->process].node) == 0 &&
+         sys(SYS_ptrace, PTRACE_POKETEXT, it->process, arguments + 16, VDSO_MARK) == 0 &&
          write_thread(it->process, entry + 8, &address, sizeof address);
 }
 

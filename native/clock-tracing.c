@@ -142,7 +142,8 @@ static int tell_time(struct stop *it) {
   clockid_t clock = call == SYS_clock_gettime ? (clockid_t)it->arguments[0] : CLOCK_REALTIME;
   uint64_t out = it->arguments[call == SYS_clock_gettime];
   if (!is_shifted(clock)) return resume(it, PTRACE_CONT);
-  struct timespec now = timespec_of(time_ns(it->record->node, clock));
+  int node = call == SYS_clock_gettime && it->arguments[2] == RUN_TIME ? 0 : it->record->node;
+  struct timespec now = timespec_of(time_ns(node, clock));
   long parts[] = {now.tv_sec, call == SYS_gettimeofday ? now.tv_nsec / 1000 : now.tv_nsec};
   if (out && !write_thread(it->thread, out, parts, call == SYS_time ? sizeof *parts : sizeof parts)) return answer(it, -EFAULT, PTRACE_CONT);
   return answer(it, call == SYS_time ? now.tv_sec : 0, PTRACE_CONT);

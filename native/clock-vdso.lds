@@ -14,7 +14,7 @@ SECTIONS {
   .gnu.version_d : { *(.gnu.version_d) }
   .dynamic : { *(.dynamic) } :text :dynamic
   .text : { *(.rodata*) *(.text*) } :text
-  HIDDEN(arguments = __ehdr_start + 4096 - 16);
+  HIDDEN(arguments = __ehdr_start + 4096 - 24);
   HIDDEN(shared = __ehdr_start + 4096);
   /DISCARD/ : { *(.eh_frame*) *(.note*) *(.comment) }
 }

@@ -10,6 +10,7 @@
 #include <time.h>
 
 #define VDSO_BYTES 4096
+#define VDSO_MARK 0x6b696e6f726863
 #define NODE_CLOCKS 1024
 #define CLUSTER_CLOCKS 256
 /** Linux has no higher thread id. The file is sparse, so unused records take no memory. */
@@ -22,6 +23,7 @@
 struct vdso_arguments {
   int (*kernel_gettime)(clockid_t, struct timespec *);
   long node;
+  long mark; /* VDSO_MARK, by which the preloaded library tells this vDSO from the kernel's */
 };
 
 /** What one cluster skips while the rest of the run is busy. Number 0 skips nothing, and is for all other nodes. */

@@ -4,6 +4,7 @@
 #include "files.h"
 #include "system.h"
 #include "watched.h"
+#include <sys/auxv.h>
 #include <sys/mman.h>
 #include <time.h>
 
@@ -38,11 +39,22 @@ void notice(enum notice what) {
   if (control()) __atomic_or_fetch(&control()->notices, what, __ATOMIC_RELEASE);
 }
 
+/** The shared clock that this process has mapped, if any. */
+static const struct shared_clock *mapped_clock(void) {
+#ifdef HAS_CLOCK
+  return shared_clock;
+#else
+  const char *vdso = (const char *)getauxval(AT_SYSINFO_EHDR);
+  if (!vdso) return 0;
+  const struct vdso_arguments *arguments = (const struct vdso_arguments *)(vdso + VDSO_BYTES) - 1;
+  return arguments->mark == VDSO_MARK ? (const struct shared_clock *)(vdso + VDSO_BYTES) : 0;
+#endif
+}
+
 uint64_t monotonic_ns(void) {
   struct timespec now;
-#ifdef HAS_CLOCK
-  if (shared_clock) return time_ns(0, CLOCK_MONOTONIC);
-#endif
-  sys(SYS_clock_gettime, CLOCK_MONOTONIC, &now);
-  return now.tv_sec * 1000000000ull + now.tv_nsec;
+  /* A question for the time of the run stops the thread, while one for the kernel's time does not. */
+  const struct shared_clock *clock = mapped_clock();
+  sys(SYS_clock_gettime, CLOCK_MONOTONIC, &now, clock ? KERNEL_TIME : RUN_TIME);
+  return ns_of(now) + (clock ? clock->skipped_ns : 0);
 }

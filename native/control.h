@@ -95,4 +95,5 @@ int is_paused(void);
 void notice(enum notice what);
 /** Writes the path of a file in the journal's directory to `out`, which has PATH_BYTES. */
 char *side_path(char *out, const char *name);
+/** The time of the run, which chronik compares with that of its clients. It is never that of the node. */
 uint64_t monotonic_ns(void);

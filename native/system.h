@@ -41,6 +41,8 @@ static inline long system_call(long number, long a, long b, long c, long d, long
 
 /** As a third argument of clock_gettime, it asks for the kernel's time even on a shared clock (clock.h). */
 #define KERNEL_TIME 0x63686b74
+/** The same for the time of the run, from which that of the calling node may differ. */
+#define RUN_TIME 0x63686b72
 
 #if defined(TRACER) && defined(__x86_64__)
 #define HAS_CLOCK

@@ -33,6 +33,10 @@ async function inHost(body: string, clock?: 'real time') {
     import {timeoutClock} from ${from('base/io/node/timeout-clock.ts')}
     import {NODE_CLOCK, NodeClock} from ${from('cluster/supervisor/processes/node-clock.ts')}
     import {WaitLimits} from ${from('lab/wait-limits.ts')}
+    import {WRITE_TRACKING} from ${from('disk/power-loss/undo/mechanism.ts')}
+    import {TraceControl} from ${from('disk/tracer/control.ts')}
+    import {monotonicMs} from ${from('disk/tracer/records.ts')}
+    import {trackingPrefix} from ${from('engines/write-tracking.ts')}
     const skippedIn = async work => {
       const before = skippedMs()
       await work()
@@ -196,6 +200,35 @@ describe.runIf(hasClock)('the clock', () => {
     expect(second.ms - first.ms).toBeGreaterThan(19_990)
     expect(second.tookMs).toBeLessThan(19_000)
     expect([inTens(second.aheadMs), skippedAfter]).toEqual([0, 0])
+  })
+
+  it.for(['preload', 'ptrace'])("traces a node by %s in the run's time, however far ahead it is", async mechanism => {
+    const [dataDir, unsyncedDir] = [tempDir(), join(tempDir(), 'journal')]
+    const {aheadMs, times} = await inHost(`
+      process.env[WRITE_TRACKING] = '${mechanism}'
+      const dirs = ${JSON.stringify({dataDir, unsyncedDir})}
+      const control = new TraceControl(dirs.unsyncedDir)
+      control.reset({recordsData: true})
+      const script = 'process.stdin.on("data", () => console.log(fs.mkdirSync("made"))); console.log()'
+      const [command, ...args] = [...(await trackingPrefix(dirs, process.execPath)), process.execPath, '-e', script]
+      const cluster = addClusterClock(process.pid)
+      const node = spawn(command, args, {cwd: dirs.dataDir, env: {...process.env, ...NODE_CLOCK}})
+      await once(node.stdout, 'data')
+      await sleep(5_000)
+      const worker = spawn('sh', ['-c', 'echo; while :; do :; done'])
+      await once(worker.stdout, 'data')
+      cluster.allow(2_000)
+      await timeoutClock.until(() => cluster.skippedMs() >= 1_900, {withinMs: 20_000, everyMs: 20})
+      worker.kill()
+      const fromMs = monotonicMs()
+      node.stdin.write('\\n')
+      await once(node.stdout, 'data')
+      const toMs = monotonicMs()
+      node.kill()
+      const {beganMs, endedMs} = control.readAll().find(({kind}) => kind === 'mkdir')
+      return {aheadMs: cluster.skippedMs(), times: [fromMs, beganMs, endedMs, toMs]}`)
+    expect(aheadMs).toBeGreaterThanOrEqual(1_900)
+    expect(times).toEqual(times.toSorted((a: number, b: number) => a - b))
   })
 
   it('skips nothing in a cluster while one of its nodes works', async () => {
