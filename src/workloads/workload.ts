@@ -33,8 +33,8 @@ export class Workloads {
 
   /** Runs a workload that has been set up. */
   run(workload: Workload): void {
+    if (this.#isClosed) return
     const stop = new AbortController()
-    if (this.#isClosed) stop.abort()
     const done = workload.run(stop.signal)
     this.#ended.delete(workload)
     // `stop` reports the error.
