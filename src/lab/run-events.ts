@@ -27,7 +27,7 @@ export type HostLine =
   /** Replaces the last such line. `pending`: findings that are no verdicts yet, to report if the host dies. */
   | {say: 'search'; coverage: CrashCoverage; pending: Array<{title: string; judgement: Judgement; number?: string}>}
   | {say: 'stepDone'; step: StepReport}
-  /** How long the run has waited for a CPU so far, how much idle time it has skipped, and why it has not skipped more. */
+  /** How long the run has waited for a CPU, how much idle time it has skipped, and why it has not skipped more. */
   | {say: 'clock'; withheldMs: number; skippedMs: number; whyRealTime?: string}
   | {
       say: 'end'

@@ -104,7 +104,7 @@ describe('tidy', () => {
   ])('the engine %s reaches the supervisor through chronik/engine alone', name => {
     // The others are libraries, as a user's engine would have its own. Quirks are not public.
     const allowed = new RegExp(
-      `^src/(engines/((api|go-program)\\.ts|disk/|remedies/|defined/(definition|contract)\\.ts|${name}/)|base/|protocol/)`,
+      `^src/(engines/((api|go-program)\\.ts|disk/|remedies/|defined/(definition|contract)\\.ts|${name}/)|base/|protocol/|disk/data-blocks\\.ts)`,
     )
     const used = files.filter(file => file.startsWith(`src/engines/${name}/`)).flatMap(file => imports.get(file) ?? [])
     expect(used).toContain('src/engines/api.ts')

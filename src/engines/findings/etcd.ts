@@ -74,7 +74,9 @@ export const ETCD: readonly Finding[] = [
     id: 'etcd-empty-wal',
     program: 'etcd 3.7.5',
     kind: 'known',
-    text: 'A single member that is killed in its first start, once its WAL exists, has no voters and never serves.',
+    text:
+      'A single member that is killed in its first start, once its WAL exists, has no voters and never serves. ' +
+      'Nor do three members that are all killed at that point.',
     upstream: 'etcd 12578 (explained by ptabor)',
     reproduction: {
       command: example('etcd-empty-wal', 'etcd@3.7.5'),

@@ -95,7 +95,7 @@ function probe(relay: Relay, withinMs: number, exchange: ProbeExchange): Promise
       cancelTimeout()
       clearInterval(look)
       socket.destroy()
-      resolve(probed)
+      void resolve(probed)
     }
     const cancelTimeout = timeoutClock.after(withinMs, () => end({seen: 'nothing'}))
     const look = setInterval(() => {
