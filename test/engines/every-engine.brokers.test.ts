@@ -84,12 +84,14 @@ describe.each(ENGINES)('the commands on $name', ({engine, topic, hasHistory}) =>
     child.stdout?.on('data', chunk => {
       printed += chunk
     })
-    const count = (text: string): number => printed.split(text).length - 1
-    await vi.waitFor(() => expect(count('first-value')).toBeGreaterThan(0), WAIT)
+    await vi.waitFor(() => expect(printed).toContain('first-value'), WAIT)
     await write('second-value')
+    await vi.waitFor(() => expect(printed).toContain('second-value'), WAIT)
     await write('third-value')
-    await vi.waitFor(() => expect(count('third-value')).toBe(count('first-value')), WAIT)
-    expect(count('second-value')).toBe(count('first-value'))
+    await vi.waitFor(() => expect(printed).toContain('third-value'), WAIT)
+    // NATS has a write both as a record and, until its next snapshot, as an entry.
+    const rows = printed.split('\n').filter(line => /(first|second|third)-value/.test(line))
+    expect(rows).toEqual([...new Set(rows)])
     child.kill('SIGINT')
   })
 
@@ -102,7 +104,8 @@ describe.each(ENGINES)('the commands on $name', ({engine, topic, hasHistory}) =>
   })
 
   it('wal diff ends with a conclusion', async () => {
-    expect(await home.typed('wal diff')).toMatch(/^OK: /m)
+    // An idle NATS cluster soon has its metadata only in snapshots, whose contents cannot be compared.
+    expect(await home.typed(`wal diff${log}`)).toMatch(/^OK: /m)
   })
 
   it.runIf(hasClock)('clock shifts a node and changes its rate, until it is healed', async () => {
