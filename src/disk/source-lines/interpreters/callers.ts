@@ -38,8 +38,12 @@ function hasModule(stack: CallStack | undefined, name: RegExp): boolean {
 }
 
 /** Reads the logs of the hooks. The run that has written the logs must have ended. */
-export function callersOf(operations: readonly FileOperation[], {dir}: InterpreterHooks): Map<FileOperation, Caller> {
-  const [ofPython, ofNode] = [pythonCallers(dir), nodeFrames(dir, operations)]
+export function callersOf(
+  operations: readonly FileOperation[],
+  {dir}: InterpreterHooks,
+  aheadMs: number,
+): Map<FileOperation, Caller> {
+  const [ofPython, ofNode] = [pythonCallers(dir), nodeFrames(dir, operations, aheadMs)]
   return new Map(
     operations.map(operation => {
       const ofJvm = (operation.stack ?? operation.mappedBy)?.frames.filter(frame => 'runtime' in frame)

@@ -58,14 +58,16 @@ interface Entry extends Partial<Pick<Call, 'call' | 'path' | 'frames'>> {
 
 /**
  * Finds the stack of each operation. If several calls were in progress that can have made the operation, the operation
- * gets only the innermost frames that the stacks of all those calls share.
+ * gets only the innermost frames that the stacks of all those calls share. The times in the logs are `aheadMs` ahead
+ * of those of the operations.
  */
 export function nodeFrames(
   dir: string,
   operations: readonly FileOperation[],
+  aheadMs: number,
 ): Map<FileOperation, readonly NamedFrame[]> {
   const logs = readdirSync(dir).filter(name => name.endsWith('.jsonl'))
-  const later = logs.flatMap(name => callsIn(join(dir, name))).sort((a, b) => b.beganMs - a.beganMs)
+  const later = logs.flatMap(name => callsIn(join(dir, name), aheadMs)).sort((a, b) => b.beganMs - a.beganMs)
   const frames = new Map<FileOperation, readonly NamedFrame[]>()
   let running: Call[] = []
   for (const operation of operations.toSorted((a, b) => a.beganMs - b.beganMs)) {
@@ -103,7 +105,7 @@ function isBelow(path: string, directory: string): boolean {
 }
 
 /** A kill may have cut the last line short. A call that the kill has interrupted has no end. */
-function callsIn(log: string): Call[] {
+function callsIn(log: string, aheadMs: number): Call[] {
   const calls: Call[] = []
   const byId = new Map<number, Call>()
   for (const line of readFileSync(log, 'utf8').split('\n').slice(0, -1)) {
@@ -111,9 +113,9 @@ function callsIn(log: string): Call[] {
     const begun = byId.get(id)
     if (call) {
       const named = frames.map(frame => ({...frame, runtime: 'node' as const}))
-      calls.push({call, path, frames: named, beganMs: ms, endedMs: Infinity})
+      calls.push({call, path, frames: named, beganMs: ms - aheadMs, endedMs: Infinity})
       byId.set(id, calls[calls.length - 1])
-    } else if (begun) begun.endedMs = ms
+    } else if (begun) begun.endedMs = ms - aheadMs
   }
   return calls
 }

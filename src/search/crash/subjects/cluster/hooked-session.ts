@@ -22,6 +22,8 @@ export async function repeatWithHooks(
 ): Promise<HookedRun> {
   const {cluster, timeline} = session
   const hooks = new Map(cluster.nodes.map(({id, journalDir}) => [id, new InterpreterHooks(journalDir)]))
+  // The hook of Node.js logs the time of its node, which must keep its distance from the time of the trace.
+  session.options.keepsRealTime = true
   const injection = original.injected as ClusterInjection | undefined
   const run = async (): Promise<number | undefined> => {
     if (!injection) return runStages(session, original, stages, untilMs)
@@ -31,7 +33,8 @@ export async function repeatWithHooks(
     session.isLate = () => true
     killStarting(cluster.lab)
   })
-  return hookedRun(timeline, hooks, () => cluster.withoutLearning(run).catch(() => undefined)).finally(cancel)
+  const attempt = (): Promise<number | undefined> => cluster.withoutLearning(run).catch(() => undefined)
+  return hookedRun(timeline, hooks, attempt, cluster.clock.skippedMs()).finally(cancel)
 }
 
 /** It ends before the first stage that is not needed. */
