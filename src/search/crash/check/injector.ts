@@ -2,6 +2,7 @@
 import type {Ending} from '../../../base/contracts/work.ts'
 import {siteName} from '../../../disk/tracer/sites.ts'
 import {investigateReplay} from '../diagnosis/investigation.ts'
+import {messageWithError} from '../finding/harm.ts'
 import {atAnyOperation, crashesAfterKills} from '../plan/injections.ts'
 import type {Crash, Purpose, TaskGroup} from '../plan/task.ts'
 import type {SearchState} from '../search-state.ts'
@@ -67,12 +68,13 @@ export class Injector {
 
   /** Undefined: the error has passed. Without `harm`, it needs a run of its own for another reason. */
   async #setbackOf(replay: Replay, purpose: OfGroup): Promise<{harm?: string} | undefined> {
-    if (replay.failed) return {harm: replay.failed.violations[0].message}
+    if (replay.failed) return {harm: messageWithError(replay.failed.violations[0])}
     const crashes = this.#crashesOf(replay.timeline, purpose)
     let harm: string | undefined
     const probe = async (crash: Crash): Promise<Ending> => {
       const outcome = await this.#checks.probe(crash, purpose)
-      if (outcome.result !== 'pass') harm = outcome.result === 'fail' ? outcome.violations[0].message : outcome.because
+      if (outcome.result !== 'pass')
+        harm = outcome.result === 'fail' ? messageWithError(outcome.violations[0]) : outcome.because
       // A recovery that gets second crashes may lead to findings too.
       return {result: outcome.result === 'pass' && !outcome.recovery ? 'pass' : 'fail'}
     }

@@ -3,6 +3,7 @@ import {oneLine} from '../../../base/one-line.ts'
 import {formatCount} from '../../../base/units.ts'
 import {SparseFile} from '../../../disk/power-loss/states/sparse-file.ts'
 import {shownPath} from '../../../disk/tracer/sites.ts'
+import type {Violation} from '../subject.ts'
 import {imageOf} from '../trace/timeline.ts'
 import type {Finding} from './finding.ts'
 
@@ -11,11 +12,16 @@ const QUOTE_CHARACTERS = 60
 const KNOWN_CHARACTERS = 30
 
 export function describeHarm(finding: Pick<Finding, 'state' | 'culprit' | 'violation'>): string {
-  const {message, error, harm, isSilent} = finding.violation
+  const {message, isSilent} = finding.violation
   if (isSilent) {
     const facts = [conditionOfFile(finding), lastOutput(finding)].filter(Boolean).join(', ')
     return facts ? `${facts}; ${message}` : message
   }
+  return messageWithError(finding.violation)
+}
+
+/** Adds the error that a node has printed before its exit. */
+export function messageWithError({message, error, harm}: Violation): string {
   const explains = error !== undefined && harm === 'exit' && !message.includes(error.slice(0, KNOWN_CHARACTERS))
   return explains ? `${message}: ${error}` : message
 }

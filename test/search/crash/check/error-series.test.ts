@@ -85,6 +85,16 @@ it('neither passes nor fails on harm that only the series has shown', async () =
   expect([resultOf(result), openOf(result)]).toEqual(['unknown', ['error no verdict']])
 })
 
+it('quotes the error of a node that has exited only in the series', async () => {
+  const exit = failedWith({harm: 'exit', error: 'wal: crc mismatch'})
+  const outcome: FakeProgram['outcome'] = ({timeline: {injected}}) =>
+    injected?.isInSeries && injected.step.site === 'write manifest.tmp' ? exit : undefined
+  const {ledger} = await search([new SeriesSubject({...store(), outcome})])
+  expect(ledger.items.filter(({result}) => result === 'open')).toMatchObject([
+    {detail: expect.stringContaining('wal: crc mismatch')},
+  ])
+})
+
 it('makes no series with --no-shortcuts', async () => {
   const subject = new SeriesSubject(store())
   expect([resultOf(await search([subject], {noShortcuts: true})), subject.series]).toEqual(['pass', []])
