@@ -57,6 +57,8 @@ export async function drain(
   let reader: LogReader | undefined
   let from: number | undefined
   let lag: Timeout | undefined
+  /** The last read showed an early end that may only lag. It is read again, even after the time limit. */
+  let isEndUnconfirmed = false
   let error: string | undefined
   let missingSinceMs: number | undefined
   const isMissing = async (): Promise<boolean> =>
@@ -71,7 +73,8 @@ export async function drain(
     timeout = due
     return true
   }
-  while (!signal.aborted && (!timeout.isOver || (await mayRecover()))) {
+  while (!signal.aborted && (isEndUnconfirmed || !timeout.isOver || (await mayRecover()))) {
+    isEndUnconfirmed = false
     let operation: Operation | undefined
     try {
       reader ??= await clients.reader(what.process)
@@ -86,7 +89,8 @@ export async function drain(
       let end = highWatermark
       if (endsEarly && reader.endMayLag) {
         lag ??= timeoutClock.start(Math.min(LAG_MS, withinMs / 2))
-        if (!lag.isOver) end = expectedEnd
+        isEndUnconfirmed = !lag.isOver
+        if (isEndUnconfirmed) end = expectedEnd
       } else if (endsEarly) end = await reader.logEnd(topic, partition)
       const skips = table || (records.length === 0 && next > from)
       history.read(
