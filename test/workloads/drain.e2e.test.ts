@@ -44,6 +44,21 @@ describe('the final read', () => {
     expect(await readBack({fetch: async () => EMPTY, logEnd})).toBe('unread')
   })
 
+  it('reads a lagging end again although the time limit has passed meanwhile', async () => {
+    const outcomeOf = (second: object) => {
+      let reads = 0
+      const fetch = async () => {
+        if (++reads > 1) return second
+        // The limit passes during the pause that follows the first read.
+        setImmediate(() => fakeTime(() => 1_000))
+        return EMPTY
+      }
+      return readBack({fetch, endMayLag: true})
+    }
+    expect(await outcomeOf({records: [{offset: 0, value: 'a'}], highWatermark: 1, next: 1})).toBe('there')
+    expect(await outcomeOf(EMPTY)).toBe('lost')
+  })
+
   it('stops waiting for a topic that stays missing, unless another error interrupts that', async () => {
     const [missing, down] = [refuse('UNKNOWN_TOPIC_OR_PARTITION'), refuse('ECONNREFUSED')]
     const fetch = async () => ({records: [{offset: 0, value: 'a'}], highWatermark: 1, next: 1})

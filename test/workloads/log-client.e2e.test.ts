@@ -1,6 +1,5 @@
-import {describe, expect, it, onTestFinished, vi} from 'vitest'
+import {describe, expect, it, vi} from 'vitest'
 import type {LogClient, LogClientFactory} from '../../src/base/contracts/log-client.ts'
-import {timeoutClock} from '../../src/base/io/node/timeout-clock.ts'
 import {recordCounts} from '../../src/checks/record-counts.ts'
 import {BasicWorkload} from '../../src/workloads/basic.ts'
 import {LogClientSource} from '../../src/workloads/clients/checked-client.ts'
@@ -127,21 +126,5 @@ describe('the basic workload over a log client', () => {
     ['a read that hangs', (_, c) => vi.spyOn(c, 'read').mockImplementation(hang), {unread: 10}],
   ])('accounts for every record with %s', async (_, fault, counts) => {
     expect(await countsAfter(fault)).toEqual(counts)
-  })
-
-  it('reads a lagging end again although the time limit has passed meanwhile', async () => {
-    const counts = await countsAfter((_, client) => {
-      // Every limit that has begun by the end of the first read is over afterwards.
-      let expiredMs = -Infinity
-      const limits = vi.spyOn(timeoutClock, 'leftOf').mockImplementation((_, sinceMs) => (sinceMs < expiredMs ? 0 : 1))
-      onTestFinished(() => limits.mockRestore())
-      vi.spyOn(client, 'read').mockImplementationOnce(async () => {
-        setImmediate(() => {
-          expiredMs = performance.now()
-        })
-        return {records: [], end: 1}
-      })
-    })
-    expect(counts).toEqual({})
   })
 })
