@@ -57,7 +57,7 @@ export async function drain(
   let reader: LogReader | undefined
   let from: number | undefined
   let lag: Timeout | undefined
-  /** The last read showed an early end that may only lag. It is read again, even after the time limit. */
+  /** The last successful read showed an early end that may only lag. It is read again, even after the time limit. */
   let isEndUnconfirmed = false
   let error: string | undefined
   let missingSinceMs: number | undefined
@@ -73,8 +73,8 @@ export async function drain(
     timeout = due
     return true
   }
-  while (!signal.aborted && (isEndUnconfirmed || !timeout.isOver || (await mayRecover()))) {
-    isEndUnconfirmed = false
+  const mustConfirmEnd = (): boolean => isEndUnconfirmed && error === undefined
+  while (!signal.aborted && (mustConfirmEnd() || !timeout.isOver || (await mayRecover()))) {
     let operation: Operation | undefined
     try {
       reader ??= await clients.reader(what.process)
@@ -87,6 +87,7 @@ export async function drain(
       // A new leader's high watermark may lag. It refuses ListOffsets until it has caught up (KIP-207).
       const endsEarly = next >= highWatermark && highWatermark < expectedEnd
       let end = highWatermark
+      isEndUnconfirmed = false
       if (endsEarly && reader.endMayLag) {
         lag ??= timeoutClock.start(Math.min(LAG_MS, withinMs / 2))
         isEndUnconfirmed = !lag.isOver
@@ -121,8 +122,9 @@ export async function drain(
       await after(missingSinceMs === undefined ? RETRY_MS : MISSING_RETRY_MS)
     }
   }
-  // Without a record of this attempt, the checks would take an earlier final read for the current one.
-  if (reassigned) history.ended(history.invoke({...what, from: first, reassigned}), 'info', error ?? 'interrupted')
+  // Without a record of this attempt, the checks would take an earlier or unconfirmed end for the current one.
+  if (reassigned || isEndUnconfirmed)
+    history.ended(history.invoke({...what, from: first, reassigned: true}), 'info', error ?? 'interrupted')
   if (signal.aborted) return
   const recordAsEmpty = (why: Pick<Operation, 'topicMissing' | 'unreadable'>): void => {
     const read = history.invoke({...what, from: 0, reassigned: true, ...why})

@@ -59,6 +59,12 @@ describe('the final read', () => {
     expect(await outcomeOf(EMPTY)).toBe('lost')
   })
 
+  it('does not take a lagging end for a loss if no later read succeeds', async () => {
+    let reads = 0
+    const fetch = async () => (++reads === 1 ? EMPTY : refuse('ECONNREFUSED')())
+    expect(await readBack({fetch, endMayLag: true})).toBe('unread')
+  })
+
   it('stops waiting for a topic that stays missing, unless another error interrupts that', async () => {
     const [missing, down] = [refuse('UNKNOWN_TOPIC_OR_PARTITION'), refuse('ECONNREFUSED')]
     const fetch = async () => ({records: [{offset: 0, value: 'a'}], highWatermark: 1, next: 1})
