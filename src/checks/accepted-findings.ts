@@ -4,6 +4,7 @@ import {
   type AcceptedFinding,
   type AcceptedList,
   CALLER_SEPARATOR,
+  type CheckSignature,
   type CrashSignature,
   type RestartSignature,
   type Signature,
@@ -29,17 +30,35 @@ export function isOfRestart(signature: Signature): signature is RestartSignature
   return 'differences' in signature
 }
 
+export function isOfCheck(signature: Signature): signature is CheckSignature {
+  return 'check' in signature
+}
+
+export function isOfCrash(signature: Signature): signature is CrashSignature {
+  return !isOfRestart(signature) && !isOfCheck(signature)
+}
+
 /** An entry also covers the same finding with less harm: fewer kinds of anomaly or request, or nothing acknowledged. */
 export function covers(entry: Signature, found: Signature): boolean {
   if (isOfRestart(entry))
     return isOfRestart(found) && includesAll(entry.differences, found.differences) && sameJson(entry.case, found.case)
-  return !isOfRestart(found) && coversCrash(entry, found)
+  if (isOfCheck(entry))
+    return isOfCheck(found) && hasSameBeginning(entry, found) && includesAll(entry.consequences, found.consequences)
+  return isOfCrash(found) && coversCrash(entry, found)
+}
+
+function hasSameBeginning(entry: CheckSignature, found: CheckSignature): boolean {
+  return (
+    entry.check === found.check &&
+    (entry.seed ?? found.seed) === found.seed &&
+    includesAll(entry.anomalies, found.anomalies)
+  )
 }
 
 /** Says whether the entry covers one of the findings for which this signature stands. */
 export function isMetBy(entry: Signature, found: Signature): boolean {
-  if (isOfRestart(entry) || isOfRestart(found)) return covers(entry, found)
-  return coversCrash(entry, found, 'some')
+  if (isOfCheck(entry) && isOfCheck(found)) return hasSameBeginning(entry, found)
+  return isOfCrash(entry) && isOfCrash(found) ? coversCrash(entry, found, 'some') : covers(entry, found)
 }
 
 function coversCrash(entry: CrashSignature, found: CrashSignature, how: 'every' | 'some' = 'every'): boolean {
@@ -64,7 +83,7 @@ function isSameCallPath(one: string, other: string): boolean {
 
 /** Says whether the entry accepts the bug of a regression test. */
 export function isOfTest(entry: Signature, bug: TestedBug): boolean {
-  return !isOfRestart(entry) && (['cause', 'call', 'file', 'harm'] as const).every(field => entry[field] === bug[field])
+  return isOfCrash(entry) && (['cause', 'call', 'file', 'harm'] as const).every(field => entry[field] === bug[field])
 }
 
 export function includesAll(all: readonly string[] = [], some: readonly string[] = []): boolean {
@@ -73,8 +92,18 @@ export function includesAll(all: readonly string[] = [], some: readonly string[]
 
 /** Undefined: it is not listed. Empty: it is listed without a reason. */
 export function reasonFor(signature: Signature | undefined, list: AcceptedList | undefined): string | undefined {
-  const reasons = list?.entries.flatMap(entry => (signature && covers(entry, signature) ? entry.reason : []))
-  return reasons?.find(Boolean) ?? reasons?.at(0)
+  if (!signature || !list) return undefined
+  const found = isOfCheck(signature) ? {...signature, consequences: unlistedConsequences(signature, list)} : signature
+  const reasons = list.entries.flatMap(entry => (covers(entry, found) ? entry.reason : []))
+  return reasons.find(Boolean) ?? reasons.at(0)
+}
+
+/** One bug has other consequences in each run, so its entries together accept them. */
+function unlistedConsequences(found: CheckSignature, {entries}: AcceptedList): string[] {
+  const listed = entries.flatMap(entry =>
+    entry.reason && isOfCheck(entry) && hasSameBeginning(entry, found) ? (entry.consequences ?? []) : [],
+  )
+  return (found.consequences ?? []).filter(one => !listed.includes(one))
 }
 
 /** Gives a failure its signature, and accepts it if the list does. */
@@ -104,16 +133,21 @@ export function withAcceptance(failure: Judgement, signature?: Signature, list?:
 
 /** Says whether each entry that accepts this finding leaves out a list that the finding has. */
 function isAcceptedOnlyEverywhere(found: Signature, {entries}: AcceptedList): boolean {
-  if (isOfRestart(found)) return false
+  if (!isOfCrash(found)) return false
   const lacksList = (entry: Signature): boolean =>
-    !isOfRestart(entry) && LISTS.some(field => found[field]?.length && !entry[field])
+    isOfCrash(entry) && LISTS.some(field => found[field]?.length && !entry[field])
   return entries.filter(entry => entry.reason && covers(entry, found)).every(lacksList)
 }
 
-function whyNotListed(found: Signature, {file, entries, ofOtherPrograms}: AcceptedList): string {
+function whyNotListed(found: Signature, list: AcceptedList): string {
+  const {file, entries, ofOtherPrograms} = list
   const other = ofOtherPrograms?.find(entry => covers(entry, found))
   if (other) return `${file} accepts this bug only in a search with ${other.program || 'no flags'}`
-  if (isOfRestart(found)) return `it is not in ${file}`
+  if (isOfCheck(found) && entries.some(entry => isMetBy(entry, found)))
+    return `${file} accepts this bug, but not these consequences: ${unlistedConsequences(found, list).join('; ')}`
+  if (isOfCheck(found) && entries.some(entry => isOfCheck(entry) && isMetBy(entry, {...found, seed: entry.seed})))
+    return `${file} accepts this failure only with another seed, because many bugs can cause it`
+  if (!isOfCrash(found)) return `it is not in ${file}`
   const {during = [], callPaths = [], ...anywhere} = found
   if (!entries.some(entry => covers(entry, anywhere))) return `it is not in ${file}`
   const places = [...during.map(request => `during ${request}`), ...callPaths.map(path => `from ${path}`)]
@@ -122,6 +156,7 @@ function whyNotListed(found: Signature, {file, entries, ofOtherPrograms}: Accept
 
 export function describeEntry(entry: AcceptedFinding): string {
   if (isOfRestart(entry)) return `${entry.differences[0]}, after ${entry.case.steps.map(({call}) => call).join(', ')}`
+  if (isOfCheck(entry)) return [entry.check, ...(entry.anomalies ?? [])].join(': ')
   const {cause = 'a failure', call, file, fault, harm} = entry
   return `${cause} at ${call === undefined ? 'a clean stop' : `${call} of ${file}`} (${fault}, ${harm})`
 }

@@ -1,6 +1,7 @@
 import type {Signature} from '../base/contracts/accepted-findings.ts'
 import type {Need, UnmetNeed} from '../base/contracts/capabilities.ts'
 import type {CrashFinding} from '../base/contracts/crash-search.ts'
+import type {FaultFinding, Finding} from '../base/contracts/finding.ts'
 import type {KillTrace} from '../base/contracts/kill-trace.ts'
 import type {Limit} from '../base/contracts/limits.ts'
 import type {RestartCounts, RestartFinding} from '../base/contracts/restart-case.ts'
@@ -32,6 +33,22 @@ export interface VerdictLine {
 /** Lines that belong together. Only the first one shows the label. */
 export function labelled(label: string, texts: readonly string[] = []): VerdictLine[] {
   return texts.map((text, at) => ({label: at === 0 ? label : '', text}))
+}
+
+/** The texts of each group of lines that has this label. */
+export function linesWith(label: string, lines: readonly VerdictLine[]): string[][] {
+  return lines.flatMap((line, at) => {
+    const end = lines.findIndex((next, nth) => nth > at && next.label !== '')
+    return line.label === label ? [lines.slice(at, end < 0 ? undefined : end).map(({text}) => text)] : []
+  })
+}
+
+/** Where a finding's folder is, relative to that of the run, and the command that runs its regression test. */
+export function filesLines(dir: string, command: string): VerdictLine[] {
+  return [
+    {label: 'files', text: `bug report in ${dir}; regression test:`},
+    {label: 'see', text: command},
+  ]
 }
 
 /** Data that clients wrote and that is gone. */
@@ -86,6 +103,8 @@ export interface Verdict {
   /** For `verify restart`: a bug that it found, or the totals of its search. */
   restart?: RestartFinding
   restartCounts?: RestartCounts
+  /** For rapid faults and schedules: the failure with which their finding begins. */
+  faults?: FaultFinding
   /** With `not applicable`: it would be a failure on another file system than the run's, and is shown as WARN. */
   warning?: true
   /** With `warning`: the reason for which `--accepted` lists this failure. It is shown as ACCEPTED. */
@@ -140,6 +159,15 @@ export function outcomeOf({result, loss, warning, accepted, partial, checks, mis
 /** A failure, an accepted finding or a warning: they are shown with all of their evidence. */
 export function isViolation(verdict: WithResult): boolean {
   return verdict.result === 'fail' || ['warning', 'accepted'].includes(outcomeOf(verdict))
+}
+
+/** Undefined unless the verdict is a finding of a search. */
+export function findingOf({
+  crash,
+  restart,
+  faults,
+}: Pick<Verdict, 'crash' | 'restart' | 'faults'>): Finding | undefined {
+  return crash ?? restart ?? faults
 }
 
 /** What a warning lost would be lost only on another file system, so it is no loss of the run. */

@@ -7,8 +7,10 @@ import {makeFolder} from '../base/io/node/make-folder.ts'
 import {oneLine} from '../base/one-line.ts'
 import {count} from '../base/plural.ts'
 import {briefKillLines} from '../report/kill-traces.ts'
-import type {FindingSummary, ReduceOptions} from '../run/explore/finding.ts'
+import {nextCommands} from '../report/next-commands.ts'
+import type {FindingSummary, ReduceOptions, ScheduleFinding} from '../run/explore/finding.ts'
 import {duration, integer} from './base.ts'
+import {runArgument} from './reported-run.ts'
 
 const SHRINK_MS = 600_000
 
@@ -41,17 +43,16 @@ export function reduceOptions(flags: {
   }
 }
 
-/** The command follows this text. */
-export function findingText({
-  faults,
-  key,
-  kills,
-  lab,
-  markdown,
-  originalFaults,
-  replays,
-  steps,
-}: FindingSummary): string {
+/** What is printed of a finding that has been shrunk: texts, each with the command that follows it. */
+export function findingParagraphs({summary, stored}: ScheduleFinding): Array<[text: string, command: string]> {
+  const next = stored ? nextCommands(stored.verdict, runArgument(stored.dir)) : []
+  return [
+    [findingText(summary), summary.command],
+    ...next.map(({purpose, command}): [string, string] => [`${purpose}:`, command]),
+  ]
+}
+
+function findingText({faults, key, kills, lab, markdown, originalFaults, replays, steps}: FindingSummary): string {
   const rate = replays.total > 0 ? `fails ${replays.failed} of ${count(replays.total, 'replay')}` : 'not replayed'
   return [
     `${key}: ${count(originalFaults, 'fault')} -> ${faults}, ${rate}`,

@@ -6,6 +6,7 @@ import {runName} from '../lab/request.ts'
 import type {NumberedVerdict, StepReport} from '../lab/results.ts'
 import type {HostLine} from '../lab/run-events.ts'
 import type {Report} from '../report/report.ts'
+import {suspectLine} from '../report/text.ts'
 import {
   afterSteps,
   commandResultLines,
@@ -42,11 +43,11 @@ type Shown = Pick<RunRequest, 'suite' | 'seed' | 'plant' | 'powerLoss' | 'brief'
 
 /**
  * Prints a run: each step as it ends and each finding of a search, then the state table and the totals. With
- * `beside`, other runs are in progress, so everything is printed at the end.
+ * `beside`, other runs are in progress, so everything but the findings is printed at the end.
  */
 export class LiveRun {
   readonly #screen: Screen
-  readonly #request: Shown
+  #request: Shown
   readonly #several: boolean
   readonly #beside: boolean
   readonly #kept: string[] = []
@@ -67,9 +68,9 @@ export class LiveRun {
   }
 
   report(line: HostLine): void {
-    const name = this.#beside ? `${this.#request.suite}  ` : ''
     // The brief form of a suite has fewer steps than it states.
     if (line.say !== 'lab' || !this.#request.brief) this.#position.take(line)
+    if (line.say === 'lab' && line.seed !== undefined) this.#request = {...this.#request, seed: line.seed}
     if (line.say === 'progress') this.#progress = line.text
     if (line.say === 'cluster') {
       this.#isOfCommand = line.cluster.command !== undefined
@@ -83,17 +84,28 @@ export class LiveRun {
       this.#during(this.#isOfCommand ? commandResultLines(step, this.#look) : stepLines(step, this.#look, this.#steps))
       this.#steps.push(step)
     } else if (line.say === 'step' && this.#isOfCommand) this.#during(commandStepLines(line, this.#look))
+    else if (line.say === 'suspect') this.#announce(wrapWords(suspectLine(line.text), terminalColumns()))
     else if (line.say === 'show') this.#show(line.verdict)
     else if (line.say === 'verdict' && line.verdict.restart?.dir) this.#show(line.verdict)
-    else showRunEvent(this.#screen, line, name, this.#position)
+    else showRunEvent(this.#screen, line, this.#prefix, this.#position)
+  }
+
+  #show(verdict: NumberedVerdict): void {
+    if (this.#beside && verdict.result === 'pass') return
+    this.#announce(shownLines(verdict, this.#look, this.#shown.has(verdict.number)))
+    this.#shown.add(verdict.number)
   }
 
   /** The progress follows at once, also in a pipe, so that nobody takes a finding for the end of the run. */
-  #show(verdict: NumberedVerdict): void {
-    if (this.#beside) return
-    this.#print(shownLines(verdict, this.#look, this.#shown.has(verdict.number)))
-    this.#shown.add(verdict.number)
-    if (this.#progress !== undefined) showWaiting(this.#screen, this.#progress)
+  #announce(lines: readonly string[]): void {
+    const name = runName({suite: this.#request.suite, request: this.#request})
+    this.#print(this.#beside ? [`${name}, which is still running:`, ...lines] : lines)
+    if (this.#progress !== undefined) showWaiting(this.#screen, this.#prefix + this.#progress)
+  }
+
+  /** It tells the progress of parallel runs apart. */
+  get #prefix(): string {
+    return this.#beside ? `${this.#request.suite}  ` : ''
   }
 
   end(report: Report): void {
@@ -109,7 +121,7 @@ export class LiveRun {
     if (report.error && !report.interrupted) process.stderr.write(`${errorLine(report.error, onStderr)}\n`)
     if (!report.interrupted) this.#print([reportWords(look)])
     if (report.interrupted) process.stderr.write(`${interruptedLine(report, onStderr)}\n`)
-    if (!report.interrupted || report.coverage) this.#print([lastLine(report, look)])
+    this.#print([lastLine(report, look)])
   }
 
   /** For a run that its command has ended, and that has not failed. */

@@ -75,6 +75,7 @@ export const LAB_OPTIONS = z.strictObject({
   name: text,
   proves: text,
   phase: count.optional(),
+  seed: text.regex(/^[0-9a-f]{1,16}$/, 'must be 1 to 16 hex digits').optional(),
   command: z
     .union([
       z.strictObject({

@@ -267,6 +267,7 @@ export class LabRun extends StepRecorder implements LabContext {
     if (unmet || !this.#newRapidFaults) throw lacks(unmet?.reason ?? 'rapid faults need a cluster')
     const rapid = this.#newRapidFaults()
     this.rapidRuns.push(rapid)
+    if (this.openStep) this.openStep.hasRapidFaults = true
     return rapid.run(spec)
   }
 

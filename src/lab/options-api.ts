@@ -22,6 +22,8 @@ export interface LabOptions {
    * failed check, timeouts are shortened and steps that need a leader are skipped.
    */
   continueOnFailure?: boolean
+  /** The seed of its runs, as 1 to 16 hex digits. `--seed` overrides it. Default: a new one for each run. */
+  seed?: string
   /** The number of steps, if known in advance. Used to show progress. */
   steps?: number
   /** Time limit for the whole lab. Default: 3 minutes; maximum: 1 hour. `--timeout` overrides it. */

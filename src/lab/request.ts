@@ -141,6 +141,34 @@ export function rerunCommand(request: RunRequest, {hasSeed = true} = {}): string
   return `chronik verify ${words.map(shellArgument).join(' ')}`
 }
 
+/** The options that say which program a run has tested, and how that was set up. */
+const OF_PROGRAM = [
+  'controllers',
+  'engine',
+  'binary',
+  'kafkaHome',
+  'config',
+  'set',
+  'workload',
+  'sameFileSystem',
+  'noShortcuts',
+  'plant',
+  'powerLoss',
+  'fileSystem',
+  'promise',
+  'rate',
+  'strict',
+] as const
+
+/**
+ * The command that runs a regression test on the program of a run. The test has its own size and commands, needs a
+ * temporary cluster, and fails for its bug even if that is accepted. `seed` is for a test that has none of its own.
+ */
+export function testCommand(test: string, run: RunOptions, seed?: string): string {
+  const options = Object.fromEntries(OF_PROGRAM.map(name => [name, run[name]]))
+  return rerunCommand({suite: test, ...options, seed: seed ?? ''}, {hasSeed: seed !== undefined && !hasCommand(run)})
+}
+
 /** Quotes an argument for a shell. Unlike in the first word of a command, NAME=VALUE needs no quotes. */
 export function shellArgument(word: string): string {
   // A command of several lines must stay on one, to be copied from a terminal.

@@ -22,6 +22,8 @@ export interface StepReport {
   note: string
   /** Present if its fault came at another moment than it intended. */
   missed?: string
+  /** It has injected rapid faults. */
+  hasRapidFaults?: true
   checks: NumberedVerdict[]
   loss?: DataLoss
   /** What each power loss of the step removed, by node. */

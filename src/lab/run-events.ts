@@ -9,7 +9,8 @@ import type {BeforeAfter, ClusterReport, GivenSettings, LoadReport, NumberedVerd
 
 /** The events of the suite host: one JSON line each, on file descriptor 3. */
 export type HostLine =
-  | {say: 'lab'; name: string; phase?: number; proves: string; steps?: number; withinMs?: number}
+  /** `seed` is present if it replaces the one that was drawn for the run. */
+  | {say: 'lab'; name: string; phase?: number; proves: string; steps?: number; withinMs?: number; seed?: string}
   | {say: 'cluster'; cluster: ClusterReport}
   /** Replaces the settings of `cluster` with those of the crash search's clusters. */
   | {say: 'settings'; given: GivenSettings}
@@ -22,6 +23,8 @@ export type HostLine =
   | {say: 'verdict'; step: number; verdict: NumberedVerdict}
   /** A search prints this verdict at once. It may change, and `verdict` gives it later with the same number. */
   | {say: 'show'; verdict: NumberedVerdict}
+  /** A search has seen this failure once, and has yet to confirm and diagnose it. */
+  | {say: 'suspect'; text: string}
   /** A regression test goes on to the whole search that this key identifies. */
   | {say: 'widerSearch'; key: string}
   /** Replaces the last such line. `pending`: findings that are no verdicts yet, to report if the host dies. */

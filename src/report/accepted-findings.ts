@@ -9,7 +9,7 @@ import type {
 import type {CrashCoverage} from '../base/contracts/crash-search.ts'
 import {oneLine} from '../base/one-line.ts'
 import {shellWord} from '../base/shell-word.ts'
-import {describeEntry, isMetBy, isOfRestart, isOfTest} from '../checks/accepted-findings.ts'
+import {describeEntry, isMetBy, isOfCrash, isOfRestart, isOfTest} from '../checks/accepted-findings.ts'
 import {fail, type Judgement} from '../checks/verdict.ts'
 
 export const GONE_TITLE = 'an accepted finding was not found again'
@@ -28,12 +28,15 @@ export function acceptedReport(
   const verdictsOn = (entry: AcceptedFinding): Judgement[] =>
     verdicts.filter(({signature}) => signature && isMetBy(entry, signature))
   const unmatched = entries.filter(entry => verdictsOn(entry).every(({result}) => result === 'pass'))
-  // The case of an entry for `verify restart` is run again, and has a verdict if it passes.
+  // The case of an entry for `verify restart` is run again, and has a verdict if it passes. Random faults may miss
+  // a bug in any run, so their entries never expire.
   const gone = unmatched.filter(
     entry =>
       complete &&
       expires(entry) &&
-      (isOfRestart(entry) ? verdictsOn(entry).length > 0 : wasTried(entry, complete.coverage, scope)),
+      (isOfCrash(entry)
+        ? wasTried(entry, complete.coverage, scope)
+        : isOfRestart(entry) && verdictsOn(entry).length > 0),
   )
   return {file, scope, unmatched, gone}
 }
@@ -54,7 +57,7 @@ export function mergeAccepted(
   ]
   const unmatched = distinct(all.flatMap(one => one.unmatched)).filter(isUnmatched)
   const ofSearch = unmatched.filter(
-    entry => complete && expires(entry) && !isOfRestart(entry) && wasTried(entry, complete.coverage, scope),
+    entry => complete && expires(entry) && isOfCrash(entry) && wasTried(entry, complete.coverage, scope),
   )
   return {file, scope, unmatched, gone: distinct([...all.flatMap(one => one.gone).filter(isUnmatched), ...ofSearch])}
 }

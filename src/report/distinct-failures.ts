@@ -4,53 +4,83 @@ import {distinct} from '../base/lists.ts'
 import {oneLine} from '../base/one-line.ts'
 import {count} from '../base/plural.ts'
 import {hanging} from '../base/wrap.ts'
+import {isOfCrash} from '../checks/accepted-findings.ts'
 import {meaningOf} from '../checks/definitions/index.ts'
+import {errorsOf, kindsOf, RULES_CHECK} from '../checks/failure-kinds.ts'
+import {findingOf} from '../checks/verdict.ts'
 import {runName} from '../lab/request.ts'
 import type {NumberedVerdict} from '../lab/results.ts'
+import {checkNameOf} from '../workloads/calls/workload-check.ts'
 import {failuresIn} from './findings.ts'
 import {type DistinctFailure, type Report, verdictsOf} from './report.ts'
 
 const SEEN_MAX = 200
 
-export function distinctFailures(reports: readonly Report[]): DistinctFailure[] {
-  const byKey = new Map<string, DistinctFailure>()
-  for (const report of reports)
-    for (const verdict of leadingFailures(report)) {
-      const failure = byKey.get(keyOf(verdict)) ?? {
-        title: verdict.title,
-        seen: verdict.seen,
-        runs: [],
-        again: verdict.again || report.again,
-      }
-      byKey.set(keyOf(verdict), failure)
-      failure.runs.push(runName(report))
-    }
-  return [...byKey.values()]
+interface Met {
+  verdict: NumberedVerdict
+  report: Report
+  keys: string[]
 }
 
-/** Each finding of a search is a bug of its own. In a suite, an exit or a loss stands for the other failures. */
+/** The grouping is only for the reader. Each finding keeps its verdict, and needs its own entry to be accepted. */
+export function distinctFailures(reports: readonly Report[]): DistinctFailure[] {
+  const all = reports.flatMap(report =>
+    leadingFailures(report).map(verdict => ({verdict, report, keys: keysOf(verdict)})),
+  )
+  const groups: Met[][] = []
+  // A diagnosis says the most, so it heads its entry.
+  for (const met of all.toSorted((a, b) => Number(!a.verdict.crash?.cause) - Number(!b.verdict.crash?.cause))) {
+    const group = groups.find(some => some.some(({keys}) => keys.some(key => met.keys.includes(key))))
+    if (group) group.push(met)
+    else groups.push([met])
+  }
+  return groups.map(entryOf)
+}
+
+function entryOf(group: readonly Met[]): DistinctFailure {
+  const [{verdict, report}] = group
+  const {title, seen, again} = verdict
+  const also = distinct(
+    group.flatMap(one => (findingOf(one.verdict) && one.verdict.title !== title ? one.verdict.title : [])),
+  )
+  const runs = distinct(group.map(one => one.report)).map(runName)
+  return {title, seen, also: also.length > 0 ? also : undefined, runs, again: again || report.again}
+}
+
+/** Each finding of a search is a bug of its own. In a suite, a broken rule, a loss or an exit stands for the rest. */
 function leadingFailures(report: Report): NumberedVerdict[] {
   const failed = failuresIn(verdictsOf(report)).flatMap(([first]) => (first.result === 'fail' ? first : []))
-  const findings = failed.filter(isFinding)
-  const others = failed.filter(verdict => !isFinding(verdict))
-  const causes = [others.find(({loss}) => loss), others.find(one => meaningOf(one) === 'crash')].flatMap(
-    one => one ?? [],
-  )
+  const rapid = failed.find(({faults}) => faults?.isRapid)
+  if (rapid) return [rapid]
+  const findings = failed.filter(({crash, restart}) => crash ?? restart)
+  const others = failed.filter(verdict => !findings.includes(verdict))
+  const causes = [
+    others.find(({check}) => check === RULES_CHECK) ?? others.find(({loss}) => loss),
+    others.find(one => meaningOf(one) === 'crash'),
+  ].flatMap(one => one ?? [])
   return [...findings, ...(causes.length > 0 ? causes : others)]
 }
 
-function isFinding({crash, restart}: NumberedVerdict): boolean {
-  return (crash ?? restart) !== undefined
-}
-
-/** Exits differ by what the node printed. Numbers, such as those of nodes and terms, do not tell two failures apart. */
-function keyOf(verdict: NumberedVerdict): string {
-  const {check, lines, loss, seen, title} = verdict
-  if (isFinding(verdict)) return title
-  if (loss) return 'loss'
-  const error = lines.find(({label}) => label === 'error')?.text
-  const detail = meaningOf(verdict) === 'crash' ? (error ?? seen) : check === 'lab-assertion' ? seen : ''
-  return `${check} ${title} ${detail.replace(/\d+/g, '#')}`
+/** Failures that share a key show the same bug. Numbers, such as those of nodes and terms, do not tell them apart. */
+function keysOf(verdict: NumberedVerdict): string[] {
+  const {check, crash, loss, restart, seen, signature, title} = verdict
+  const errors = errorsOf(verdict).map(error => `exit ${error}`)
+  if (crash?.cause) return [...errors, [crash.cause, crash.call, crash.file, crash.harm].join(' ')]
+  if (crash) {
+    const {workload, anomalies = []} = signature && isOfCrash(signature) ? signature : {}
+    return [
+      ...errors,
+      title + crash.harm,
+      ...(workload ? anomalies.map(kind => `${checkNameOf(workload)} ${kind}`) : []),
+    ]
+  }
+  if (restart) return [...errors, `${title} ${restart.kind}`]
+  if (errors.length > 0) return errors
+  const kinds = kindsOf(verdict)
+  if (kinds.length > 0) return kinds.map(kind => `${check} ${kind}`)
+  if (loss) return ['loss']
+  const detail = meaningOf(verdict) === 'crash' || check === 'lab-assertion' ? seen : ''
+  return [`${check} ${title} ${detail.replace(/\d+/g, '#')}`]
 }
 
 /** `in 3 runs: network --brief, recovery --brief, chaos` */
@@ -70,6 +100,7 @@ export function failureLines(failure: DistinctFailure, columns: number | undefin
   const seen = failure.seen.length > SEEN_MAX ? `${failure.seen.slice(0, SEEN_MAX)} …` : failure.seen
   return [
     ...hanging('FAIL  ', oneLine(`${failure.title}: ${seen}`), columns),
+    ...(failure.also ?? []).flatMap(title => hanging('      also  ', oneLine(title), columns)),
     ...hanging('      ', runsOfFailure(failure), columns),
   ]
 }

@@ -9,14 +9,15 @@ import type {NumberedVerdict} from '../lab/results.ts'
 /** Verdicts that say the same, in the order of the run. */
 export type VerdictGroup = [NumberedVerdict, ...NumberedVerdict[]]
 
-/** The distinct failures: data loss first, then in the order of the run. Warnings come last. */
+/** The distinct failures: a finding of rapid faults, data loss, and then the order of the run. Warnings come last. */
 export function failuresIn(verdicts: readonly NumberedVerdict[]): VerdictGroup[] {
   // A lab may use one title for different things, so its own checks differ by what was seen, numbers aside.
-  const keyOf = ({check, crash, loss, number, restart, seen, title}: NumberedVerdict): string =>
-    ((crash ?? restart) && number) ??
+  const keyOf = ({check, crash, faults, loss, number, restart, seen, title}: NumberedVerdict): string =>
+    ((crash ?? restart ?? faults?.isRapid) && number) ??
     loss?.summary ??
     (check === 'lab-assertion' ? `${title} ${seen.replace(/\d+/g, '#')}` : `${check} ${title}`)
   const rank = ([first]: VerdictGroup): number => {
+    if (first.faults?.isRapid) return -1
     if (first.warning) return 3
     if (first.loss) return 0
     return meaningOf(first) === 'data loss' ? 1 : 2

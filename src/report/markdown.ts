@@ -69,7 +69,7 @@ export function markdownReport(report: Report): string {
     out.push(`## ${WORD[outcomeOf(v)]} ${v.number} ${text(v.title)}${nodes}`, '')
     out.push(`- expected: ${text(v.expected)}`, `- seen: ${text(v.seen)}`)
     if (v.because) out.push(`- because: ${text(v.because)}`)
-    if (v.lines.length > 0) out.push('', verdictLinesBlock(v.lines.map(l => ({...l, text: atRun(l.text, '.')}))))
+    if (v.lines.length > 0) out.push('', codeBlock(labelledLines(v.lines).map(line => atRun(line, '.'))))
     for (const kill of v.kills ?? []) out.push('', `${text(killCaption(kill))}:`, '', codeBlock(killLines(kill)))
     out.push('')
   }
@@ -127,9 +127,9 @@ export function markdownReport(report: Report): string {
   return out.join('\n')
 }
 
-/** A verdict's lines as a code block, with their labels in a column. */
-export function verdictLinesBlock(lines: readonly VerdictLine[]): string {
-  return codeBlock(lines.map(line => `${line.label.padEnd(6)} ${line.text}`))
+/** A verdict's lines, with their labels in a column. */
+export function labelledLines(lines: readonly VerdictLine[]): string[] {
+  return lines.map(line => `${line.label.padEnd(6)} ${line.text}`)
 }
 
 function openWorkSection(of: Report | SummaryReport): string[] {
@@ -158,7 +158,9 @@ export function markdownSummary(summary: SummaryReport): string {
   for (const {line, command} of goneLines(summary.acceptedFindings)) out.push(text(line), '', codeBlock([command]), '')
   for (const failure of summary.failures ?? [])
     out.push(
-      text(`FAIL ${failure.title}: ${failure.seen}; ${runsOfFailure(failure)}. ${repeatWords(failure)}`),
+      text(
+        `FAIL ${failure.title}: ${[failure.seen, ...(failure.also ?? [])].join('; also ')}; ${runsOfFailure(failure)}. ${repeatWords(failure)}`,
+      ),
       '',
       codeBlock([failure.again]),
       '',

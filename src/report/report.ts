@@ -117,6 +117,8 @@ export interface DistinctFailure {
   title: string
   /** What its first run has seen. */
   seen: string
+  /** The other findings of searches that show the same bug, each as its title. Each is accepted by itself. */
+  also?: string[]
   /** The names of the runs, such as `recovery --brief`. */
   runs: string[]
   /** The command that repeats it. */
@@ -179,7 +181,7 @@ export interface SummaryReport {
   engines?: SideBySide[]
 }
 
-export function verdictsOf(report: Pick<Report, 'steps'>): NumberedVerdict[] {
+export function verdictsOf(report: {steps: readonly StepReport[]}): NumberedVerdict[] {
   return report.steps.flatMap(s => s.checks)
 }
 

@@ -5,7 +5,7 @@ import {count} from '../base/plural.ts'
 import {openLines, openWords} from '../checks/open-work.ts'
 import {type Outcome, outcomeOf} from '../checks/verdict.ts'
 import type {BeforeAfter, ClusterReport, NumberedVerdict, StepReport} from '../lab/results.ts'
-import {briefCoverage} from '../search/crash/summary/coverage-words.ts'
+import {coverageParts} from '../search/crash/summary/coverage-words.ts'
 import {limitWords, settingWarningWords} from './limit-words.ts'
 import type {Report} from './report.ts'
 import {type Concluded, STRICT_WORDS} from './run-work.ts'
@@ -85,10 +85,14 @@ export function hasOpenWork({result, open = []}: Partial<Concluded>): boolean {
 
 const COUNTED: readonly WorkKind[] = ['check', 'run']
 
-/** `PARTIAL: 0 failed; open: 212 crashes (out of time)`. It takes the place of the counts, and names no pass. */
-export function openWorkLine({partial, open = []}: Partial<Concluded>, counts: string): string {
-  const word = partial ? 'PARTIAL' : 'UNKNOWN'
-  return oneLine(`${word}: ${counts}; open: ${openWords(open)}`)
+/** `open: 212 crashes (out of time)` */
+export function openWorkWords({open = []}: Partial<Concluded>): string {
+  return `open: ${openWords(open)}`
+}
+
+/** For a failure that a search has seen, and has yet to confirm. */
+export function suspectLine(text: string): string {
+  return `NOTE  checking a failure that was seen once: ${cut(text)}`
 }
 
 /** What is open, by name. */
@@ -98,45 +102,38 @@ export function openWorkList(of: Partial<Concluded>): string[] {
 
 type Totals = Pick<Report, 'counts' | 'coverage' | 'loss' | 'cluster' | 'limits'> & Partial<Concluded>
 
-/** What a run lost, its counts or its open work, its limits, and what its crash search covered. */
+/** A run's counts, what it lost, its open work, its limits, and what its crash search covered. */
 export function resultLine(run: Totals): string {
-  return run.coverage ? `${beforeCoverage(run)} ${briefCoverage(run.coverage)}` : withLimits(run)
+  return oneLine(resultParts(run).join('; '))
 }
 
-/** The part of `resultLine` that precedes the coverage. */
-export function beforeCoverage(run: Totals): string {
-  return `${withLimits(run)}${limitsShown(run) || hasOpenWork(run) || run.cluster?.command ? '; checked:' : ','}`
+/** The parts of `resultLine`. */
+export function resultParts(run: Totals): string[] {
+  const {counts, loss, cluster, coverage, limits, result} = run
+  const isSearchOfCommand = cluster?.command && (coverage || counts.unknown > 0)
+  return [
+    isSearchOfCommand ? findingCounts(run) : checkCounts(run),
+    !isSearchOfCommand && loss?.summary,
+    hasOpenWork(run) && openWorkWords(run),
+    settingWarningWords(cluster?.warnings),
+    result === 'fail' && counts.failed === 0 && STRICT_WORDS,
+    // A failure stands whatever the run has left untested.
+    result !== 'fail' && limitWords(limits ?? coverage?.limits),
+    ...(coverage ? coverageParts(coverage) : []),
+  ].flatMap(part => part || [])
 }
 
-function withLimits(run: Totals): string {
-  const isFailedByWarning = run.result === 'fail' && run.counts.failed === 0
-  const limits = limitsShown(run)
-  const warnings = settingWarningWords(run.cluster?.warnings)
-  return [totalsOf(run), warnings, isFailedByWarning && STRICT_WORDS, limits && oneLine(limits)]
-    .filter(Boolean)
-    .join('; ')
-}
-
-/** A failure stands whatever the run has left untested. */
-function limitsShown({limits, coverage, result}: Totals): string | undefined {
-  return result === 'fail' ? undefined : limitWords(limits ?? coverage?.limits)
-}
-
-function totalsOf(run: Totals): string {
-  const {counts, loss, cluster, coverage} = run
-  if (cluster?.command && (coverage || counts.unknown > 0)) return totalsOfCommand(run)
-  const failed = `${counts.failed} failed${toleratedWords(counts)}`
-  return `${loss ? `${oneLine(loss.summary)}; ` : ''}${hasOpenWork(run) ? openWorkLine(run, failed) : countsLine(counts)}`
+/** While work is open, they name no pass. */
+function checkCounts(run: Totals): string {
+  return hasOpenWork(run) ? `${run.counts.failed} failed${toleratedWords(run.counts)}` : countsLine(run.counts)
 }
 
 /** The search of a command counts findings. Its two steps are no tests that have passed. */
-function totalsOfCommand(run: Totals): string {
+function findingCounts(run: Totals): string {
   const {counts, result} = run
   const findings = `${counts.failed > 0 ? count(counts.failed, 'finding') : 'no findings'}${toleratedWords(counts)}`
-  if (hasOpenWork(run)) return openWorkLine(run, findings)
-  const undecided =
-    counts.unknown > 0 && result !== 'fail' ? `, ${count(counts.unknown, 'check')} without a verdict` : ''
-  return `${result === 'pass' || result === 'fail' ? WORD[result] : 'UNKNOWN'}: ${findings}${undecided}`
+  const isUndecided = counts.unknown > 0 && result !== 'fail' && !hasOpenWork(run)
+  return isUndecided ? `${findings}, ${count(counts.unknown, 'check')} without a verdict` : findings
 }
 
 const TEXT_MAX = 300

@@ -4,16 +4,16 @@ import {oneLine} from '../base/one-line.ts'
 import {count} from '../base/plural.ts'
 import {hanging, visibleLength, withCommand, wrapText, wrapWords} from '../base/wrap.ts'
 import {meaningOf} from '../checks/definitions/index.ts'
-import {isViolation, labelled, type Outcome, outcomeOf, type VerdictLine} from '../checks/verdict.ts'
+import {isViolation, labelled, linesWith, type Outcome, outcomeOf, type VerdictLine} from '../checks/verdict.ts'
 import {hardStateWords} from '../checks/words.ts'
 import {runName} from '../lab/request.ts'
 import type {BeforeAfter, ClusterReport, NumberedVerdict, StepReport} from '../lab/results.ts'
-import {briefCoverage, crashesWords} from '../search/crash/summary/coverage-words.ts'
 import {progressAtEnd} from '../search/crash/summary/progress.ts'
 import {evidenceWords} from './basis.ts'
 import {adviceInstructions, INCIDENT_COLUMNS, incidentRows} from './durability-table.ts'
 import {causeOf, failuresIn, fixOf, unknownsIn, type VerdictGroup} from './findings.ts'
 import {briefKillLines} from './kill-traces.ts'
+import {lastLines} from './last-line.ts'
 import {nextCommands} from './next-commands.ts'
 import {recordsLine} from './records-line.ts'
 import {countsOf, type Report, verdictsOf} from './report.ts'
@@ -21,14 +21,13 @@ import type {Concluded} from './run-work.ts'
 import {topicsOfService} from './service-name.ts'
 import {
   atRun,
-  beforeCoverage,
   clockWords,
   clusterWords,
   groupOfRow,
   groupOfTable,
   matchWords,
   openWorkList,
-  resultLine,
+  resultParts,
   seconds,
 } from './text.ts'
 
@@ -122,6 +121,7 @@ function stepHead({number}: Pick<StepReport, 'number'>, look: Look): string {
 /** A verdict that is printed while its run goes on. */
 export function shownLines(v: NumberedVerdict, look: Look, isAgain = false): string[] {
   if (v.result === 'pass') return headed(v, `${oneLine(v.title)}: ${oneLine(v.seen)}; the wider search follows`, look)
+  if (v.faults) return evidenceLines(v, look)
   const again = {label: 'note', text: `this replaces the earlier example of ${v.number}, and needs less to happen`}
   return verdictLines(isAgain ? {...v, lines: [again, ...v.lines]} : v, look)
 }
@@ -178,8 +178,11 @@ function findingLines(report: Report, look: Look): string[] {
     const isNew = ({text}: VerdictLine): boolean => !shown.has(symptomKey(text)) && Boolean(shown.add(symptomKey(text)))
     return {...v, lines: v.lines.filter(line => !isSymptom(line) || isNew(line))}
   }
-  const failures = failuresIn(verdicts).flatMap(finding => {
+  const groups = failuresIn(verdicts)
+  const failures = groups.flatMap(finding => {
     const [v] = finding
+    if (v.faults?.isRapid) return rapidFindingLines(v, groups, look)
+    if (groups[0][0].faults?.isRapid && groups[0][0].faults.consequences.includes(v.number)) return []
     if (look.shown?.has(v.number)) return reminderLines(v, look)
     // Several checks report the same loss.
     const times = finding.filter(other => other.check === v.check).length
@@ -206,10 +209,27 @@ function findingLines(report: Report, look: Look): string[] {
 
 /** A finding that has been printed is only named, with the similar failures that were found since. */
 function reminderLines(v: NumberedVerdict, look: Look): string[] {
-  const from = v.crash ? v.lines.findIndex(({label}) => label === 'also') : -1
-  const end = v.lines.findIndex(({label}, at) => at > from && label !== '')
-  const others = from < 0 ? [] : v.lines.slice(from, end)
+  const others = labelled('also', v.crash ? linesWith('also', v.lines).flat() : [])
   return [...headed(v, `${oneLine(v.title)} (see above)`, look), ...others.flatMap(line => detailLines(line, look))]
+}
+
+/** Its consequences get one line each. They and its files are known only now, so they follow even if it was printed. */
+function rapidFindingLines(v: NumberedVerdict, all: readonly VerdictGroup[], look: Look): string[] {
+  const others = all.flatMap(([one]) =>
+    v.faults?.consequences.includes(one.number) && one.title !== v.title ? one : [],
+  )
+  const also = others.map(one => `${one.number} ${one.title}: ${shortened(one.loss?.summary ?? one.seen)}`)
+  const filesAt = v.faults?.dir ? v.lines.findLastIndex(({label}) => label === 'files') : v.lines.length
+  const lines = v.lines.slice(0, filesAt)
+  // A consequence may be the reason why a list does not accept it.
+  const note = others.length > 0 ? lines.slice(-1).filter(({label}) => label === 'note') : []
+  const isShown = look.shown?.has(v.number)
+  const rest = [...labelled('also', also), ...(isShown ? note : []), ...v.lines.slice(filesAt)]
+  return [
+    ...(isShown ? reminderLines(v, look) : evidenceLines({...v, lines}, look)),
+    ...rest.flatMap(line => detailLines(line, look)),
+    ...nextCommandLines(v, look),
+  ]
 }
 
 /** What the nodes printed or the clients got. Many verdicts have the same, and the terminal shows each once. */
@@ -270,9 +290,13 @@ function foundWords({because, check, expected, result, seen, warning}: NumberedV
 }
 
 function verdictLines(v: NumberedVerdict, look: Look): string[] {
+  return [...evidenceLines(v, look), ...nextCommandLines(v, look)]
+}
+
+function evidenceLines(v: NumberedVerdict, look: Look): string[] {
   const head = hasDetails(v) ? headed(v, titleAndNodes(v), look) : verdictLine(v, look, false)
   const trace = labelled('trace', briefKillLines(v.kills))
-  return [...head, ...[...v.lines, ...trace].flatMap(l => detailLines(l, look)), ...nextCommandLines(v, look)]
+  return [...head, ...[...v.lines, ...trace].flatMap(l => detailLines(l, look))]
 }
 
 /** The commands that act on a stored finding. They stay whole, so that they can be copied. */
@@ -404,34 +428,26 @@ export function errorLine({message, next}: NonNullable<Report['error']>, look: L
   )
 }
 
-/** The counts, and what a passed or partial run rests on, or how to repeat any other result. */
+/**
+ * The verdict and the counts, and what a passed or partial run rests on, or how to repeat any other result. If that is
+ * too long for one line, the verdict begins the last of them.
+ */
 export function lastLine(report: Report, look: Look): string {
-  const {basis, coverage, loss, result} = report
+  const {basis, loss, result} = report
   const isClean = result === 'pass' || report.partial === true
-  const paint = (text: string): string =>
-    look.paint(text, result === 'fail' ? 'bad' : result === 'pass' && !loss ? 'good' : 'warn')
+  const tone = result === 'fail' ? 'bad' : result === 'pass' && !loss ? 'good' : 'warn'
   const took = isClean ? `    ${seconds(report.tookMs)}` : ''
-  const totals = paint(resultLine(report)) + took
+  const parts = [...resultParts(report), report.interrupted && 'interrupted']
+  const lines = lastLines(report, parts, look.columns && look.columns - took.length).map(line => look.paint(line, tone))
+  const totals = lines.join('\n') + took
   const based = basis && !report.cluster?.command ? [`based on ${oneLine(evidenceWords(basis))}`] : []
   const again = spelled(oneLine(report.again), look)
   const line = [totals, ...(isClean ? based : [`rerun: ${again}`])].join('    ')
-  if (fits(line, look)) return line
-  const wrapped = (text: string): string => wrapText(text, look.columns)
-  if (!coverage)
-    return isClean
-      ? [totals, ...based].map(wrapped).join('\n')
-      : withCommand(`${totals}    rerun:`, again, look.columns)
-  // The coverage must be in the very last line, and unbroken.
-  const isWhole = !coverage.screened || fits(`  ${briefCoverage(coverage)}${took}`, look)
-  const counts = paint(`${beforeCoverage(report)}${isWhole ? '' : ` ${crashesWords(coverage)} at`}`)
-  return [
-    ...(isClean ? based.map(wrapped) : [withCommand('rerun:', again, look.columns)]),
-    withCommand(
-      counts,
-      paint(briefCoverage(isWhole ? coverage : {...coverage, screened: undefined})) + took,
-      look.columns,
-    ),
-  ].join('\n')
+  if (lines.length === 1 && fits(line, look)) return line
+  const before = isClean
+    ? based.map(text => wrapText(text, look.columns))
+    : [withCommand('rerun:', again, look.columns)]
+  return [...before, totals].join('\n')
 }
 
 /** `Interrupted in step 3. Temporary cluster removed, 3 processes stopped. Report (interrupted): …` */

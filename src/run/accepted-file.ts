@@ -6,11 +6,11 @@ import * as z from 'zod'
 import type {AcceptedFinding, AcceptedList, AcceptedScope} from '../base/contracts/accepted-findings.ts'
 import {DEFAULT_FILE_SYSTEM, FILE_SYSTEM_MODELS} from '../base/contracts/power-loss.ts'
 import {RESTARTS} from '../base/contracts/restart-case.ts'
-import {ChronikError, EXIT, messageOf, systemCode} from '../base/errors.ts'
+import {ChronikError, EXIT, messageOf, systemCode, UsageError} from '../base/errors.ts'
 import {oneLine} from '../base/one-line.ts'
 import {count} from '../base/plural.ts'
 import {savedText} from '../base/saved-text.ts'
-import {covers} from '../checks/accepted-findings.ts'
+import {covers, isOfCheck} from '../checks/accepted-findings.ts'
 import type {Verdict} from '../checks/verdict.ts'
 import {DEFAULT_ENGINE} from '../engines/index.ts'
 import {idOfEntry} from '../report/accepted-findings.ts'
@@ -41,10 +41,18 @@ const ofRestart = z.strictObject({
     ownsServer: z.boolean().optional(),
   }),
 })
+const ofCheck = z.strictObject({
+  ...common,
+  check: text,
+  anomalies: z.array(text).optional(),
+  seed: text.optional(),
+  consequences: z.array(text).optional(),
+})
 const whole = z.strictObject({schema: z.literal(SCHEMA), findings: z.array(z.looseObject({}))})
 
 /** The entries for a run with this engine and file system. With `isWritten`, the file need not exist yet. */
 export function acceptedList(file: string, run: AcceptedScope, isWritten: boolean): AcceptedList {
+  if (file === '') throw new UsageError('The name of the file of accepted findings is empty.')
   const scope = withoutDefaults(run)
   if (isWritten) attempt(file, 'write', () => accessSync(dirname(resolve(file)), constants.W_OK))
   const all = isWritten && !existsSync(file) ? [] : readEntries(file)
@@ -58,7 +66,10 @@ export function addAccepted(file: string, reports: readonly Report[]): string {
   for (const report of reports)
     for (const verdict of verdictsOf(report)) {
       const scope = report.acceptedFindings?.scope
-      if (scope && verdict.result === 'fail') addEntries(entries, verdict, scope, {reason: '', program: report.program})
+      // A check gives its signature to each of its failures, but a list accepts only those that are findings.
+      const isFinding = !verdict.signature || !isOfCheck(verdict.signature) || verdict.faults
+      if (scope && verdict.result === 'fail' && isFinding)
+        addEntries(entries, verdict, scope, {reason: '', program: report.program})
     }
   if (entries.length > known || !existsSync(file)) attempt(file, 'write', () => writeEntries(file, entries))
   const blank = entries.filter(({reason}) => reason === '').length
@@ -73,7 +84,7 @@ export function acceptFinding(file: string, verdict: Verdict, run: AcceptedScope
   const entries = existsSync(file) ? readEntries(file) : []
   const changed = addEntries(entries, verdict, withoutDefaults(run), given)
   // A report may come from a bundle that was modified.
-  if (!entries.every(entry => ofCrash.safeParse(entry).success || ofRestart.safeParse(entry).success))
+  if (!entries.every(entry => [ofCrash, ofRestart, ofCheck].some(schema => schema.safeParse(entry).success)))
     throw invalid('The report describes this finding in a way that no list can hold.')
   if (changed > 0) attempt(file, 'write', () => writeEntries(file, entries))
   return changed
@@ -143,6 +154,7 @@ function readEntries(file: string): AcceptedFinding[] {
   return parsed(whole, jsonOf(file, source), file).findings.map((entry, at) => {
     const where = `${file}, finding ${at + 1}`
     if ('differences' in entry || 'case' in entry) return parsed(ofRestart, entry, where)
+    if ('check' in entry) return parsed(ofCheck, entry, where)
     const found = parsed(ofCrash, entry, where)
     if ((found.cause ?? found.call ?? found.file) !== undefined && !(found.call && found.file))
       throw invalid(`${where}: it needs both call and file.`)

@@ -1,33 +1,19 @@
 // What the suite host needs for any lab, whether it runs on a cluster or on a command.
 import {writeSync} from 'node:fs'
-import type {AcceptedList} from '../base/contracts/accepted-findings.ts'
 import type {CrashProgram} from '../base/contracts/crash-search.ts'
 import {ChronikError, EXIT} from '../base/errors.ts'
 import {echoRedactor} from '../base/secrets.ts'
 import {parseDuration} from '../base/units.ts'
-import {hasCommand, rerunCommand} from '../lab/request.ts'
+import {testCommand} from '../lab/request.ts'
 import type {HostLine} from '../lab/run-events.ts'
 import {messageInPlace} from '../lab/source-location.ts'
 import {LabStopped, type StepRecorder} from '../lab/step-recorder.ts'
 import type {SearchHost} from '../search/crash/search.ts'
-import {listForProgram} from './accepted-program.ts'
+import {acceptedOf} from './accepted-program.ts'
 import {secretsOf} from './redaction.ts'
 import type {HostedRun} from './resolved-run.ts'
 
 export type HostEnd = Omit<Extract<HostLine, {say: 'end'}>, 'say'>
-
-/** A finding's lab has its own size, length and commands, and fails for its bug even if that is accepted. */
-const SET_BY_LAB = {
-  for: undefined,
-  nodes: undefined,
-  setup: undefined,
-  run: undefined,
-  check: undefined,
-  adapter: undefined,
-  commandTimeout: undefined,
-  accepted: undefined,
-  allowDataLoss: undefined,
-}
 
 /** The time axis of a run: milliseconds since its host started. Limits are measured with `timeoutClock`. */
 export function now(): number {
@@ -62,7 +48,7 @@ export function searchHostOf(
     failFast,
     accepted: acceptedOf(run, command),
     passedSearches,
-    rerun: suite => rerunCommand({...request, suite, ...SET_BY_LAB}, {hasSeed: !hasCommand(request)}),
+    rerun: suite => testCommand(suite, request, request.seed),
     redact: echoRedactor(secretsOf(run, process.env)),
     judged: (...verdict) => recorder().foundElsewhere(...verdict),
     show: (...verdict) => recorder().show(...verdict),
@@ -70,12 +56,6 @@ export function searchHostOf(
     time: (name, ms) => recorder().time(name, ms),
     emit,
   }
-}
-
-/** The regression test of a cluster has its size and settings in its lab, so its flags do not name its program. */
-function acceptedOf({accepted, lab, request}: HostedRun, command?: CrashProgram): AcceptedList | undefined {
-  const isNamedByFlags = command !== undefined || !lab.foreign
-  return accepted && isNamedByFlags ? listForProgram(accepted, {...request, ...command}) : accepted
 }
 
 /** The lab's own failure is already a verdict; only what is no verdict ends the run with an error. */

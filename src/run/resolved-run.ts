@@ -8,12 +8,17 @@ import {engineWord} from '../engines/index.ts'
 import type {EngineChoice, TypedSettings} from '../engines/settings.ts'
 import type {RunOptions, RunRequest} from '../lab/request.ts'
 import type {Shard} from './batch/schedule.ts'
+import type {TestCase} from './explore/test-case.ts'
 import type {LabModule} from './suites.ts'
 
 /** A request with what its names mean on this machine. It may hold secrets, and is never stored. */
 export interface ResolvedRun extends Partial<EngineChoice> {
   request: RunRequest
+  /** The user has given no seed, so the lab's own takes its place. */
+  isSeedDrawn?: boolean
   lab: LabModule
+  /** What the lab does, if `explore` has generated it. */
+  testCase?: TestCase
   /** Undefined: a temporary cluster. */
   cluster?: ClusterPlace
   /** The service under test. */
@@ -50,6 +55,10 @@ export interface ResolvedRun extends Partial<EngineChoice> {
 export interface HostedRun extends ResolvedRun {
   runDir: string
   startedWallMs: number
+}
+
+export function withSeed<Run extends ResolvedRun>(run: Run, seed: string | undefined): Run {
+  return seed === undefined ? run : {...run, request: {...run.request, seed}}
 }
 
 /** The options that select this engine again, from any directory. */

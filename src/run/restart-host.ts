@@ -20,11 +20,12 @@ export async function onOwnServers(run: HostedRun, lab: Lab, signal: AbortSignal
   const contract = contractOf(run)
   const unmet = unmetNeed(lacksOfEngine(contract), lab.about.needs)
   const servers = unmet ? undefined : await RestartServers.of(run, lab)
-  const {accepted, judged, note, rerun} = searchHostOf(run, signal, () => context)
+  const {accepted, judged, note, redact, rerun} = searchHostOf(run, signal, () => context)
   const forMs = timeOf(run)
   const workers = run.jobs ?? WORKERS[contract.lightweight ? 'lightweight' : 'other']
   const progress = (text: string): void => emit({say: 'progress', text})
   const {runDir, failFast, request} = run
+  const engine = run.engine ?? DEFAULT_ENGINE
   const isShare = run.endsAtWallMs !== undefined
   const search =
     servers &&
@@ -40,7 +41,10 @@ export async function onOwnServers(run: HostedRun, lab: Lab, signal: AbortSignal
       judged,
       note,
       rerun,
+      redact,
+      program: [engine, servers.release].filter(Boolean).join(' '),
       progress,
+      suspected: text => emit({say: 'suspect', text}),
     })
   const restarts = search && {
     search(): Promise<void> {
@@ -51,7 +55,6 @@ export async function onOwnServers(run: HostedRun, lab: Lab, signal: AbortSignal
   }
   const context = contextWithoutCluster(run, lab, signal, {reason: 'has servers of its own', restarts})
   const nodes = Math.max(...(servers?.sizes ?? [1]))
-  const engine = run.engine ?? DEFAULT_ENGINE
   emit({say: 'cluster', cluster: {scratch: true, name: 'scratch', nodes, engine, release: servers?.release}})
   const work = async (): Promise<void> => {
     if (unmet) context.skip({title: lab.about.name}, unmet)

@@ -29,9 +29,10 @@ import {withAcceptedFindings} from './accepted-run.ts'
 import {awaitRelease, type ClusterRelease} from './cluster-release.ts'
 import {addAdvice} from './durability/advice.ts'
 import {engineRemedies, withChanges} from './durability/changed-run.ts'
+import {endOfStep, judgedSteps, withFindingFolder} from './fault-finding.ts'
 import {HostEvents} from './host-events.ts'
 import {RunRedactor} from './redaction.ts'
-import type {HostedRun, ResolvedRun} from './resolved-run.ts'
+import {type HostedRun, type ResolvedRun, withSeed} from './resolved-run.ts'
 import {skipsIdleTime} from './run-clock.ts'
 import {RunLimit} from './run-limit.ts'
 import {hasFoundNothing, makeRunDir, pointLatest, prune, trim} from './runs.ts'
@@ -62,7 +63,8 @@ export function drawSeed(): string {
 }
 
 /** Runs one lab in a suite host and writes its reports. `emit` receives every event. */
-export function startSuite(run: ResolvedRun, emit: (line: HostLine) => void): RunningSuite {
+export function startSuite(planned: ResolvedRun, emit: (line: HostLine) => void): RunningSuite {
+  let run = planned
   const startedWallMs = Date.now()
   const begun = performance.now()
   const {dir, log} = runFolder(run, startedWallMs)
@@ -99,9 +101,10 @@ export function startSuite(run: ResolvedRun, emit: (line: HostLine) => void): Ru
     if (line.say === 'verdict' && ++checks > CHECKS_MAX) return stop(`The lab ran more than ${CHECKS_MAX} checks`)
     events.take(line)
     if (line.say === 'lab' && typeof line.withinMs === 'number') limit.takes(line.withinMs)
+    if (line.say === 'lab') run = withSeed(run, line.seed)
     if (line.say === 'clock') limit.withheld(line.withheldMs)
     if (line.say === 'extend') limit.extend(line.ms)
-    emit(line)
+    for (const shown of line.say === 'stepDone' ? endOfStep(run, events.steps) : [line]) emit(shown)
   }).then(async how => {
     limit.end()
     forgetEnding()
@@ -124,7 +127,7 @@ export function startSuite(run: ResolvedRun, emit: (line: HostLine) => void): Ru
       })
       return rerun.done
     })
-    const report = assemble(run, events, {
+    const assembled = assemble(run, events, {
       dir,
       startedWallMs,
       tookMs: Math.round(performance.now() - begun),
@@ -135,6 +138,7 @@ export function startSuite(run: ResolvedRun, emit: (line: HostLine) => void): Ru
         back,
       ),
     })
+    const report = withFindingFolder(assembled, run, dir)
     try {
       redactor.folder(dir)
       writeReports(dir, report)
@@ -261,7 +265,7 @@ export function assemble(
   },
 ): Report {
   const again = rerunCommand(run.request, {hasSeed: !events.cluster?.cluster.command || !events.search})
-  const steps = events.steps.map(s => ({
+  const steps = judgedSteps(run, events.steps).map(s => ({
     ...s,
     checks: s.checks.map((c): NumberedVerdict => ({...c, again: c.again || again})),
   }))
@@ -292,7 +296,8 @@ export function assemble(
       ...unfinished,
     }),
     ...unfinished,
-    loss: worstLoss([events.end ?? {}, ...verdicts]),
+    // The loss of an accepted finding is none of the run, although the final count of the records has it.
+    loss: worstLoss([verdicts.some(v => v.faults && v.accepted) ? {} : (events.end ?? {}), ...verdicts]),
     counts: countsOf(verdicts),
     coverage,
     basis: basisOf(verdicts, run.app ? "the program's input and output" : events.search && 'recoveries from crashes'),

@@ -13,7 +13,7 @@ import {
 } from 'node:fs'
 import {basename, dirname, join, resolve, sep} from 'node:path'
 import {CRASH_STATES_DIR, PROGRESS_FILE} from '../base/contracts/crash-search.ts'
-import {FINDINGS_DIR} from '../base/contracts/restart-case.ts'
+import {FINDINGS_DIR} from '../base/contracts/finding.ts'
 import {ChronikError, EXIT, UsageError} from '../base/errors.ts'
 import {makeFolder} from '../base/io/node/make-folder.ts'
 import {oneLine} from '../base/one-line.ts'

@@ -9,7 +9,7 @@ import {reportTooFewNodes, whyTooSmall} from './cluster-host/size.ts'
 import {commandOf, onCommand, searchCommand} from './command-host.ts'
 import {emit, errorOf, type HostEnd} from './hosting.ts'
 import {loadLab} from './load-lab.ts'
-import type {HostedRun} from './resolved-run.ts'
+import {type HostedRun, withSeed} from './resolved-run.ts'
 import {onOwnServers} from './restart-host.ts'
 
 const TIMES_REPORT_MS = 1_000
@@ -22,9 +22,10 @@ export async function runSuite(run: HostedRun, signal: AbortSignal): Promise<voi
   let end: HostEnd
   try {
     const lab = await loadLab(run.lab.path)
-    emit({say: 'lab', ...lab.about})
+    const seed = run.isSeedDrawn ? lab.about.seed : undefined
+    emit({say: 'lab', ...lab.about, seed})
     requireSuitableFlags(run, lab)
-    end = await onSuitableHost(run, lab, signal, times)
+    end = await onSuitableHost(withSeed(run, seed), lab, signal, times)
   } catch (thrown) {
     end = {...emptyEnd(times), error: errorOf(thrown)}
   }

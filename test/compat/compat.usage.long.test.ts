@@ -41,7 +41,7 @@ describe.each(readdirSync(released))('the stored data of %s', version => {
     copyFileSync(stored('run-recovery.tgz'), join(home.dir, 'run.tgz'))
     const replayed = await home.run(['report', 'replay', 'run.tgz'])
     // What is counted from another moment may differ, no verdict does.
-    expect(replayed.stdout.split('\n')).toContain(`${CHECKS_PASSED[version]} passed, 0 failed, 0 unknown`)
+    expect(replayed.stdout.split('\n')).toContain(`PASS: ${CHECKS_PASSED[version]} passed, 0 failed, 0 unknown`)
     expect(replayed.code).toBe(0)
   })
 

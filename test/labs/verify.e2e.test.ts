@@ -52,7 +52,7 @@ describe('verify recovery', () => {
     const [reportLine, lastLine] = lines.slice(16).filter(line => !line.startsWith('time '))
     expect(reportLine).toBe('report ~/.local/state/chronik/runs/latest/report.html (chronik report open)')
     expect(lastLine).toMatch(
-      /^122 passed, 0 failed, 0 unknown {4}\d+\.\d s {4}based on client history, Raft state and disk contents$/,
+      /^PASS: 122 passed, 0 failed, 0 unknown {4}\d+\.\d s {4}based on client history, Raft state and disk contents$/,
     )
     const r = report()
     expect(r).toMatchObject({result: 'pass', exitCode: 0, seed: SEED, interrupted: false, suite: 'recovery', phase: 4})

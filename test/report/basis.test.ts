@@ -74,7 +74,7 @@ it('a suite that does not apply leaves the result to the other runs, and is no p
       reports.flatMap(workOfFinished),
     )
   expect(of(skipped, sample('pass'))).toMatchObject({result: 'pass', exitCode: 0})
-  expect(totalsLine(of(skipped, sample('pass')))).toBe('2 runs: 1 passed, 0 failed, 0 unknown, 1 n/a')
+  expect(totalsLine(of(skipped, sample('pass')))).toBe('PASS: 2 runs: 1 passed, 0 failed, 0 unknown, 1 n/a')
   expect(of(skipped)).toMatchObject({result: 'unknown', exitCode: 3})
   expect(of({...skipped, error: {code: 'X', message: '', exitCode: 3}}, sample('pass')).exitCode).toBe(3)
 })

@@ -34,6 +34,34 @@ describe('the distinct failures of several runs', () => {
     ])
   })
 
+  it('have one entry for an error that a search and a suite have both met, headed by its diagnosis', () => {
+    const fatal = (bytes: number) =>
+      `{"level":"fatal","ts":"2027-01-08T00:0${bytes % 10}:00Z","error":"wal: max entry size limit exceeded, recBytes: ${bytes}"}`
+    const finding = (title: string, cause: string, text: string) =>
+      failed('lab-assertion', {title, crash: {cause, harm: 'exit'}, lines: [{label: 'log', text}]})
+    const search = run(
+      'crash-points',
+      finding('torn', 'torn-write', fatal(9)),
+      finding('unsynced', 'not-synced', fatal(908)),
+      finding('renamed', 'renamed-before-fsync', 'panic: no snapshot'),
+    )
+    expect(distinctFailures([run('power-loss', exit(fatal(77))), search])).toMatchObject([
+      {title: 'torn', also: ['unsynced'], runs: ['crash-points', 'power-loss']},
+      {title: 'renamed', runs: ['crash-points']},
+    ])
+  })
+
+  it('have one entry for each broken rule, without its consequences', () => {
+    const rule = (name: string, more = {}) =>
+      failed('raft-rules', {signature: {check: 'raft-rules', anomalies: [name]}, ...more})
+    const rapid = rule('vote', {faults: {isRapid: true, consequences: ['1.0']}})
+    const reports = [run('a', exit('x'), rapid), run('b', rule('vote'), failed('same-state')), run('c', rule('commit'))]
+    expect(listed(...reports)).toEqual([
+      ['raft-rules', 'a', 'b'],
+      ['raft-rules', 'c'],
+    ])
+  })
+
   it('have one loss, however much each run has lost', () => {
     const loss = (summary: string) => failed('no-lost-write', {loss: {summary, permitted: false}})
     expect(listed(run('a', loss('3 of 9'), failed('nothing-vanished')), run('b', loss('1 of 5')))).toEqual([

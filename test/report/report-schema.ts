@@ -236,8 +236,20 @@ const check = z.strictObject({
     .optional(),
   warning: z.literal(true).optional(),
   accepted: z.string().optional(),
+  faults: z
+    .strictObject({isRapid: z.literal(true).optional(), consequences: z.array(z.string()), dir: z.string().optional()})
+    .optional(),
   signature: z
-    .union([crashSignatureSchema, z.strictObject({differences: z.array(z.string()), case: z.looseObject({})})])
+    .union([
+      crashSignatureSchema,
+      z.strictObject({differences: z.array(z.string()), case: z.looseObject({})}),
+      z.strictObject({
+        check: z.string(),
+        anomalies: z.array(z.string()).optional(),
+        seed: z.string().optional(),
+        consequences: z.array(z.string()).optional(),
+      }),
+    ])
     .optional(),
   acceptedBy: z.array(crashSignatureSchema).optional(),
   work,
@@ -255,6 +267,7 @@ const step = z.strictObject({
   tookMs: ms,
   note: z.string(),
   missed: z.string().optional(),
+  hasRapidFaults: z.literal(true).optional(),
   checks: z.array(check),
   powerLosses: z
     .array(

@@ -58,7 +58,7 @@ describe('report', () => {
   it('check: a stored run is judged again, to the same verdicts', async () => {
     const good = await home.run(['report', 'check', first])
     expect(good.stdout).toMatch(
-      /4 checks re-evaluated, 1 carried over \(asserted by the lab\); 0 differ\n5 passed, 0 failed, 0 unknown/,
+      /4 checks re-evaluated, 1 carried over \(asserted by the lab\); 0 differ\nPASS: 5 passed, 0 failed, 0 unknown/,
     )
     expect(good.code).toBe(0)
     const bad = await home.run(['report', 'check', second, '--json'])

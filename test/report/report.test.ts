@@ -44,7 +44,7 @@ describe('terminal', () => {
       'n1    term 3 vote 1 commit 31   term 3 vote 1 commit 31   same',
       'n2    term 3 vote 1 commit 31   term 3 vote 1 commit 31   same',
       'report ~/.local/state/chronik/runs/latest/report.html (chronik report open)',
-      '2 passed, 0 failed, 0 unknown    3.6 s',
+      'PASS: 2 passed, 0 failed, 0 unknown    3.6 s',
     ])
   })
 
@@ -64,7 +64,7 @@ describe('terminal', () => {
       'FAIL  2.2  a leader is elected after the restart        none within 5 s',
       '????  2.3  all nodes have the same topics               no answer of n2: this check needs a response from every node',
       'report ~/.local/state/chronik/runs/latest/report.html (chronik report open)',
-      '1 passed, 2 failed, 1 unknown    rerun: chronik verify recovery --plant guess-payload-kind --seed 7f3a91',
+      'FAIL: 1 passed, 2 failed, 1 unknown    rerun: chronik verify recovery --plant guess-payload-kind --seed 7f3a91',
     ])
   })
 
@@ -99,7 +99,8 @@ describe('terminal', () => {
     const wide = reportLines(sample('fail'), look)
     const narrow = reportLines(sample('fail'), {...look, columns: 60})
     const words = (lines: string[]): string[] => lines.join(' ').split(/ +/)
-    expect(words(narrow)).toEqual(words(wide))
+    expect(words(narrow).sort()).toEqual(words(wide).sort())
+    expect(narrow.at(-1)).toMatch(/^FAIL: /)
     const findings = narrow.filter(line => /^(\S+ +\d\.\d| )/.test(line) && !/^ +(see |chronik )/.test(line))
     expect(findings.filter(line => line.length > 60)).toEqual([])
     expect(narrow).toContain(wide.find(line => line.startsWith('      see')))

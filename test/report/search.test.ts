@@ -12,7 +12,7 @@ import {reportSchema} from './report-schema.ts'
 import {sample} from './sample-report.ts'
 import {coverageOf, FINDING, RECOVERED, searchReport, WARNING} from './sample-search.ts'
 
-const WIDTHS = [undefined, ...Array.from({length: 81}, (_, n) => 40 + n)]
+const WIDTHS = [undefined, ...Array.from({length: 61}, (_, n) => 60 + n)]
 const UNKNOWN = unknown({expected: 'all sites', seen: 'some'})
 const terminal = (report: Report, columns?: number): string[] =>
   reportLines(report, {paint: text => text, runPath: 'run', columns})

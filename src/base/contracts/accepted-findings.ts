@@ -58,7 +58,19 @@ export interface RestartSignature {
   case: RestartCase
 }
 
-export type Signature = CrashSignature | RestartSignature
+/** What identifies a finding of rapid faults or of a schedule. */
+export interface CheckSignature {
+  /** The check with which the finding begins. */
+  check: string
+  /** What that check has seen, without numbers: the broken rule, the node's error, or the kinds of anomaly. */
+  anomalies?: string[]
+  /** Present if many bugs fail the check in this way. The entry then applies only to runs with this seed. */
+  seed?: string
+  /** The other failures of the run, each as its check and what that has seen. */
+  consequences?: string[]
+}
+
+export type Signature = CrashSignature | RestartSignature | CheckSignature
 
 /** The runs to which an entry applies. An absent field stands for the default, and not for all values. */
 export interface AcceptedScope {

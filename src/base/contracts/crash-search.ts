@@ -1,5 +1,7 @@
 // What the crash search reports: its coverage, and each finding.
+
 import type {NodeId} from '../ids.ts'
+import type {Finding} from './finding.ts'
 import type {Limit} from './limits.ts'
 import type {FileSystemModel} from './power-loss.ts'
 import type {SourceExcerpt, SourceLines} from './source-lines.ts'
@@ -276,7 +278,7 @@ export interface FailedCell {
   fault: CrashFault
 }
 
-export interface CrashFinding {
+export interface CrashFinding extends Finding {
   /** The class of the bug, and the site to blame. Absent: no cause was established. */
   cause?: string
   call?: string
@@ -296,8 +298,6 @@ export interface CrashFinding {
   isBeforeFirstAcknowledgement?: true
   /** The id of the entry in docs/findings.md that it matches. */
   known?: string
-  /** Relative to the run folder. It has `report.md`, `start.sh`, and for each node its disk `nN` and `nN.log`. */
-  dir?: string
   /** The node whose `operations` are listed, in the order of its trace. */
   node?: NodeId
   operations: OperationAtCrash[]

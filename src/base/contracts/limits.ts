@@ -16,6 +16,7 @@ export type LimitId =
   | 'raft-events'
   | 'unrepeatable-damage'
   | 'accepted-everywhere'
+  | 'after-accepted'
   | 'power-loss-of-all-nodes'
   | 'memory-disk'
   | 'votes'

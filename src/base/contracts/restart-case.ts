@@ -1,8 +1,6 @@
 // The cases and results of `verify restart`, as labs and reports store them.
+import type {Finding} from './finding.ts'
 import type {FieldDifference, Json} from './generated-calls.ts'
-
-/** In the folder of a run. */
-export const FINDINGS_DIR = 'findings'
 
 export const RESTARTS = ['stop', 'kill', 'power loss', 'absence'] as const
 
@@ -36,13 +34,11 @@ export interface CallSequence {
 
 export interface RestartCase extends ServerPlan, CallSequence {}
 
-export interface RestartFinding extends RestartCase {
+export interface RestartFinding extends Finding, RestartCase {
   /** The main difference, without names and numbers. */
   kind: string
   differences: FieldDifference[]
   repeats: {failed: number; tried: number}
-  /** Its folder, relative to that of the run. */
-  dir?: string
 }
 
 export interface RestartCounts {

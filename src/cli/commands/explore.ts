@@ -7,9 +7,11 @@ import {formatAge, formatDuration} from '../../base/units.ts'
 import {FAULT_NAMES} from '../../cluster/faults/catalogue.ts'
 import {contractOf, DEFAULT_ENGINE} from '../../engines/index.ts'
 import {fileSummary} from '../../engines/settings.ts'
+import {lastLines} from '../../report/last-line.ts'
 import {limitWords, settingWarningWords} from '../../report/limit-words.ts'
 import {STRICT_WORDS} from '../../report/run-work.ts'
-import {openWorkLine} from '../../report/text.ts'
+import {openWorkWords, suspectLine} from '../../report/text.ts'
+import {acceptedList} from '../../run/accepted-file.ts'
 import {jobsOf, parseShard} from '../../run/batch/schedule.ts'
 import {LabRunner, type Subject} from '../../run/explore/runner.ts'
 import {Search} from '../../run/explore/search.ts'
@@ -21,12 +23,12 @@ import {drawSeed} from '../../run/run.ts'
 import {BaseCommand, duration, integer} from '../base.ts'
 import {chosenEngines, controllersFlag, engineFlags, settingFlags} from '../engine-choice.ts'
 import {fileSystemFlag} from '../file-system.ts'
-import {findingText, reduceFlags, reduceOptions} from '../findings.ts'
+import {findingParagraphs, reduceFlags, reduceOptions} from '../findings.ts'
 import {clearLine, showProgress, showRunEvent} from '../progress.ts'
 import {rateFlag} from '../rate.ts'
 import {seedFlag} from '../seed.ts'
 import {exitFlags} from '../strict.ts'
-import {painted} from '../terminal.ts'
+import {painted, terminalColumns} from '../terminal.ts'
 
 type ExploreFlags = Interfaces.InferredFlags<typeof Explore.flags>
 
@@ -70,6 +72,10 @@ export default class Explore extends BaseCommand {
     shard: Flags.string({helpValue: 'I/N', summary: 'run only every Nth schedule of the seed, starting with number I'}),
     rate: rateFlag({helpValue: 'R/s', max: 100_000, summary: 'writes per second (default: 25/s, 100/s or 1000/s)'}),
     'fail-fast': Flags.boolean({summary: 'stop searching at the first finding'}),
+    accepted: Flags.string({
+      helpValue: 'FILE',
+      summary: 'the findings that this file lists with a reason do not fail the search',
+    }),
     ...exitFlags,
     'allow-partial': {
       ...exitFlags['allow-partial'],
@@ -122,9 +128,10 @@ export default class Explore extends BaseCommand {
         clearLine(this.screen)
         this.err(text)
       },
-      reduced: ({summary}) => {
+      suspected: text => this.#print(suspectLine(text)),
+      reduced: finding => {
         activity = ''
-        this.#print(findingText(summary), summary.command)
+        for (const paragraph of findingParagraphs(finding)) this.#print(...paragraph)
       },
     })
     this.onInterrupt(() => runner.interrupt())
@@ -159,9 +166,10 @@ export default class Explore extends BaseCommand {
     this.#print(coverageText(search, enabledFaults(space)))
     const counts = `${totals(search)} in ${formatDuration(elapsedMs())}${runner.isInterrupted ? ' (interrupted)' : ''}`
     const limits = conclusion.result === 'fail' ? undefined : limitWords(search.limits)
-    const line = oneLine([counts, settingWarningWords(search.warnings), limits].filter(Boolean).join('; '))
-    this.#print(conclusion.result === 'unknown' && conclusion.open.length > 0 ? openWorkLine(conclusion, line) : line)
-    if (conclusion.result === 'fail' && findings.length === 0) this.#print(`FAIL: ${STRICT_WORDS}`)
+    const open = conclusion.result === 'unknown' && conclusion.open.length > 0 && openWorkWords(conclusion)
+    const strict = conclusion.result === 'fail' && findings.length === 0 && STRICT_WORDS
+    const parts = [counts, strict, open, settingWarningWords(search.warnings), limits]
+    for (const line of lastLines(conclusion, parts, terminalColumns())) this.#print(line)
     return conclusion.exitCode
   }
 
@@ -182,7 +190,9 @@ export default class Explore extends BaseCommand {
       rate,
       fileSystem,
     }
-    return {...engine, options, withinMs, who: this.requester}
+    const scope = {engine: engine.engine, fileSystem}
+    const accepted = flags.accepted === undefined ? undefined : acceptedList(flags.accepted, scope, false)
+    return {...engine, options, accepted, withinMs, who: this.requester}
   }
 
   #print(text: string, command?: string): void {
@@ -197,9 +207,9 @@ function durationText(forMs: number, {shrinkMs, replays}: {shrinkMs: number; rep
   return `searches ${search} and shrinks for up to ${formatDuration(shrinkMs)}${total}, plus the end of the runs in progress and up to ${2 * replays} replays of each finding`
 }
 
-function totals({coverage, findings}: Search): string {
+function totals({coverage, findings, accepted}: Search): string {
   const lost = coverage.runs.permittedLoss > 0 ? `, ${coverage.runs.permittedLoss} LOST data (permitted)` : ''
-  return `${count(coverage.runs.total, 'run')}${lost}, ${count(coverage.incidents, 'incident')}, ${count(coverage.states.size, 'state')}, ${count(findings.length, 'finding')}`
+  return `${count(coverage.runs.total, 'run')}${lost}, ${count(coverage.incidents, 'incident')}, ${count(coverage.states.size, 'state')}, ${count(findings.length, 'finding')}${accepted > 0 ? `, ${accepted} accepted` : ''}`
 }
 
 function coverageText({coverage, findings}: Search, enabled: readonly string[]): string {

@@ -44,6 +44,7 @@ export function withRunEvent(view: VerifyView, line: HostLine): VerifyView {
     case 'search':
     case 'settings':
     case 'show':
+    case 'suspect':
     case 'widerSearch':
     case 'clock':
       return view

@@ -82,9 +82,11 @@ export const runFlags = {
         return text
       },
     }),
+  }),
+  ...onlyFor([CRASH_POINTS, RESTART, RAFT], {
     accepted: Flags.string({
       helpValue: 'FILE',
-      summary: 'the findings that this file lists with a reason do not fail the run; also for verify restart',
+      summary: 'the findings that this file lists with a reason do not fail the run; also for restart and raft',
     }),
   }),
   ...onlyFor(CRASH_POINTS, {
@@ -151,7 +153,7 @@ const continueFlags = group(`Only for verify ${CRASH_POINTS}`, {
   'or-start': Flags.boolean({summary: 'with --continue: begin a new search if that run is missing or differs'}),
 })
 
-const writeAcceptedFlags = onlyFor([CRASH_POINTS, RESTART], {
+const writeAcceptedFlags = onlyFor([CRASH_POINTS, RESTART, RAFT], {
   'write-accepted': Flags.string({
     helpValue: 'FILE',
     exclusive: ['accepted'],

@@ -156,7 +156,6 @@ function acceptedPathOf(flags: VerifyFlags): string | undefined {
 async function acceptedOf(flags: VerifyFlags, engine?: EngineChoice['engine']): Promise<PlannedRun['accepted']> {
   const file = acceptedFileOf(flags)
   if (file === undefined) return undefined
-  if (file === '') throw new UsageError('The name of the file of accepted findings is empty.')
   // The module is imported lazily, because few runs need its schema.
   const {acceptedList} = await import('../../run/accepted-file.ts')
   return acceptedList(file, {engine, fileSystem: flags['file-system']}, flags['write-accepted'] !== undefined)

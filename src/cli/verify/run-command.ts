@@ -37,6 +37,7 @@ export abstract class RunCommand extends BaseCommand {
     return {
       ...run,
       request: {suite: run.lab.typed, ...this.typedPlace, ...options, seed: options.seed ?? drawSeed()},
+      isSeedDrawn: options.seed === undefined,
       commandEnv: hasCommand(options) || run.lab.foreign ? process.env : undefined,
       failFast: flags['fail-fast'],
       keepAlways: flags.keep === 'always',
@@ -65,12 +66,12 @@ export abstract class RunCommand extends BaseCommand {
     stop?.addEventListener('abort', running.interrupt)
     const report = await running.done.finally(() => stop?.removeEventListener('abort', running.interrupt))
     if (report.result === 'pass') this.#passedSearches.push(...widerSearches)
-    if (stop?.aborted && report.interrupted && report.result !== 'fail') live.stopped(report)
-    else live.end(report)
     if (run.accepted?.isWritten) {
       const {addAccepted} = await import('../../run/accepted-file.ts')
       this.inform([addAccepted(run.accepted.file, [report])])
     }
+    if (stop?.aborted && report.interrupted && report.result !== 'fail') live.stopped(report)
+    else live.end(report)
     return {dir: running.dir, report}
   }
 

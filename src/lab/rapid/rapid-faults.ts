@@ -49,6 +49,8 @@ interface RunningLab extends Pick<LabContext, 'check' | 'note' | 'now' | 'seed' 
   /** Adds only those verdicts of these checks and of the workloads that fail. Returns whether the step has failed. */
   reportFailures(checks: readonly CheckName[]): boolean
   outOfTime(detail: string): void
+  /** The earlier executions. No other fault changes the draws, so that a regression test can repeat them. */
+  rapidRuns: readonly unknown[]
 }
 
 export interface RapidContext {
@@ -85,7 +87,7 @@ export class RapidFaults {
     )
     this.#timeline = new Timeline(this.#watch.leaderships, run.now)
     this.#injector = new RapidInjector(cluster, this.#timeline)
-    this.#random = new SeededRandom(`${run.seed} rapid ${evidence.faults.length}`)
+    this.#random = new SeededRandom(`${run.seed} rapid ${run.rapidRuns.length}`)
     this.#pace = new Pace(ASSUMED_ELECTION_MS, cluster.failoverTimeoutMs)
     this.#requests = new RapidRequests({
       send: (target, stop) => load.sendToEveryNode(target, stop),

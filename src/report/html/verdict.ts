@@ -1,6 +1,6 @@
 import type {CrashFinding} from '../../base/contracts/crash-search.ts'
 import type {Operation} from '../../checks/evidence.ts'
-import {type Cite, labelled, outcomeOf, type WithResult} from '../../checks/verdict.ts'
+import {type Cite, findingOf, labelled, outcomeOf, type WithResult} from '../../checks/verdict.ts'
 import type {NumberedVerdict, StepReport} from '../../lab/results.ts'
 import {killCaption} from '../kill-traces.ts'
 import {nextCommands} from '../next-commands.ts'
@@ -131,7 +131,7 @@ function linesTable(v: NumberedVerdict): string {
   const commands = see
     .map(
       l =>
-        `<p class="see">${v.crash || v.restart ? 'Regression test' : v.restartCounts ? 'See' : 'See the bytes'}: <code>${text(seeCommandOf(l.text))}</code></p>`,
+        `<p class="see">${findingOf(v) ? 'Regression test' : v.restartCounts ? 'See' : 'See the bytes'}: <code>${text(seeCommandOf(l.text))}</code></p>`,
     )
     .join('')
   return table + commands

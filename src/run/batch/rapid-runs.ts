@@ -13,11 +13,10 @@ import {jobsOf} from './schedule.ts'
 import {wasSkipped} from './summary.ts'
 
 export const REQUIRED_LEADER_CHANGES = 60
-/**
- * The leader changes of one run. Required runs are short, so that several clusters share that work. A repeat ends at
- * its first failure, so it can afford to be long.
- */
-const OF_ONE_RUN = {required: 20, optional: 100, repeat: 200}
+/** A repeat or a regression test ends at its first failure, so it can afford to be long. */
+export const REPEATED_LEADER_CHANGES = 200
+/** The leader changes of one run. Required runs are short, so that several clusters share that work. */
+const OF_ONE_RUN = {required: 20, optional: 100}
 const REPEATS = 5
 /** With elections as quick as this, so many leader changes take about two minutes of one cluster. */
 const QUICK = {electionMsMax: 500, leaderChanges: 250}
@@ -153,7 +152,7 @@ export class RapidRuns {
       isWanted: () => mayStart() && this.#repeatsStarted < REPEATS && !this.#repeats.some(isCutShort),
       run: async () => {
         this.#repeatsStarted++
-        this.#repeats.push(await repeat(OF_ONE_RUN.repeat, failed.seed))
+        this.#repeats.push(await repeat(REPEATED_LEADER_CHANGES, failed.seed))
       },
     })
   }

@@ -2,23 +2,22 @@ import {relative} from 'node:path'
 import type {WorkItem} from '../../base/contracts/work.ts'
 import {EXIT} from '../../base/errors.ts'
 import {distinct} from '../../base/lists.ts'
-import {oneLine} from '../../base/one-line.ts'
 import {packageVersion} from '../../base/package-root.ts'
 import {count} from '../../base/plural.ts'
 import {formatDuration} from '../../base/units.ts'
-import {withCommand, wrapText} from '../../base/wrap.ts'
 import type {Circumstances} from '../../checks/conclusion.ts'
 import {openWords} from '../../checks/open-work.ts'
 import {type Outcome, outcomeOf, worstLoss} from '../../checks/verdict.ts'
 import {runName} from '../../lab/request.ts'
 import {distinctFailures} from '../../report/distinct-failures.ts'
+import {lastLines} from '../../report/last-line.ts'
 import {limitWords, settingWarningWords} from '../../report/limit-words.ts'
 import {distinctLimits} from '../../report/limits.ts'
 import {type Report, type SideBySide, type SummaryReport, verdictsOf} from '../../report/report.ts'
 import {concluded, hasWarning, whyOnlySummaryFails, workOfRun} from '../../report/run-work.ts'
 import {sideBySide} from '../../report/side-by-side.ts'
-import {hasOpenWork, openWorkLine} from '../../report/text.ts'
-import {briefCoverage, HIDDEN_DAMAGE, sitesWords} from '../../search/crash/summary/coverage-words.ts'
+import {hasOpenWork, openWorkWords} from '../../report/text.ts'
+import {coverageParts, HIDDEN_DAMAGE, sitesWords} from '../../search/crash/summary/coverage-words.ts'
 
 export interface FinishedRun {
   dir: string
@@ -97,13 +96,13 @@ export function engineTables(runs: readonly FinishedRun[]): SideBySide[] {
   return suites.map(suite => sideBySide(reports.filter(r => r.suite === suite)))
 }
 
-/** `36 runs: 35 passed, 1 failed, 0 unknown`. `ruledOut`: suites that were known not to apply. */
+/** `FAIL: 36 runs: 35 passed, 1 failed, 0 unknown`. `ruledOut`: suites that were known not to apply. */
 export function totalsLine(summary: SummaryReport, ruledOut = 0, columns?: number): string {
   const {runs, missing, coverage, requiredDoneMs} = summary
   const of = (outcome: Outcome): number => runs.filter(run => outcomeOf(run) === outcome).length
   const ifAny = (outcome: Outcome, words: string): string[] => (of(outcome) > 0 ? [`${of(outcome)} ${words}`] : [])
   const isComplete = summary.result === 'pass' && requiredDoneMs !== undefined
-  const done = isComplete && `PASS: required work complete after ${formatDuration(requiredDoneMs)}`
+  const done = isComplete && `required work complete after ${formatDuration(requiredDoneMs)}`
   // A run that was cut short may have lost data too.
   const lostCount = runs.filter(({loss, result}) => loss?.permitted && result !== 'fail').length
   const lost = lostCount > 0 ? [`${lostCount} LOST data (permitted)`] : []
@@ -123,15 +122,14 @@ export function totalsLine(summary: SummaryReport, ruledOut = 0, columns?: numbe
   ]
   const more = [missing && `${missing.length} more without a report`, ruledOut > 0 && `${ruledOut} more n/a`]
   const isOpen = hasOpenWork(summary)
-  const line = isOpen
-    ? openWorkLine(summary, [count(runs.length, 'run'), ...lost, '0 failed', ...warnings].join(', '))
-    : [done, `${count(runs.length, 'run')}: ${counts.join(', ')}`, ...more, ...warnings].filter(Boolean).join('; ')
+  const totals = isOpen
+    ? [[count(runs.length, 'run'), ...lost, '0 failed', ...warnings].join(', '), openWorkWords(summary)]
+    : [`${count(runs.length, 'run')}: ${counts.join(', ')}`, done, ...more, ...warnings]
   // A failure stands whatever the runs have left untested.
-  const limits = summary.result === 'fail' ? undefined : limitWords(summary.limits)
-  const named = limits ? `${line}; ${oneLine(limits)}` : line
+  const limits = summary.result !== 'fail' && limitWords(summary.limits)
   const searches = coverage ? [coverage] : runs.flatMap(run => run.coverage ?? [])
-  if (searches.length === 0) return wrapText(isComplete ? `${named}; no crash search` : named, columns)
-  const hidden = searches.some(one => one.hiddenDamage) ? `; ${HIDDEN_DAMAGE}` : ''
-  const covered = searches.length === 1 ? briefCoverage(searches[0]) : sitesWords(searches) + hidden
-  return withCommand(`${named};${isOpen || limits ? ' checked:' : ''}`, covered, columns)
+  const ofSeveral = [`checked: ${sitesWords(searches)}`, searches.some(one => one.hiddenDamage) && HIDDEN_DAMAGE]
+  const ofNone = [isComplete && 'no crash search']
+  const covered = searches.length === 1 ? coverageParts(searches[0]) : searches.length > 1 ? ofSeveral : ofNone
+  return lastLines(summary, [...totals, limits, ...covered], columns).join('\n')
 }

@@ -1,16 +1,17 @@
-import {existsSync, writeFileSync} from 'node:fs'
+import {existsSync} from 'node:fs'
 import {basename, isAbsolute, join} from 'node:path'
 import type {KillTrace} from '../../base/contracts/kill-trace.ts'
+import {BUG_REPORT, regressionTestOf, writeFinding} from '../../base/finding/folder.ts'
+import type {NumberedVerdict} from '../../lab/results.ts'
 import {killsIn} from '../../report/findings.ts'
 import type {Report} from '../../report/report.ts'
 import {verdictsOf} from '../../report/report.ts'
 import {several} from '../several.ts'
-import {bugReport} from './bug-report.ts'
 import {describeSchedule} from './describe.ts'
-import {labSource} from './lab-source.ts'
+import {filesOf} from './files.ts'
 import type {Runner, RunResult} from './runner.ts'
 import {asExecuted, shrink} from './shrink.ts'
-import type {Symptom} from './symptoms.ts'
+import {type Symptom, symptomsOf} from './symptoms.ts'
 import {faultCount, type TestCase} from './test-case.ts'
 
 export interface ReduceOptions {
@@ -40,16 +41,22 @@ export interface FindingSummary {
   kills?: KillTrace[]
 }
 
+interface StoredRun {
+  dir: string
+  verdict: NumberedVerdict
+}
+
 /** A failure and its smallest known test case. Its files are rewritten at each improvement, so they survive Ctrl-C. */
 export class ScheduleFinding {
   /** Those of the first run. The first is the one that shrinking preserves. */
   readonly symptoms: readonly Symptom[]
   readonly #runner: Runner
   readonly #seed: string
-  /** The path of its files, without the extension. */
-  readonly #stem: string
+  /** Its folder. The regression test is beside it. */
+  readonly #dir: string
   readonly #originalFaults: number
   readonly #runDirs: string[]
+  #stored: StoredRun | undefined
   #runs = 1
   #testCase: TestCase
   #evidence: {report: Report; symptoms: readonly Symptom[]}
@@ -59,17 +66,18 @@ export class ScheduleFinding {
     this.symptoms = run.symptoms
     this.#runner = runner
     this.#seed = run.report.seed
-    this.#stem = unusedStem(join(outDir, run.symptoms[0].key))
+    this.#dir = unusedFolder(join(outDir, run.symptoms[0].key))
     this.#originalFaults = faultCount(testCase)
     this.#runDirs = run.dir ? [run.dir] : []
     this.#testCase = testCase
     this.#evidence = run
+    this.#keep(run)
     this.#write()
   }
 
   get summary(): FindingSummary {
     const {key, text} = this.#symptomIn(this.#evidence) ?? this.symptoms[0]
-    const lab = `${this.#stem}.ts`
+    const lab = regressionTestOf(this.#dir)
     // The steps of a run are not numbered like those of a finding.
     const kills = killsIn(verdictsOf(this.#evidence.report)).map(({step: _, ...kill}) => kill)
     return {
@@ -81,11 +89,16 @@ export class ScheduleFinding {
       steps: describeSchedule(this.#testCase),
       replays: this.#replays,
       lab,
-      markdown: `${this.#stem}.md`,
-      command: this.#runner.command(isAbsolute(lab) ? lab : `./${lab}`, this.#seed),
+      markdown: join(this.#dir, BUG_REPORT),
+      command: this.#runner.command(isAbsolute(lab) ? lab : `./${lab}`),
       runDirs: this.#runDirs,
       ...(kills.length > 0 && {kills}),
     }
+  }
+
+  /** The run whose finding the `finding` commands take for this one. */
+  get stored(): StoredRun | undefined {
+    return this.#stored
   }
 
   /** Another run of the search has it too. */
@@ -132,6 +145,7 @@ export class ScheduleFinding {
       const result = await this.#runner.run(testCase, this.#seed, keep)
       if (result.report.interrupted) return
       if (result.dir) this.#runDirs.push(result.dir)
+      this.#keep(result)
       total++
       if (this.#symptomIn(result)) failed++
       if (testCase !== this.#testCase && failed <= this.#replays.failed) return
@@ -147,21 +161,29 @@ export class ScheduleFinding {
     return symptoms.find(symptom => symptom.key === this.symptoms[0].key)
   }
 
+  /** A run has one finding, so it stands for this one only if it begins with the same failure. */
+  #keep({dir, report, symptoms}: Pick<RunResult, 'report' | 'symptoms' | 'dir'>): void {
+    const verdict = verdictsOf(report).find(({faults}) => faults)
+    const {key} = this.symptoms[0]
+    if (dir && verdict && this.#symptomIn({symptoms}) && symptomsOf(report)[0].key === key)
+      this.#stored = {dir, verdict}
+  }
+
+  /** The stored run gets the smallest test case too, for `finding save`. */
   #write(): void {
-    const {summary} = this
-    const name = basename(this.#stem)
-    // These files are made to be sent elsewhere, so they do not name the folder.
-    const command = this.#runner.command(`./${name}.ts`, this.#seed)
-    const source = labSource(name, this.#testCase, [`Finding: ${summary.text}`, `Run it: ${command}`])
-    writeFileSync(summary.lab, source)
     const {report} = this.#evidence
-    writeFileSync(summary.markdown, bugReport({...summary, command, name, report, source, testCase: this.#testCase}))
+    const {verdict: cause} = this.#symptomIn(this.#evidence) ?? this.symptoms[0]
+    const inRun = this.#stored?.verdict.faults?.dir
+    for (const dir of [this.#dir, ...(this.#stored && inRun ? [join(this.#stored.dir, inRun)] : [])]) {
+      const files = filesOf({name: basename(dir), testCase: this.#testCase, report, cause, replays: this.#replays})
+      writeFinding(dir, files, {rerun: lab => this.#runner.command(lab)})
+    }
   }
 }
 
-function unusedStem(wanted: string): string {
+function unusedFolder(wanted: string): string {
   for (let n = 1; ; n++) {
-    const stem = n === 1 ? wanted : `${wanted}-${n}`
-    if (!existsSync(`${stem}.ts`) && !existsSync(`${stem}.md`)) return stem
+    const dir = n === 1 ? wanted : `${wanted}-${n}`
+    if (!existsSync(dir) && !existsSync(regressionTestOf(dir))) return dir
   }
 }

@@ -1,4 +1,4 @@
-import {oneLine} from '../../base/one-line.ts'
+import {comment, indented, labFile, literal} from '../../base/finding/lab-file.ts'
 import type {LabOptions} from '../../lab/api.ts'
 import {type Incident, isDamage} from '../../lab/schedule/model.ts'
 import {describeStep} from './describe.ts'
@@ -26,46 +26,19 @@ export function labOptions(name: string, {cluster, incidents}: TestCase): LabOpt
 }
 
 /** A lab file that runs the test case. `header` has the lines of its first comment. */
-export function labSource(name: string, testCase: TestCase, header: readonly string[]): string {
-  const incidentLines = (incident: Incident): string[] => [
-    '[',
-    ...incident.flatMap(step => [`  ${comment(describeStep(step, incident, label => label))}`, `  ${literal(step)},`]),
-    '],',
+export function labSource(name: string, testCase: TestCase, header: readonly string[], seed?: string): string {
+  const list = (items: readonly string[]): string => (items.length > 0 ? `[\n${indented(items.join('\n'))}\n],` : '[],')
+  const incidentSource = (incident: Incident): string =>
+    list(incident.flatMap(step => [comment(describeStep(step, incident, label => label)), `${literal(step)},`]))
+  const schedule = [
+    `load: ${literal(testCase.load ?? {})},`,
+    '// After each incident, all faults are healed and all nodes are started.',
+    `incidents: ${list(testCase.incidents.map(incidentSource))}`,
   ]
-  return [
-    ...header.map(comment),
-    "import {lab, runSchedule} from 'chronik/lab'",
-    '',
-    'export default lab(',
-    '  {',
-    ...properties(labOptions(name, testCase)).map(property => `    ${property},`),
-    '  },',
-    '  context =>',
-    '    runSchedule(context, {',
-    `      load: ${literal(testCase.load ?? {})},`,
-    '      // After each incident, all faults are healed and all nodes are started.',
-    '      incidents: [',
-    ...testCase.incidents.flatMap(incidentLines).map(line => `        ${line}`),
-    '      ],',
-    '    }),',
-    ')',
-    '',
-  ].join('\n')
-}
-
-/** JavaScript also ends a comment at U+2028 and U+2029. */
-function comment(text: string): string {
-  return `// ${oneLine(text).replace(/[\u2028\u2029]/g, ' ')}`
-}
-
-function literal(value: unknown): string {
-  if (Array.isArray(value)) return `[${value.map(literal).join(', ')}]`
-  if (typeof value === 'object' && value !== null) return `{${properties(value).join(', ')}}`
-  return typeof value === 'string' && /^[\w .,/=<>-]*$/.test(value) ? `'${value}'` : JSON.stringify(value)
-}
-
-function properties(object: object): string[] {
-  return Object.entries(object)
-    .filter(([, value]) => value !== undefined)
-    .map(([key, value]) => `${/^[a-z]\w*$/i.test(key) ? key : literal(key)}: ${literal(value)}`)
+  return labFile({
+    header,
+    imports: ['runSchedule'],
+    options: {...labOptions(name, testCase), seed},
+    run: `context =>\n${indented(`runSchedule(context, {\n${indented(schedule.join('\n'))}\n})`)}`,
+  })
 }

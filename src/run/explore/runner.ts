@@ -6,7 +6,7 @@ import {makeFolder} from '../../base/io/node/make-folder.ts'
 import {packageRoot} from '../../base/package-root.ts'
 import {startTimeOf} from '../../cluster/supervisor/processes/process-id.ts'
 import {runsRoot} from '../../cluster/supervisor/registry.ts'
-import {type RunOptions, rerunCommand} from '../../lab/request.ts'
+import {type RunOptions, testCommand} from '../../lab/request.ts'
 import type {HostLine} from '../../lab/run-events.ts'
 import type {StepResult} from '../../lab/schedule/model.ts'
 import type {Report} from '../../report/report.ts'
@@ -33,8 +33,8 @@ export interface Runner {
   readonly isInterrupted: boolean
   /** The run folder is deleted unless `keep` returns true. Once `finish` is aborted, no further incident begins. */
   run(testCase: TestCase, seed: string, keep?: (result: RunResult) => boolean, finish?: AbortSignal): Promise<RunResult>
-  /** The command that runs a lab file against the same subject. */
-  command(file: string, seed: string): string
+  /** The command that runs a regression test against the same subject. */
+  command(file: string): string
 }
 
 const WORK_DIR = /^\.explore-(\d+)$/
@@ -75,7 +75,7 @@ export class LabRunner implements Runner {
     finish?.addEventListener('abort', onFinish)
     const lab = {name: 'explore', path: module, typed: join(dir, SCHEDULE_LAB)}
     const {options, ...subject} = this.#subject
-    const suite = startSuite({...subject, request: {suite: lab.typed, ...options, seed}, lab, out}, line => {
+    const suite = startSuite({...subject, request: {suite: lab.typed, ...options, seed}, lab, testCase, out}, line => {
       if (line.say === 'waiting') this.#onWaiting(line)
     })
     this.#running.add(suite)
@@ -104,8 +104,8 @@ export class LabRunner implements Runner {
     }
   }
 
-  command(file: string, seed: string): string {
-    return rerunCommand({suite: file, ...this.#subject.options, seed})
+  command(file: string): string {
+    return testCommand(file, this.#subject.options)
   }
 
   /** The first call lets the runs clean up; the second kills them. */

@@ -37,6 +37,8 @@ export interface SearchOptions extends Omit<ReduceOptions, 'jobs'> {
   isStrict?: boolean
   outDir: string
   found(run: number, finding: ScheduleFinding): void
+  /** A further run has yet to confirm this failure. */
+  suspected(text: string): void
   reduced(finding: ScheduleFinding): void
   warn(text: string): void
 }
@@ -54,6 +56,8 @@ export class Search {
   readonly findings: ScheduleFinding[] = []
   /** Why the search could not continue. */
   error: unknown
+  /** The number of runs with an accepted finding. */
+  accepted = 0
   readonly #runner: Runner
   readonly #o: SearchOptions
   readonly #deferred: ScheduleFinding[] = []
@@ -191,6 +195,7 @@ export class Search {
     if (first.report.interrupted || this.#withdrawsLossyDisks(testCase, first)) return
     const result = await this.#confirmed(testCase, await this.#decided(testCase, first))
     this.coverage.add(testCase, first, result)
+    if (verdictsOf(result.report).some(({accepted}) => accepted)) this.accepted++
     if (result.symptoms.length === 0) return
     this.#workloads.noteFailures(result.symptoms)
     this.#record(number, testCase, result)
@@ -258,6 +263,7 @@ export class Search {
   async #confirmed(testCase: TestCase, first: RunResult): Promise<RunResult> {
     const symptom = this.#newSymptom(first)
     if (symptom?.kind !== 'timeout') return first
+    this.#o.suspected(symptom.text)
     const confirms = (run: RunResult): boolean => {
       const again = this.#newSymptom(run)
       return again !== undefined && (again.key === symptom.key || again.kind !== 'timeout')

@@ -25,6 +25,12 @@ export function storedTestCase(dir: string): TestCase | undefined {
   }
 }
 
+/** The cluster and the load of a run. The load is absent if the suite host has died. */
+export function storedSetUp(dir: string): Omit<TestCase, 'incidents'> {
+  const {cluster = {}, load} = fromPlan(read<Plan>(dir, 'plan.json') ?? {}) ?? {}
+  return {cluster, load}
+}
+
 function fromPlan({replay}: Plan): TestCase | undefined {
   if (!replay) return undefined
   const {actions, cluster, load} = migrateReplay(replay)

@@ -1,5 +1,7 @@
+import {slug} from '../../base/slug.ts'
 import {describeCpuShare} from '../../base/units.ts'
 import {meaningOf} from '../../checks/definitions/index.ts'
+import {kindsOf, RULES_CHECK} from '../../checks/failure-kinds.ts'
 import type {NumberedVerdict} from '../../lab/results.ts'
 import {incidentStepId} from '../../lab/schedule/model.ts'
 import {failuresIn} from '../../report/findings.ts'
@@ -17,44 +19,50 @@ export interface Symptom {
   incident?: number
   /** The workload whose check found it. */
   workload?: string
+  verdict: NumberedVerdict
+  /** The run's other symptoms count as its consequences. */
+  isCause?: boolean
 }
+
+type Kind = Omit<Symptom, 'verdict'>
 
 /** By severity. `node`: the state or the files of a node. `timeout`: a slow machine can cause that too. */
 const KINDS = ['loss', 'crash', 'client', 'node', 'timeout'] as const
 
 const WORKLOAD = checkNameOf('')
 
-/** Data loss first, timeouts last. */
+/** A cause first, then data loss, and timeouts last. */
 export function symptomsOf(report: Report): Symptom[] {
   // The recovery check measures for itself how busy the machine was during its wait.
   const wasBusy = describeCpuShare(report.tookMs, report.machine.withheldMs ?? 0) !== undefined
   const failures = failuresIn(verdictsOf(report))
     .flat()
-    .filter(v => !(wasBusy && meaningOf(v) === 'lag'))
+    .filter(v => v.result === 'fail' && !(wasBusy && meaningOf(v) === 'lag'))
   const all = failures
     .flatMap(verdict => {
       const symptoms = verdict.check.startsWith(WORKLOAD) ? workloadSymptoms(verdict) : [symptomOf(verdict, report)]
-      return symptoms.map(symptom => ({...symptom, incident: incidentOf(verdict, report)}))
+      const isCause = verdict.faults?.isRapid || verdict.check === RULES_CHECK
+      return symptoms.map(symptom => ({...symptom, verdict, isCause, incident: incidentOf(verdict, report)}))
     })
-    .sort((a, b) => KINDS.indexOf(a.kind) - KINDS.indexOf(b.kind))
+    .sort((a, b) => Number(b.isCause) - Number(a.isCause) || KINDS.indexOf(a.kind) - KINDS.indexOf(b.kind))
   return all.filter((symptom, at) => all.findIndex(other => other.key === symptom.key) === at)
 }
 
 /** Groups the symptoms of a run by their likely cause. Workloads share no data, but a loss or a crash affects all. */
 export function byCause(symptoms: readonly Symptom[]): Symptom[][] {
-  if (symptoms.some(({kind}) => kind === 'loss' || kind === 'crash')) return [[...symptoms]]
+  if (symptoms.some(({kind, isCause}) => isCause || kind === 'loss' || kind === 'crash')) return [[...symptoms]]
   const workloads = new Set(symptoms.map(symptom => symptom.workload))
   return [...workloads].map(workload => symptoms.filter(symptom => symptom.workload === workload))
 }
 
-/** Those that may become findings. A loss stands for all others, and the first check of a kind for the rest. */
+/** Those that may become findings. A cause or a loss stands for all, and the first check of a kind for the rest. */
 export function leading(symptoms: readonly Symptom[]): Symptom[] {
-  if (symptoms[0].kind === 'loss') return [symptoms[0]]
+  if (symptoms[0].isCause || symptoms[0].kind === 'loss') return [symptoms[0]]
   return symptoms.filter(({kind, workload}, at) => workload !== undefined || kind !== symptoms[at - 1]?.kind)
 }
 
 /** One for each kind of anomaly. */
-function workloadSymptoms({anomalies, check, seen, title}: NumberedVerdict): Symptom[] {
+function workloadSymptoms({anomalies, check, seen, title}: NumberedVerdict): Kind[] {
   const workload = check.slice(WORKLOAD.length)
   return (anomalies ?? [{kind: 'check', text: seen}]).map(({kind, text}) => ({
     key: `fails-${workload}-${kind.replace(/\W+/g, '-')}`,
@@ -69,8 +77,10 @@ function incidentOf(verdict: NumberedVerdict, {steps}: Report): number | undefin
   return [...steps.keys()].find(incident => incidentStepId(incident) === id)
 }
 
-function symptomOf({check, loss, seen, title}: NumberedVerdict, {records}: Report): Symptom {
+function symptomOf(verdict: NumberedVerdict, {records}: Report): Kind {
+  const {check, loss, seen, title} = verdict
   const text = `${title}: ${shortened(seen)}`
+  if (check === RULES_CHECK) return {key: slug(`fails ${check} ${kindsOf(verdict)}`), text, kind: 'loss'}
   if (loss) {
     const lost = records?.lost ? `${records.lost} of ${records.acknowledged} acknowledged records lost` : loss.summary
     return {key: 'lost-records', text: lost, kind: 'loss'}

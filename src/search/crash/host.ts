@@ -33,7 +33,7 @@ export interface SearchHost extends ReporterOptions {
   time(name: string, ms: number): void
   emit(
     line:
-      | {say: 'progress'; text: string}
+      | {say: 'progress' | 'suspect'; text: string}
       | {say: 'widerSearch'; key: string}
       | {say: 'extend'; ms: number}
       | {say: 'search'; coverage: CrashCoverage; pending: TitledJudgement[]},

@@ -4,14 +4,15 @@ import {setMaxListeners} from 'node:events'
 import type {RestartCase, ServerPlan} from '../../base/contracts/restart-case.ts'
 import type {WorkItem} from '../../base/contracts/work.ts'
 import {afterRealMs, realMs} from '../../base/io/node/real-time.ts'
-import {count} from '../../base/plural.ts'
 import {SeededRandom} from '../../base/random.ts'
 import {timeLeftWords} from '../../base/time-left.ts'
 import {formatCount} from '../../base/units.ts'
+import {findingsWords} from '../findings-words.ts'
 import {AcceptedCases, kindsIn} from './accepted-cases.ts'
 import {Batches, type BatchOptions, type BatchResult} from './batch.ts'
 import {Control} from './control.ts'
 import {rankOfKind} from './differences.ts'
+import {describeEvidence} from './finding/describe.ts'
 import {Reporter, type ReportingHost} from './finding/reporter.ts'
 import {
   excuse,
@@ -48,6 +49,8 @@ export interface SearchHost extends ReportingHost {
   /** It is optional work of `verify all`, and has no verdict if its time ends before the first comparison. */
   isShare?: boolean
   progress(text: string): void
+  /** Prints a difference that has yet to be confirmed. */
+  suspected(text: string): void
 }
 
 export class RestartSearch {
@@ -151,7 +154,11 @@ export class RestartSearch {
     const hasEstimate = this.#host.forMs === undefined && done > 0 && done < total
     const left = hasEstimate ? Math.min(estimateMs, this.#leftMs()) : this.#host.forMs && this.#leftMs()
     const work = `${formatCount(done)} of ${formatCount(total)} comparisons`
-    return [work, ...(left ? [timeLeftWords(left)] : []), count(this.#reporter.count, 'finding')].join(', ')
+    return [
+      work,
+      ...(left ? [timeLeftWords(left)] : []),
+      findingsWords(this.#reporter.count, this.#suspects.size),
+    ].join(', ')
   }
 
   async #timed(type: number | 'investigation', work: () => Promise<void>): Promise<void> {
@@ -212,6 +219,7 @@ export class RestartSearch {
   async #investigate(suspect: Suspect): Promise<void> {
     const {kind} = suspect
     this.#suspects.set(suspect, 'active')
+    if (!this.#attempts.has(kind)) this.#host.suspected(describeEvidence(suspect.seen)[0])
     this.#attempts.set(kind, (this.#attempts.get(kind) ?? 0) + 1)
     const diagnosis = await new Investigation(this.#batches, suspect, () => this.#leftMs()).diagnose()
     // The suspect stays active, so the verdict lists it as not confirmed.

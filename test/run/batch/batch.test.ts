@@ -178,7 +178,7 @@ describe('merging shards', () => {
     const loss = {permitted: true, summary: 'LOST 5 of 9'}
     const summary = mergeShards([shard(1), shard(2, {...sample('pass'), loss})], out)
     expect(summary).toMatchObject({exitCode: 0, loss})
-    expect(totalsLine(summary)).toBe('3 runs: 1 LOST data (permitted), 2 passed, 0 failed, 0 unknown')
+    expect(totalsLine(summary)).toBe('LOST: 3 runs: 1 LOST data (permitted), 2 passed, 0 failed, 0 unknown')
     expect(readFileSync(join(out, 'report.md'), 'utf8')).toContain(loss.summary)
   })
 

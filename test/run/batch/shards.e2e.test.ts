@@ -34,7 +34,7 @@ describe('verify --jobs and --shard', () => {
   it('two labs that wait for each other pass, and their output is not interleaved', async () => {
     const {stdout} = await home.ok('verify', lab('a', {waitsFor: 'b'}), lab('b', {waitsFor: 'a'}), '--jobs', '2')
     expect(stdout).toMatch(
-      /^([ab] on a temporary.*\nPASS.*\n(time .*\n)?report .*\n\d+ passed.*\n){2}2 runs: 2 passed, 0 failed, 0 unknown\n$/,
+      /^([ab] on a temporary.*\nPASS.*\n(time .*\n)?report .*\nPASS: \d+ passed.*\n){2}PASS: 2 runs: 2 passed, 0 failed, 0 unknown\n$/,
     )
   })
 

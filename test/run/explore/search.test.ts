@@ -32,6 +32,7 @@ async function searched(runner: Runner, options: Partial<SearchOptions> = {}): P
     outDir,
     progress() {},
     found() {},
+    suspected() {},
     reduced() {},
     warn() {},
     ...options,
@@ -91,14 +92,14 @@ describe('search', () => {
     ])
     expect(findings[0].summary.runDirs).toHaveLength(2)
     expect(readFileSync(join(outDir, 'lost-records.ts'), 'utf8')).toBe('mine')
-    expect(readFileSync(join(outDir, 'lost-records-2.md'), 'utf8')).toContain('It failed in 5 of 5 replays')
+    expect(readFileSync(join(outDir, 'lost-records-2/report.md'), 'utf8')).toContain('It failed in 5 of 5 replays')
   })
 
   it("lists the broker's settings after the result, one per line", async () => {
     const cluster = {settings: {'min.insync.replicas': '1', 'num.io.threads': '2'}, warnings: ['one copy']}
     await searched(new FakeRunner(() => Object.assign(reportWith([LOST]), {cluster})), {runsMax: 1})
-    const [summary, settings] = readFileSync(join(outDir, 'lost-records.md'), 'utf8').split('## Settings')
-    expect(summary).toContain('- Unsafe setting: one copy')
+    const [summary, settings] = readFileSync(join(outDir, 'lost-records/report.md'), 'utf8').split('## Settings')
+    expect(summary).toContain('Unsafe setting: one copy')
     expect(summary).not.toContain('num.io.threads')
     expect(settings).toContain('\nmin.insync.replicas=1\nnum.io.threads=2\n')
   })
@@ -110,8 +111,15 @@ describe('search', () => {
       {label: 'see', text: 'RUN/history.jsonl'},
     ]
     await searched(new FakeRunner(() => reportWith([{...LOST, lines}])), {runsMax: 1})
-    const summary = readFileSync(join(outDir, 'lost-records.md'), 'utf8')
+    const summary = readFileSync(join(outDir, 'lost-records/report.md'), 'utf8')
     expect(lines.map(({text}) => summary.includes(text))).toEqual([true, true, false])
+  })
+
+  it('has one finding for all failures of a run with rapid faults, which begins with its cause', async () => {
+    const cause = {check: 'raft-rules', faults: {isRapid: true as const, consequences: []}}
+    const checks = [LOST, {check: 'workload-kv'}, cause]
+    const {findings} = await searched(new FakeRunner(() => reportWith(checks)), {runsMax: 3})
+    expect(findings.map(({summary}) => [summary.key, summary.runs])).toEqual([['fails-raft-rules', 3]])
   })
 
   it('does not shrink one finding into another', async () => {
@@ -248,7 +256,7 @@ describe('search', () => {
       runner.isInterrupted = true
     }
     expect([(await searched(runner, {found})).conclusion.exitCode, runner.ran.length]).toEqual([1, 1])
-    expect(readdirSync(outDir).sort()).toEqual(['lost-records.md', 'lost-records.ts'])
+    expect(readdirSync(outDir).sort()).toEqual(['lost-records', 'lost-records.ts'])
   })
 
   it('--fail-fast ends the other runs after their current incident', async () => {

@@ -55,6 +55,7 @@ it('finds a planted bug, with a test that passes on the correct server', {timeou
   expect(junit).toMatch(/<failure[^<]*^calls: put .*\n {2}\/\/ a clean restart$/m)
   expect(page).toMatch(/Regression test: <code>[^<]*restart-1\.ts/)
   expect(page).not.toMatch(/href="#timeline"|report check/)
+  expect(readFileSync(join(out, 'findings/restart-1/report.md'), 'utf8')).not.toContain(home.dir)
   const test = join(out, 'findings/restart-1.ts')
   const runs = await Promise.all([
     home.run(['verify', test, '-e', planted]),

@@ -103,6 +103,8 @@ async function searched(program: Program, given: Partial<SearchHost> = {}, only?
     rerun: String,
     note() {},
     progress() {},
+    suspected() {},
+    program: 'fake',
   }
   try {
     const servers = serversOf(program, endTime)

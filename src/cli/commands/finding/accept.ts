@@ -2,6 +2,7 @@ import {Flags, type Interfaces} from '@oclif/core'
 import {ACCEPTED_FILE} from '../../../base/contracts/accepted-findings.ts'
 import {EXIT, type ExitCode, UsageError} from '../../../base/errors.ts'
 import {oneLine} from '../../../base/one-line.ts'
+import {isOfCheck} from '../../../checks/accepted-findings.ts'
 import {shellArgument} from '../../../lab/request.ts'
 import {acceptFinding} from '../../../run/accepted-file.ts'
 import {BaseCommand} from '../../base.ts'
@@ -41,6 +42,12 @@ export default class FindingAccept extends BaseCommand {
     else if (changed === 0) this.out(oneLine(`${file} accepts ${number} already.`))
     else
       this.out(oneLine(`Accepted ${number} in ${file}. Commit that file, and pass --accepted ${shellArgument(file)}`))
+    if (isOfCheck(signature) && signature.seed !== undefined)
+      this.inform([
+        oneLine(
+          `Many bugs can cause this failure, so the entry applies only to runs with its seed, ${signature.seed}, such as its regression test. Remove "seed" from the entry to accept it in every run.`,
+        ),
+      ])
     return EXIT.ok
   }
 }

@@ -1,11 +1,13 @@
 import {existsSync, readFileSync, writeFileSync} from 'node:fs'
-import {join} from 'node:path'
+import {basename, join} from 'node:path'
 import {Flags, type Interfaces} from '@oclif/core'
 import {EXIT, type ExitCode, environmentError, UsageError} from '../../../base/errors.ts'
-import {regressionTestOf} from '../../../base/io/node/finding-files.ts'
+import {regressionTestOf} from '../../../base/finding/folder.ts'
 import {makeFolder} from '../../../base/io/node/make-folder.ts'
 import {oneLine} from '../../../base/one-line.ts'
-import {shellArgument} from '../../../lab/request.ts'
+import {slug} from '../../../base/slug.ts'
+import {findingOf} from '../../../checks/verdict.ts'
+import {testCommand} from '../../../lab/request.ts'
 import {BaseCommand} from '../../base.ts'
 import {type StoredFinding, storedFinding} from '../../stored-finding.ts'
 
@@ -30,29 +32,23 @@ export default class FindingSave extends BaseCommand {
     const {file, isNew} = save(testOf(finding), nameOf(finding), to)
     if (this.asJson) this.json({run: finding.report.run, number: finding.verdict.number, file})
     else this.out(oneLine(isNew ? `Saved ${file}` : `${file} has this test already.`))
-    const {engine} = finding.report.request ?? {}
-    this.next(oneLine(`chronik verify ${shellArgument(to)}${engine ? ` --engine ${shellArgument(engine)}` : ''}`))
+    this.next(oneLine(testCommand(to, finding.report.request ?? {})))
     return EXIT.ok
   }
 }
 
-function testOf({dir, verdict: {crash, restart, number}}: StoredFinding): string {
-  const folder = (crash ?? restart)?.dir ?? ''
+function testOf({dir, verdict}: StoredFinding): string {
+  const folder = findingOf(verdict)?.dir ?? ''
   const path = join(dir, regressionTestOf(folder))
   if (!FINDING_FOLDER.test(folder) || !existsSync(path))
-    throw new UsageError(`The run has no regression test for ${number}.`, 'chronik report show')
+    throw new UsageError(`The run has no regression test for ${verdict.number}.`, 'chronik report show')
   return readFileSync(path, 'utf8')
 }
 
 /** `not-synced-wal-log`. The number that a finding has in its run means nothing in a project. */
-function nameOf({verdict: {crash, restart}}: StoredFinding): string {
-  const words = crash ? [crash.cause ?? crash.harm ?? 'crash', crash.file ?? ''] : ['restart', restart?.kind ?? '']
-  return (
-    words
-      .join(' ')
-      .toLowerCase()
-      .match(/[a-z\d]+/g) ?? []
-  ).join('-')
+function nameOf({verdict: {crash, restart, faults}}: StoredFinding): string {
+  if (crash) return slug(`${crash.cause ?? crash.harm ?? 'crash'} ${crash.file ?? ''}`)
+  return slug(restart ? `restart ${restart.kind}` : basename(faults?.dir ?? ''))
 }
 
 /** It never replaces a file. */

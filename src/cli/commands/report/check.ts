@@ -8,10 +8,11 @@ import type {DataLoss} from '../../../checks/verdict.ts'
 import {isViolation, outcomeOf, worstLoss} from '../../../checks/verdict.ts'
 import {readEvidence, type StoredEvidence} from '../../../lab/evidence/stored-evidence.ts'
 import {loadWorkload} from '../../../lab/own-workload.ts'
+import {lastLines} from '../../../report/last-line.ts'
 import {distinctLimits} from '../../../report/limits.ts'
 import {countsOf, type Report} from '../../../report/report.ts'
 import {type Concluded, circumstancesOf, concluded, workOfRun} from '../../../report/run-work.ts'
-import {resultLine, WORD} from '../../../report/text.ts'
+import {resultParts, WORD} from '../../../report/text.ts'
 import {detailLines} from '../../../report/tty.ts'
 import {type Rechecked, recheck} from '../../../run/recheck.ts'
 import {findRun, type RunEntry} from '../../../run/runs.ts'
@@ -143,7 +144,7 @@ export function recheckedLines(run: RecheckedRun, colour: boolean): string[] {
       `${id}: ${checks.length - kept.length} checks re-evaluated${taken}; ${differ} differ${differ === 1 ? 's' : ''}`,
       terminalColumns(),
     ),
-    wrapText(`${endedEarly ? 'the run ended early; ' : ''}${resultLine({...run, counts})}`, terminalColumns()),
+    ...lastLines(run, [...resultParts({...run, counts}), endedEarly && 'the run ended early'], terminalColumns()),
   ]
 }
 

@@ -14,7 +14,7 @@ import {plantNamed} from '../../../run/plants.ts'
 import {engineOptionsAsTyped} from '../../../run/resolved-run.ts'
 import {BaseCommand} from '../../base.ts'
 import {chosenEngines} from '../../engine-choice.ts'
-import {findingText, reduceFlags, reduceOptions} from '../../findings.ts'
+import {findingParagraphs, reduceFlags, reduceOptions} from '../../findings.ts'
 import {clearLine, showProgress, showRunEvent} from '../../progress.ts'
 import {reportedRun} from '../../reported-run.ts'
 import type {VerifyFlags} from '../../verify/flags.ts'
@@ -56,7 +56,7 @@ export default class ReportShrink extends BaseCommand {
       if (!run) return EXIT.interrupted
       const finding = new ScheduleFinding(
         asExecuted(testCase, run.steps, run.symptoms[0].incident),
-        {...run, dir},
+        run,
         runner,
         options.outDir,
       )
@@ -67,9 +67,8 @@ export default class ReportShrink extends BaseCommand {
         progress: text => showProgress(this.screen, text),
       })
       clearLine(this.screen)
-      const {summary} = finding
-      if (this.asJson) this.json(summary)
-      else this.out(findingText(summary), summary.command)
+      if (this.asJson) this.json(finding.summary)
+      else for (const paragraph of findingParagraphs(finding)) this.out(...paragraph)
       return runner.isInterrupted ? EXIT.interrupted : EXIT.ok
     } finally {
       runner.close()
@@ -81,7 +80,7 @@ export default class ReportShrink extends BaseCommand {
     const keys = symptomsOf(report).map(symptom => symptom.key)
     for (let attempt = 1; attempt <= ATTEMPTS; attempt++) {
       showProgress(this.screen, `replaying the whole run, attempt ${attempt} of ${ATTEMPTS}`)
-      const run = await runner.run(testCase, report.seed)
+      const run = await runner.run(testCase, report.seed, ({symptoms}) => symptoms.some(({key}) => keys.includes(key)))
       clearLine(this.screen)
       if (runner.isInterrupted) return undefined
       const symptoms = run.symptoms.filter(symptom => keys.includes(symptom.key))

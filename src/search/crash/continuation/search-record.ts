@@ -10,7 +10,7 @@ import {type CrashCoverage, PROGRESS_FILE} from '../../../base/contracts/crash-s
 import {systemCode} from '../../../base/errors.ts'
 import {realMs} from '../../../base/io/node/real-time.ts'
 import {count} from '../../../base/plural.ts'
-import {covers, isOfRestart, withAcceptance} from '../../../checks/accepted-findings.ts'
+import {covers, isOfCrash, withAcceptance} from '../../../checks/accepted-findings.ts'
 import {fail, unknown} from '../../../checks/verdict.ts'
 import type {TitledJudgement} from '../finding/verdict.ts'
 import {statesWords} from '../summary/coverage-words.ts'
@@ -125,7 +125,7 @@ export class SearchRecord {
             result,
             harm: crash?.harm,
             because: because || title,
-            signature: signature && !isOfRestart(signature) ? signature : undefined,
+            signature: signature && isOfCrash(signature) ? signature : undefined,
             dir: join(this.#runDir, crash?.dir ?? ''),
             date,
           }

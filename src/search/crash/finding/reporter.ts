@@ -1,33 +1,35 @@
 // Keeps the folders of the findings up to date during a search, so that the findings survive if the process dies.
 
 import {existsSync} from 'node:fs'
-import {join} from 'node:path'
+import {basename, join} from 'node:path'
 import {isDeepStrictEqual} from 'node:util'
 import type {AcceptedList, KnownFinding} from '../../../base/contracts/accepted-findings.ts'
 import {CRASH_STATES_DIR, type FileAtCrash, type OriginalProgram} from '../../../base/contracts/crash-search.ts'
-import {systemCode} from '../../../base/errors.ts'
-import {regressionTestOf, removeFinding} from '../../../base/io/node/finding-files.ts'
+import {
+  type FindingHost,
+  isWritten,
+  regressionTestOf,
+  removeFinding,
+  writeFinding,
+  writeFindingFile,
+} from '../../../base/finding/folder.ts'
 import {some} from '../../../base/lists.ts'
 import {describeCause} from '../diagnosis/causes.ts'
 import {changedFiles} from './changed-files.ts'
+import {filesOf, testOf, writeDisks} from './files.ts'
 import {type Finding, shownOf} from './finding.ts'
 import type {Findings} from './findings.ts'
-import {writeFinding, writeLab} from './folder.ts'
 import {knownAs} from './known.ts'
 import {groupedByEntry, groupedByFix, type SameFix} from './same-fix.ts'
 import type {Severity} from './severity.ts'
 import {signaturesOf} from './signature.ts'
 import {type TitledJudgement, verdictOf} from './verdict.ts'
 
-export interface ReporterOptions {
+export interface ReporterOptions extends FindingHost {
   runDir: string
   /** The listed bugs of this program and release. */
   known?: readonly KnownFinding[]
   accepted?: AcceptedList
-  /** The command that runs a lab. */
-  rerun(lab: string): string
-  /** Removes the run's secrets from a text. Absent if the run has no secrets. */
-  redact?(text: string): string
 }
 
 /**
@@ -132,8 +134,12 @@ export class FindingReporter {
 
   #write(findings: SameFix, dir: string): Saved {
     const {runDir, redact = String} = this.#options
-    const options = {...this.#options, known: this.#knownAs(findings)}
-    const hasFiles = isWritten(() => writeFinding(findings, join(runDir, dir), options))
+    const path = join(runDir, dir)
+    const hasFiles = isWritten(() => {
+      const test = testOf(basename(dir), findings[0], this.#original)
+      writeFinding(path, filesOf(findings, test, this.#knownAs(findings)), this.#options)
+      writeDisks(findings[0], path)
+    })
     const saved = {findings, dir, hasFiles, files: changedFiles(shownOf(findings[0]), redact)}
     return {...saved, verdict: this.#present(saved)}
   }
@@ -148,7 +154,8 @@ export class FindingReporter {
     const {runDir, rerun, accepted} = this.#options
     const original = this.#original
     const path = join(runDir, dir)
-    const hasLab = hasFiles && isWritten(() => writeLab(finding, path, original))
+    const hasLab =
+      hasFiles && isWritten(() => writeFindingFile(regressionTestOf(path), testOf(basename(dir), finding, original)))
     const saved = hasLab ? {dir, rerun: rerun(regressionTestOf(path))} : undefined
     const whyWarning = this.#severity.whyWarning(finding)
     const cells = findings.flatMap(one => this.#findings.cellsOf(one))
@@ -158,15 +165,4 @@ export class FindingReporter {
 
 function isSameList(one: readonly Finding[], other: readonly Finding[]): boolean {
   return one.length === other.length && one.every((finding, at) => finding === other[at])
-}
-
-/** Returns false if the files could not be written. A full disk must not prevent the verdict. */
-function isWritten(write: () => void): boolean {
-  try {
-    write()
-    return true
-  } catch (error) {
-    if (systemCode(error) === undefined) throw error
-    return false
-  }
 }

@@ -5,7 +5,7 @@ import type {CrashFinding, FailedCell, FileAtCrash, OriginalProgram} from '../..
 import {fileSystemWords} from '../../../base/contracts/power-loss.ts'
 import {count} from '../../../base/plural.ts'
 import {withAcceptance} from '../../../checks/accepted-findings.ts'
-import {fail, type Judgement, labelled, unknown} from '../../../checks/verdict.ts'
+import {fail, filesLines, type Judgement, labelled, unknown} from '../../../checks/verdict.ts'
 import {siteOf} from '../../../disk/tracer/sites.ts'
 import {firstCrashOf, isCleanStop} from '../trace/timeline.ts'
 import {explanationOf} from './advice.ts'
@@ -76,8 +76,7 @@ export function verdictOf(findings: SameFix, presentation: Presentation): Titled
     ...labelled('known', known && [`docs/findings.md lists this bug as ${known.id}`]),
     ...labelled('note', whyWarning && [describeWarning(whyWarning, finding)]),
     ...labelled('proof', [describeRepeats(finding)]),
-    ...labelled('files', saved && [`bug report and disks: ${saved.dir}; regression test:`]),
-    ...labelled('see', saved && [saved.rerun]),
+    ...(saved ? filesLines(saved.dir, saved.rerun) : []),
   ]
   const site = culprit && siteOf(culprit.step.operation)
   const crash: CrashFinding = {

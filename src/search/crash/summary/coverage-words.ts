@@ -41,7 +41,7 @@ export function sitesWords(searches: readonly CrashCoverage[]): string {
 }
 
 /** `931 crashes (31 on the whole cluster)` */
-export function crashesWords({states, screened = 0}: CrashCoverage): string {
+function crashesWords({states, screened = 0}: CrashCoverage): string {
   return `${formatCount(states + screened)} crashes (${formatCount(states)} on the whole cluster)`
 }
 
@@ -49,17 +49,18 @@ export function crashesWords({states, screened = 0}: CrashCoverage): string {
  * For the last line of a run. It has the crashes if they are of two kinds, and the file system if the user has chosen
  * one.
  */
-export function briefCoverage(coverage: CrashCoverage): string {
+export function coverageParts(coverage: CrashCoverage): string[] {
   const {screened, extent, work, fileSystems, hiddenDamage} = coverage
-  return [
-    screened && `${crashesWords(coverage)} at `,
-    sitesWords([coverage]),
-    extent && work.every(({result}) => result !== 'open') && `, ${EXTENTS[extent]}`,
-    fileSystems?.length === 1 && `, on ${fileSystemWords(fileSystems)}`,
-    hiddenDamage && `; ${HIDDEN_DAMAGE}`,
+  const checked = [
+    `checked: ${sitesWords([coverage])}`,
+    extent && work.every(({result}) => result !== 'open') && EXTENTS[extent],
+    fileSystems?.length === 1 && `on ${fileSystemWords(fileSystems)}`,
   ]
-    .filter(Boolean)
-    .join('')
+  return [
+    screened && crashesWords(coverage),
+    checked.filter(Boolean).join(', '),
+    hiddenDamage && HIDDEN_DAMAGE,
+  ].flatMap(part => part || [])
 }
 
 /** `120 crash states at 8 of 82 sites` */

@@ -24,6 +24,8 @@ export class SearchReport {
   readonly #traceMs: number
   /** What has been printed of each entry, and with which number. */
   readonly #shown = new Map<Entry, {finding: Entry['shows']; number?: string}>()
+  /** The failures without a diagnosis that have been printed, each as its harm without numbers. */
+  readonly #suspected = new Set<string>()
   #hasShownFirstStep = false
 
   /** The report adds its observations to `notes`. */
@@ -85,9 +87,11 @@ export class SearchReport {
     const coverage = coverageOf(search)
     const entries = this.#reporter.update(originalOf(search))
     const diagnosed = entries.filter(({shows}) => shows)
-    this.#host.emit({say: 'progress', text: progressOf(search, diagnosed.length)})
+    const suspects = entries.filter(({shows, verdict}) => !shows && verdict.judgement.result === 'fail')
+    this.#host.emit({say: 'progress', text: progressOf(search, diagnosed.length, suspects.length)})
     this.#showFirstStep()
     for (const entry of diagnosed) this.#show(entry)
+    for (const entry of suspects) this.#showSuspect(entry)
     const pending = entries.map(entry => this.#numbered(entry))
     this.#host.emit({say: 'search', coverage, pending: this.#withEarlier(pending)})
     search.options.record?.update(coverage, pending)
@@ -99,6 +103,13 @@ export class SearchReport {
     const shown = this.#shown.get(entry)
     if (shown?.finding === shows) return
     this.#shown.set(entry, {finding: shows, number: this.#host.show?.(verdict.title, verdict.judgement, shown?.number)})
+  }
+
+  /** A diagnosis can take minutes. */
+  #showSuspect({verdict: {title, judgement}}: Entry): void {
+    const key = judgement.seen.replace(/\d+/g, '#')
+    if (!this.#suspected.has(key)) this.#host.emit({say: 'suspect', text: `${title}: ${judgement.seen}`})
+    this.#suspected.add(key)
   }
 
   #showFirstStep(): void {

@@ -2,52 +2,57 @@
 
 import {join} from 'node:path'
 import type {AcceptedList, RestartSignature} from '../../../base/contracts/accepted-findings.ts'
-import {
-  FINDINGS_DIR,
-  type RestartCase,
-  type RestartCounts,
-  type ServerPlan,
-} from '../../../base/contracts/restart-case.ts'
+import {FINDINGS_DIR} from '../../../base/contracts/finding.ts'
+import type {RestartCase, RestartCounts, ServerPlan} from '../../../base/contracts/restart-case.ts'
 import type {WorkItem} from '../../../base/contracts/work.ts'
+import {paragraphsText} from '../../../base/finding/bug-report.ts'
 import {
   appendToFindingFile,
-  BUG_REPORT,
+  type FindingHost,
+  isWritten,
   regressionTestOf,
+  writeFinding,
   writeFindingFile,
-} from '../../../base/io/node/finding-files.ts'
-import {codeBlock, markdownDocument, text} from '../../../base/markdown-text.ts'
+} from '../../../base/finding/folder.ts'
 import {formatCount} from '../../../base/units.ts'
 import {withAcceptance} from '../../../checks/accepted-findings.ts'
 import {conclude} from '../../../checks/conclusion.ts'
-import {fail, type Judgement, labelled, pass, unknown, type VerdictLine} from '../../../checks/verdict.ts'
+import {fail, filesLines, type Judgement, labelled, pass, unknown, type VerdictLine} from '../../../checks/verdict.ts'
 import {kindsIn} from '../accepted-cases.ts'
 import type {Batches, BatchResult} from '../batch.ts'
 import {kindOf} from '../differences.ts'
-import {type Diagnosis, type Evidence, kindOfExit, kindsOf, type Repeated, type Suspect} from '../investigation.ts'
+import {type Evidence, kindOfExit, kindsOf, type Repeated, type Suspect} from '../investigation.ts'
 import type {Exit} from '../server.ts'
 import type {Trigger} from '../triggers.ts'
 import {describeCalls, describeEvidence, describeServer, titleOf} from './describe.ts'
+import {caseParagraphs, describeRepeats, type Example, filesOf, SCRIPT} from './files.ts'
 import {scriptOf, whyNoScript} from './script.ts'
 
 const EXPECTED = 'no difference'
 
-export interface ReportingHost {
+export interface ReportingHost extends FindingHost {
   runDir: string
+  /** The engine and its release. */
+  program: string
   /** Absent: until the required work is done. */
   forMs?: number
   accepted?: AcceptedList
   note(text: string): void
   judged(title: string, judgement: Judgement): void
-  /** The command that runs this lab with the run's engine. */
-  rerun(lab: string): string
 }
 
-type Found = Extract<Diagnosis, {result: 'finding'}>
+interface Entry {
+  kind: string
+  triggers: Trigger[]
+  wrongField?: string
+  /** Absent if no case is known. */
+  example?: Example
+}
 
 export class Reporter {
   readonly #batches: Batches
   readonly #host: ReportingHost
-  readonly #findings: Array<{kind: string; triggers: Trigger[]; dir: string; wrongField?: string}> = []
+  readonly #findings: Entry[] = []
   /** The accepted findings that have a verdict. */
   readonly #shown = new Set<RestartSignature>()
 
@@ -60,7 +65,8 @@ export class Reporter {
     return this.#findings.length
   }
 
-  async report(kind: string, {repeated, isShrunk, needsRestart}: Found, trigger: Trigger): Promise<void> {
+  async report(kind: string, found: Example['found'], trigger: Trigger): Promise<void> {
+    const {repeated} = found
     // With a list, each case needs an entry of its own, so it needs a verdict too.
     const wrongField = this.#host.accepted ? undefined : wrongFieldIn(repeated)
     const same = this.#findings.find(
@@ -70,24 +76,25 @@ export class Reporter {
     )
     if (same) {
       same.triggers.push(trigger)
-      return this.#append(join(same.dir, BUG_REPORT), describeCase('A similar case', repeated.case, repeated))
+      same.example?.similar.push(repeated)
+      if (same.example) this.#write(same.example)
+      return
     }
-    const name = `restart-${this.#findings.length + 1}`
-    const dir = join(FINDINGS_DIR, name)
-    this.#findings.push({kind, triggers: [trigger], dir, wrongField})
-    const lab = join(this.#host.runDir, regressionTestOf(dir))
-    const rerun = this.#host.rerun(lab)
-    const control = needsRestart ? 'and in none without a restart' : 'and also without a restart'
-    const repeats = `it shows in ${repeated.failed} of ${repeated.tried} copies on a fresh server, ${control}${isShrunk ? '' : '; it is not fully shrunk'}`
-    this.#append(join(dir, BUG_REPORT), [
-      ...describeCase(`Failed: ${titleOf(repeated.case, repeated)}`, repeated.case, repeated),
-      `${text(`Checked again: ${repeats}.`)} This test passes once the bug is fixed:`,
-      codeBlock([rerun]),
-    ])
-    writeFindingFile(lab, labSource(name, repeated.case))
-    const script = await this.#writeScript(join(this.#host.runDir, dir), repeated)
-    const lines = [...labelled('state', [repeats]), ...labelled('script', [script]), ...labelled('see', [rerun])]
-    this.#fail(kind, repeated, lines, dir, {differences: kindsIn(repeated), case: repeated.case})
+    const example: Example = {name: `restart-${this.#findings.length + 1}`, found, similar: []}
+    this.#findings.push({kind, triggers: [trigger], wrongField, example})
+    const dir = join(FINDINGS_DIR, example.name)
+    const path = join(this.#host.runDir, dir)
+    // The finding survives if the process dies during the run for the script.
+    this.#write(example)
+    const whyNot = await this.#writeScript(path, repeated)
+    example.hasScript = whyNot === undefined
+    const hasFiles = this.#write(example)
+    const lines = [
+      ...labelled('state', [describeRepeats(found)]),
+      ...labelled('script', [example.hasScript ? `node ${join(path, SCRIPT)}` : `none, because ${whyNot}`]),
+      ...(hasFiles ? filesLines(dir, this.#host.rerun(regressionTestOf(path))) : []),
+    ]
+    this.#fail(kind, repeated, lines, hasFiles ? dir : undefined, {differences: kindsIn(repeated), case: repeated.case})
   }
 
   /** The verdict on the case of an entry in the list of accepted findings. Undefined: it has none. */
@@ -122,17 +129,17 @@ export class Reporter {
   /** A crash is a failure even if its cause is unknown. */
   unshrunkCrash(kind: string, exit: Exit, plan: ServerPlan): void {
     if (this.#findings.some(one => one.kind === kind)) return
-    this.#findings.push({kind, triggers: [], dir: FINDINGS_DIR})
+    this.#findings.push({kind, triggers: []})
     const lines = labelled('state', ['no single sequence was shown to cause it'])
     this.#fail(kind, {exit, case: {...plan, steps: []}, failed: 1, tried: 1}, lines)
   }
 
   undecided({kind, plan, seen}: Suspect): void {
-    this.#append(join(FINDINGS_DIR, 'undecided.md'), describeCase(kind, plan, seen))
+    this.#list('undecided.md', kind, plan, seen)
   }
 
   dismissed(kind: string, repeated: Repeated): void {
-    this.#append(join(FINDINGS_DIR, 'without-restart.md'), describeCase(kind, repeated.case, repeated))
+    this.#list('without-restart.md', kind, repeated.case, repeated)
   }
 
   summarise(work: WorkItem[], counts: RestartCounts): void {
@@ -201,36 +208,40 @@ export class Reporter {
     return judgement
   }
 
-  /** The empty line at the end separates these paragraphs from the next case in the file. */
-  #append(file: string, paragraphs: readonly string[]): void {
-    appendToFindingFile(join(this.#host.runDir, file), `${markdownDocument(paragraphs)}\n`)
+  #write(example: Example): boolean {
+    const {runDir, program} = this.#host
+    return isWritten(() =>
+      writeFinding(join(runDir, FINDINGS_DIR, example.name), filesOf(example, program), this.#host),
+    )
   }
 
-  /** Runs the case alone once more, for the nodes' output and launch. Returns how to run the script, or why not. */
-  async #writeScript(dir: string, {case: one, run}: Repeated): Promise<string> {
+  /** Adds a case that is no finding to a file of such cases. */
+  #list(file: string, kind: string, plan: ServerPlan, evidence: Evidence): void {
+    const text = paragraphsText([kind, ...caseParagraphs(plan, evidence)], this.#host.redact)
+    appendToFindingFile(join(this.#host.runDir, FINDINGS_DIR, file), `# ${text}\n`)
+  }
+
+  /** Runs the case alone once more, for the nodes' output and launch. Returns why there is no script, if so. */
+  async #writeScript(dir: string, {case: one, run}: Repeated): Promise<string | undefined> {
     const {script} = this.#batches.servers.calls
-    const whyNot = run && whyNoScript(script, one, run)
-    const path = join(dir, 'repeat.mjs')
+    const whyNot = run ? whyNoScript(script, one, run) : 'no sequence was completed'
+    const {redact = String} = this.#host
+    const path = join(dir, SCRIPT)
     try {
       await this.#batches.run(one, () => [one], {
         async inspect(server) {
-          for (const [at, output] of server.output().entries()) writeFindingFile(join(dir, `n${at + 1}.log`), output)
+          for (const [at, output] of server.output().entries())
+            writeFindingFile(join(dir, `n${at + 1}.log`), redact(output))
           if (script && run && whyNot === undefined)
             writeFindingFile(path, scriptOf(script, one, run, await server.export(dir)))
         },
       })
     } catch {
       // The verdict must not be lost.
-      return 'none, because the search ended first'
+      return 'the search ended first'
     }
-    return whyNot === undefined ? `node ${path}` : `none, because ${whyNot}`
+    return whyNot
   }
-}
-
-/** The paragraphs of one case in a Markdown file. */
-function describeCase(heading: string, plan: ServerPlan, evidence: Evidence): string[] {
-  const calls = evidence.run ? [codeBlock(describeCalls(plan, evidence.run))] : []
-  return [`# ${text(heading)}`, text(`On ${describeServer(plan)}:`), ...calls, codeBlock(describeEvidence(evidence))]
 }
 
 /**
@@ -265,21 +276,4 @@ function describeCounts({
   return Object.entries(counts)
     .flatMap(([name, count]) => (count > 0 || name === 'sequences' ? `${formatCount(count)} ${name}` : []))
     .join(', ')
-}
-
-function labSource(name: string, {steps, ...server}: RestartCase): string {
-  const fields = Object.entries(server).flatMap(([key, value]) =>
-    value === undefined ? [] : `      ${key}: ${JSON.stringify(value)},\n`,
-  )
-  return `import {lab} from 'chronik/lab'
-
-export default lab(
-  {name: '${name}', proves: 'A restart after these calls changes nothing.', needs: ['generated-calls'], damages: true},
-  ({restarts}) =>
-    restarts.check({
-${fields.join('')}      steps: [
-${steps.map(step => `        ${JSON.stringify(step)},\n`).join('')}      ],
-    }),
-)
-`
 }

@@ -37,7 +37,7 @@ it('writes the disk, the output, a report, a script and a lab', async () => {
   const dir = join(runDir, crash!.dir!)
   expect(readdirSync(dir).sort()).toEqual(['n1', 'n1.log', 'report.md', 'start.sh'])
   expect(readFileSync(join(dir, 'n1/manifest'), 'utf8')).not.toBe('valid')
-  expect(readFileSync(`${dir}.ts`, 'utf8')).toContain('file: "manifest"')
+  expect(readFileSync(`${dir}.ts`, 'utf8')).toContain("file: 'manifest'")
 })
 
 it('shows a finding while the search goes on, and reports it under the same number', async () => {
@@ -62,6 +62,22 @@ it('shows a finding while the search goes on, and reports it under the same numb
   const dir = 'crash-states/1-renamed-before-fsync'
   expect(events.filter(event => event !== 'check')).toEqual([`show ${dir}`, `verdict 2.7 ${dir}`])
   expect(events.indexOf(`show ${dir}`)).toBeLessThan(events.lastIndexOf('check'))
+})
+
+it('prints a failure before its diagnosis, and counts it in the progress', async () => {
+  vi.useFakeTimers({toFake: ['setTimeout', 'clearTimeout']})
+  const events: string[] = []
+  await verdictsOf(
+    {...store('manifest unsynced'), outcome: () => void vi.advanceTimersByTime(1_000)},
+    {
+      jobs: 1,
+      failFast: true,
+      emit: line => events.push(line.say === 'progress' ? line.text.replace(/.* findings?/, 'progress') : line.say),
+      show: () => void events.push('show'),
+    },
+  )
+  expect(events.find(event => event === 'suspect' || event === 'show')).toBe('suspect')
+  expect(events).toContain('progress, 1 suspected')
 })
 
 it('gives a warning no loss', async () => {

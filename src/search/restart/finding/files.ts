@@ -1,0 +1,53 @@
+// What `verify restart` supplies for the folder of a finding: its bug report and its lab.
+import type {ServerPlan} from '../../../base/contracts/restart-case.ts'
+import type {Paragraph} from '../../../base/finding/bug-report.ts'
+import type {FindingFiles} from '../../../base/finding/folder.ts'
+import {indented, labFile, literal} from '../../../base/finding/lab-file.ts'
+import type {Diagnosis, Evidence, Repeated} from '../investigation.ts'
+import {describeCalls, describeEvidence, describeServer, titleOf} from './describe.ts'
+
+/** It repeats the finding without chronik. */
+export const SCRIPT = 'repeat.mjs'
+
+/** The case that a finding shows. */
+export interface Example {
+  name: string
+  found: Extract<Diagnosis, {result: 'finding'}>
+  /** The cases that were found later, and count as the same bug. */
+  similar: Repeated[]
+  hasScript?: boolean
+}
+
+export function filesOf({name, found, similar, hasScript}: Example, program: string): FindingFiles {
+  const {repeated} = found
+  const report = {
+    title: `Failed: ${titleOf(repeated.case, repeated)}`,
+    program: [program],
+    happens: [
+      ...caseParagraphs(repeated.case, repeated),
+      ...similar.flatMap(one => ['A similar case fails too.', ...caseParagraphs(one.case, one)]),
+    ],
+    reproduce: [
+      `Checked again: ${describeRepeats(found)}.`,
+      hasScript && {caption: 'This script in the folder of this report needs only Node.js:', block: [`node ${SCRIPT}`]},
+    ],
+  }
+  const test = labFile({
+    options: {name, proves: 'A restart after these calls changes nothing.', needs: ['generated-calls'], damages: true},
+    run: `({restarts}) =>\n${indented(`restarts.check(${literal(repeated.case)})`)}`,
+  })
+  return {report, test}
+}
+
+export function caseParagraphs(plan: ServerPlan, evidence: Evidence): Paragraph[] {
+  return [
+    `On ${describeServer(plan)}:`,
+    {block: evidence.run ? describeCalls(plan, evidence.run) : []},
+    {block: describeEvidence(evidence)},
+  ]
+}
+
+export function describeRepeats({repeated, needsRestart, isShrunk}: Example['found']): string {
+  const control = needsRestart ? 'and in none without a restart' : 'and also without a restart'
+  return `it shows in ${repeated.failed} of ${repeated.tried} copies on a fresh server, ${control}${isShrunk ? '' : '; it is not fully shrunk'}`
+}
