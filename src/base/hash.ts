@@ -16,6 +16,11 @@ export function sha256Hex(...pieces: Uint8Array[]): string {
   return Buffer.from(sha256(...pieces)).toString('hex')
 }
 
+/** For names, not for security. */
+export function sha1Hex(text: string): string {
+  return createHash('sha1').update(text).digest('hex')
+}
+
 export function hmacSha256(key: Uint8Array, ...pieces: Uint8Array[]): Uint8Array {
   const hmac = createHmac('sha256', key)
   for (const piece of pieces) hmac.update(piece)

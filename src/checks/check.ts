@@ -1,4 +1,5 @@
 import {type Need, unmetNeed} from '../base/contracts/capabilities.ts'
+import {type Terms, termsWithoutLog} from '../base/contracts/terms.ts'
 import {messageOf} from '../base/errors.ts'
 import {byTopic} from './by-topic.ts'
 import type {About, Evidence, EvidenceSet} from './evidence.ts'
@@ -36,6 +37,8 @@ export interface Check<Name extends string = string> {
   name: Name
   failureMeans: FailureMeaning
   title: string
+  /** The title for a key-value store or a queue, if `title` speaks of a log. */
+  titleWithoutLog?(terms: Terms): string
   /** The condition under which it passes, in Markdown, for docs/checks.md. */
   description: string
   source: EvidenceSource
@@ -57,7 +60,17 @@ export function defineCheck<const Name extends string>(check: Check<Name>): Chec
 
 /** Runs one check. Missing evidence, or an error in the check, is unknown and never a pass. */
 export function runCheck(c: Check, evidence: Evidence, about: About, again: string): Verdict {
-  return {check: c.name, title: c.title, again, ...judgeIfOffered(c, evidence, about)}
+  const terms = termsWithoutLog(about.lacks)
+  const title = (terms && c.titleWithoutLog?.(terms)) ?? c.title
+  return {check: c.name, title, again, ...judgeIfOffered(c, evidence, about)}
+}
+
+/** The needs that say what kind of system an engine is, and not how much of it chronik can see. */
+const OF_KIND: ReadonlyArray<Need | undefined> = ['offsets', 'kafka-protocol', 'repeatable-reads']
+
+/** Is it a check of something that a key-value store or a queue does not have, such as offsets or consumer groups? */
+export function isMeaningless({needs}: Check, {lacks}: About): boolean {
+  return termsWithoutLog(lacks) !== undefined && needs.some(need => OF_KIND.includes(unmetNeed(lacks, [need])?.need))
 }
 
 function judgeIfOffered(c: Check, evidence: Evidence, about: About): Judgement {

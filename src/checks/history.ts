@@ -160,15 +160,16 @@ function inconsistentOffsets(p: PartitionColumns, c: Columns, anomalies: Anomali
     if (!here.has(id)) here.set(id, at)
   })
   for (const [slot, more] of others)
-    anomalies.add('inconsistent-offsets', () => ({
-      key: p.key,
-      offset: p.offsetOf(slot),
-      text: `${p.key} offset ${p.offsetOf(slot)} was observed as ${[p.valueAt[slot], ...more.keys()]
-        .slice(0, 3)
-        .map(id => valueWords(c.values[id]))
-        .join(' and as ')}`,
-      operations: [p.shownBy[slot], ...[...more.values()].slice(0, 7)].map(at => c.history[at].number),
-    }))
+    anomalies.add('inconsistent-offsets', () => {
+      const values = [p.valueAt[slot], ...more.keys()].slice(0, 3).map(id => c.values[id])
+      return {
+        key: p.key,
+        offset: p.offsetOf(slot),
+        values,
+        text: `${p.key} offset ${p.offsetOf(slot)} was observed as ${values.map(valueWords).join(' and as ')}`,
+        operations: [p.shownBy[slot], ...[...more.values()].slice(0, 7)].map(at => c.history[at].number),
+      }
+    })
 }
 
 /** Where each value was read: the first place, and any others. */

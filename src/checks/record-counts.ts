@@ -2,6 +2,7 @@ import type {Lacks} from '../base/contracts/capabilities.ts'
 import {countWithCommas} from '../base/plural.ts'
 import {formatCount} from '../base/units.ts'
 import type {Operation} from './evidence.ts'
+import {anomalyText} from './history/anomaly-text.ts'
 import {type AnomalyKind, readHistory} from './history.ts'
 
 /** What became of the records in a client history. It is the same for every engine, promise and `acks`. */
@@ -31,10 +32,12 @@ export function recordCounts(history: readonly Operation[], lacks?: Lacks): Reco
   const total = (kinds: readonly AnomalyKind[]): number => kinds.reduce((sum, kind) => sum + (counts[kind] ?? 0), 0)
   const examples = [LOST, DUPLICATED, REORDERED]
     .flatMap(kinds => anomalies.filter(a => kinds.includes(a.kind)).slice(0, EXAMPLES_OF_EACH))
-    .map(a => a.text)
-  const staleReads = counts['stale-read']
+    .map(anomaly => anomalyText(anomaly, history, lacks))
+  const unordered = lacks?.offsets !== undefined
+  // Without a log, the end that a read reports is chronik's own, and says nothing about the engine.
+  const staleReads = unordered ? 0 : counts['stale-read']
   const totals = {duplicated: total(DUPLICATED), reordered: total(REORDERED), ...(staleReads && {staleReads})}
-  return {acknowledged, lost, unread, ...totals, ...(lacks?.offsets !== undefined && {unordered: true}), examples}
+  return {acknowledged, lost, unread, ...totals, ...(unordered && {unordered}), examples}
 }
 
 /** `948 acknowledged: 0 lost, 0 duplicated, 0 reordered`. A zero is only claimed when everything was read back. */

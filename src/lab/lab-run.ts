@@ -1,12 +1,12 @@
 import {type Need, unmetNeed} from '../base/contracts/capabilities.ts'
 import {RAPID_FAULTS_NEED} from '../base/contracts/rapid-faults.ts'
 import type {OpenItem} from '../base/contracts/work.ts'
-import {type Check as CheckDefinition, runCheck} from '../checks/check.ts'
+import {type Check as CheckDefinition, isMeaningless, runCheck} from '../checks/check.ts'
 import {changesFiles} from '../checks/damage.ts'
 import {type CheckName, findCheck, meaningOf, showsLoss} from '../checks/definitions/index.ts'
 import type {About, Evidence, WindowRecord} from '../checks/evidence.ts'
 import {lostRecords} from '../checks/promise/assess.ts'
-import {fail, INTERRUPTED, STALLED, unknown, type Verdict} from '../checks/verdict.ts'
+import {fail, INTERRUPTED, nothingApplies, STALLED, unknown, type Verdict} from '../checks/verdict.ts'
 import type {App, Check, Cluster, ConformanceClient, LabContext, LateRequests, Load, Logs, Topics} from './api.ts'
 import {NotSeen} from './cluster-observer.ts'
 import {hasLeader, isClusterError, restoreCluster} from './continue-on-failure.ts'
@@ -423,14 +423,17 @@ export class LabRun extends StepRecorder implements LabContext {
 
   #checks(): Check {
     const byIds = async (...ids: string[]): Promise<Verdict[]> => {
-      const verdicts: Verdict[] = []
       const about = this.#about()
       const evidence = this.#evidenceOfStep()
-      for (const id of ids) {
-        const verdict = runCheck(namedCheck(id), evidence, about, this.again)
-        verdicts.push(this.#judged(this.add(verdict), about))
-      }
-      return verdicts
+      const checks = ids.map(namedCheck)
+      const verdicts = checks.map(check => runCheck(check, evidence, about, this.again))
+      // A step in which nothing else applies needs them, or its fault alone would make it pass.
+      const listsAll = nothingApplies([...(this.openStep?.checks ?? []), ...verdicts])
+      return verdicts.map((verdict, at) =>
+        !listsAll && verdict.lacks && isMeaningless(checks[at], about)
+          ? verdict
+          : this.#judged(this.add(verdict), about),
+      )
     }
     const {equal, that, notApplicable} = this.assertions()
     return Object.assign(byIds, {

@@ -1,9 +1,14 @@
+import {distinct} from '../base/lists.ts'
 import {type RecordCounts, recordCountsLine} from '../checks/record-counts.ts'
 import {type Report, verdictsOf} from './report.ts'
 
-/** The counts cover only the main load. Beside another workload's lost write, `0 lost` alone would mislead. */
+/** The counts cover only the basic workload. Beside another workload's lost write, its `0 lost` would mislead. */
 export function recordsLine(records: RecordCounts, report: Pick<Report, 'steps'>): string {
-  const hasFailedWorkload = verdictsOf(report).some(({anomalies, result}) => result === 'fail' && anomalies)
   const line = recordCountsLine(records)
-  return hasFailedWorkload ? `${line}; this does not count the writes of the failed workload` : line
+  const failures = verdictsOf(report).flatMap(({check, anomalies, result}) =>
+    result === 'fail' && anomalies ? `${check} failed (${anomalies.map(({kind}) => kind).join(', ')})` : [],
+  )
+  if (failures.length === 0) return line
+  const hasAnomaly = records.lost + records.duplicated + records.reordered > 0
+  return [...distinct(failures), ...(hasAnomaly ? [`in the basic workload, ${line}`] : [])].join('; ')
 }

@@ -1,6 +1,7 @@
 import {describe, expect, it} from 'vitest'
 import {runCheck} from '../../src/checks/check.ts'
 import {replicasAgree} from '../../src/checks/definitions/replicas.ts'
+import {storeKeyOf} from '../../src/checks/history/store-keys.ts'
 import {ReplicaComparison} from '../../src/lab/replicas/comparison.ts'
 import {about, Book, evidence, fault} from '../checks/evidence.ts'
 
@@ -23,6 +24,7 @@ async function compare(
     exits = [] as object[],
     down = 0,
     promise = {},
+    lacks = {},
   } = {},
 ) {
   let leader = 1
@@ -87,7 +89,7 @@ async function compare(
       hasDisks ? dir => () => ({records: new Map(recordsOf(Number(dir)).map(r => [r.offset, r.value]))}) : undefined,
   })
   const replicas = await comparison.read()
-  const verdict = runCheck(replicasAgree, {...all, replicas}, {...about, promise}, '')
+  const verdict = runCheck(replicasAgree, {...all, replicas}, {...about, promise, lacks}, '')
   return {...verdict, killed, actions, sources: replicas.map(r => r.source), left: comparison.pending()}
 }
 
@@ -126,6 +128,22 @@ describe('the way to read a replica', () => {
 })
 
 describe('replicas-agree', () => {
+  it.each([
+    [{0: 'a', 1: 'x', 2: 'c'}, 'x'],
+    [{0: 'a', 2: 'c'}, 'no value'],
+  ])('names the key of a store, both values, and the time of the acknowledgement', async (copy, value) => {
+    const {seen, lines} = await compare([LOG, copy, LOG], {lacks: {offsets: 'it is a store'}})
+    expect(seen).toMatch(new RegExp(`^n2 has ${value} .*${storeKeyOf('t-0', 'b')}.* n1 n3 have b$`))
+    expect(lines[0].text).toContain('0.004 s')
+  })
+
+  it('names the key of an unacknowledged write that only one replica has', async () => {
+    const book = new Book().sent('a', 0).sent('b', undefined, {result: 'info'}).sent('c', 2)
+    const short = {0: 'a', 2: 'c'}
+    const {seen} = await compare([short, LOG, short], {book: book.drained(short, 3), lacks: {offsets: 'it is a store'}})
+    expect(seen).toContain(storeKeyOf('t-0', 'b'))
+  })
+
   it.each([
     ['another record', {0: 'a', 1: 'x', 2: 'c'}, 1],
     ['no last record', {0: 'a', 1: 'b'}, 2],

@@ -4,11 +4,16 @@ import {recordsLine} from '../../src/report/records-line.ts'
 
 const NONE_LOST = {acknowledged: 5, lost: 0, unread: 0, duplicated: 0, reordered: 0, examples: []}
 
+const FAILED = {check: 'workload-kv', result: 'fail', anomalies: [{kind: 'lost'}]}
+
 it.each([
-  [{result: 'fail', anomalies: [{kind: 'lost'}]}, false],
-  [{result: 'fail'}, true],
-  [{result: 'pass'}, true],
-])('after the verdict %j, the counts of the main load stand alone: %s', (verdict, standAlone) => {
-  const line = recordsLine(NONE_LOST, {steps: [{checks: [verdict]}]} as never)
-  expect(line === recordCountsLine(NONE_LOST)).toBe(standAlone)
+  [FAILED, 0, false],
+  [FAILED, 1, true],
+  [{result: 'fail'}, 0, true],
+  [{result: 'pass'}, 0, true],
+])('after the verdict %j, the counts of a basic workload that has lost %i are shown: %s', (verdict, lost, isShown) => {
+  const counts = {...NONE_LOST, lost}
+  const line = recordsLine(counts, {steps: [{checks: [verdict]}]} as never)
+  expect(line.includes(recordCountsLine(counts))).toBe(isShown)
+  expect(line.includes(FAILED.check)).toBe(verdict === FAILED)
 })

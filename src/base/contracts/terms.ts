@@ -16,6 +16,12 @@ export function termsOf(lacks: Lacks | undefined): Terms {
   return {container: 'queue', part: 'queue', item: 'message'}
 }
 
+/** Undefined for an engine with a log. */
+export function termsWithoutLog(lacks: Lacks | undefined): Terms | undefined {
+  const terms = termsOf(lacks)
+  return terms.container === 'topic' ? undefined : terms
+}
+
 /** How an engine's own Raft group is shown, if its name would suggest a Kafka partition. */
 export function groupLabel(
   {metadataGroup, lacks}: Pick<EngineContract, 'metadataGroup' | 'lacks'>,

@@ -1,6 +1,7 @@
 import {unmetNeed} from '../../base/contracts/capabilities.ts'
 import {brokersOf} from '../../base/contracts/layout.ts'
 import type {MembersInForce} from '../../base/contracts/node-state.ts'
+import {termsWithoutLog} from '../../base/contracts/terms.ts'
 import {formatMembers} from '../../base/format-members.ts'
 import type {GroupName, Index, NodeId, Term} from '../../base/ids.ts'
 import {distinct, some} from '../../base/lists.ts'
@@ -25,6 +26,7 @@ export const acknowledgedOnQuorum = defineCheck({
   name: 'acknowledged-on-quorum',
   failureMeans: 'data loss',
   title: 'acknowledged records and committed entries are on a quorum of disks',
+  titleWithoutLog: () => 'committed entries are on a quorum of disks',
   description:
     'Every acknowledged record, and every entry reported as committed, is in the files of a quorum. Only a power loss tests whether it was fsynced. If the reader gives no records, only the entries are checked.',
   source: 'disk contents',
@@ -86,8 +88,10 @@ function committedOnQuorum(evidence: Evidence, about: About): Judgement | undefi
     else if (on.length >= majorityOf(voters.length)) checked.push(`${group} up to entry ${change.commit}`)
   }
   const expected = 'every entry reported as committed before the disks were copied is stored on a quorum of voters'
-  if (short.length === 0)
-    return checked.length === 0 ? undefined : pass({expected, seen: `${some(checked)}; records are not decoded`})
+  if (short.length === 0) {
+    const limit = termsWithoutLog(about.lacks) ? '' : '; records are not decoded'
+    return checked.length === 0 ? undefined : pass({expected, seen: `${some(checked)}${limit}`})
+  }
   const words = ({change, term, on, voters}: (typeof short)[number]): string =>
     `${change.group}: n${change.node} reported commit ${change.commit} at term ${change.term}; of ${nodeWords(voters)} ${on.length === 0 ? 'none has' : `only ${nodeWords(on)} ${on.length === 1 ? 'has' : 'have'}`} entry ${change.commit}${term === undefined ? '' : ` of term ${term}`}`
   return fail({

@@ -1,3 +1,4 @@
+import {type Terms, termsWithoutLog} from '../../base/contracts/terms.ts'
 import {some} from '../../base/lists.ts'
 import {count} from '../../base/plural.ts'
 import {type Check, defineCheck, nothingToCheck} from '../check.ts'
@@ -24,23 +25,29 @@ interface Rule<Name extends string = string>
   unseen?(h: HistoryReading): string | undefined
   because: string
   summary(h: HistoryReading): string
+  /** Other words for a key-value store or a queue. A failure is reported there even if the rule needs offsets. */
+  withoutLog?(terms: Terms): Pick<Rule, 'title' | 'expected'> & Partial<Pick<Rule, 'because' | 'summary'>>
 }
 
 function rule<const Name extends string>(r: Rule<Name>): Check<Name> {
   const {name, failureMeans, title, description, needs = []} = r
   const header = {name, failureMeans, title, description, needs}
+  const worded = (terms: Terms | undefined): Rule => ({...r, ...(terms && r.withoutLog?.(terms))})
   return defineCheck({
     ...header,
+    titleWithoutLog: terms => worded(terms).title,
     source: 'client history',
     evidence: ['history'],
-    judge: (e, about) => judge(r, e, about),
+    judge: (e, about) => judge(worded(termsWithoutLog(about.lacks)), e, about),
   })
 }
 
 function judge(r: Rule, evidence: Evidence, about: About): Judgement {
   const {expected} = r
   const reading = readHistory(evidence.history)
-  const kinds = about.engine.rules.linearizableReads ? [...r.kinds, ...(r.ifLinearizable ?? [])] : r.kinds
+  // Without a log, the end that a read reports is chronik's own, and says nothing about the engine.
+  const isLinearizable = about.engine.rules.linearizableReads && !termsWithoutLog(about.lacks)
+  const kinds = isLinearizable ? [...r.kinds, ...(r.ifLinearizable ?? [])] : r.kinds
   const {violation, undecided, documented, 'permitted loss': permitted} = assess(evidence, about, kinds)
   const isAffected = violation.count + undecided.count + permitted.count > 0
   const loss = r.loses === 'records' && isAffected ? lostRecords(evidence, about) : undefined
@@ -73,8 +80,10 @@ function judgeMissingEvidence(
     return nothingToCheck({expected, seen: 'no write was acknowledged', because}, about)
   }
   if (r.afterDrain && (undrained.length > 0 || readBack + lost === 0)) {
-    const seen = undrained.length > 0 ? `not read to the end: ${some(undrained)}` : 'nothing was read back'
-    return unknown({expected, seen, because: 'unread records cannot be checked'})
+    const terms = termsWithoutLog(about.lacks)
+    const unread = terms ? `not every ${terms.item} was read back` : `not read to the end: ${some(undrained)}`
+    const seen = undrained.length > 0 ? unread : 'nothing was read back'
+    return unknown({expected, seen, because: `unread ${terms?.item ?? 'record'}s cannot be checked`})
   }
   const seen = r.unseen?.(reading)
   if (seen === undefined) return undefined
@@ -83,14 +92,15 @@ function judgeMissingEvidence(
 
 function broken(r: Rule, {count: times, examples: found}: Tally, {disks, history}: Evidence, about: About): Judgement {
   const first = found[0]
-  const texts = found.slice(0, 4).map(anomaly => anomalyText(anomaly, about.lacks))
+  const texts = found.slice(0, 4).map(anomaly => anomalyText(anomaly, history, about.lacks))
   return fail({
     expected: r.expected,
     seen: `${count(times, 'time')}: ${some(texts)}${times > 4 ? ' …' : ''}`,
     because: r.because,
     lines: [
       {label: 'client', text: texts[0]},
-      ...onDisks(found, disks),
+      // The disks of a store or a queue are not searched for values.
+      ...(termsWithoutLog(about.lacks) ? [] : onDisks(found, disks)),
       {
         label: 'see',
         text: `RUN/history.jsonl, operation ${some(first.operations.map(String), 4)}`,
@@ -166,6 +176,10 @@ export const noLostWrite = rule({
   afterDrain: true,
   because: 'this write was acknowledged',
   summary: h => `${h.acknowledged} acknowledged, ${h.readBack} read back`,
+  withoutLog: ({item}) => ({
+    title: `no acknowledged ${item} is lost`,
+    expected: `the final read contains every acknowledged ${item}`,
+  }),
 })
 
 export const allReadBack = rule({
@@ -179,6 +193,11 @@ export const allReadBack = rule({
   afterDrain: true,
   because: 'an acknowledged record is missing from the final read',
   summary: h => `${h.acknowledged} acknowledged, ${h.readBack} read back (${h.undecided} more indeterminate)`,
+  withoutLog: ({item, container}) => ({
+    title: `the final read returns every acknowledged ${item}`,
+    expected: `a read of the whole ${container} returns every acknowledged ${item}`,
+    because: `an acknowledged ${item} is missing from the final read`,
+  }),
 })
 
 export const oneRecordPerOffset = rule({
@@ -192,6 +211,11 @@ export const oneRecordPerOffset = rule({
   afterDrain: false,
   because: 'clients were served divergent logs',
   summary: h => `${h.acknowledged} acknowledged, no conflicting offsets`,
+  withoutLog: () => ({
+    title: 'a key that is written once has one value',
+    expected: 'every read of such a key returns the value that was written, or nothing',
+    because: 'a client was served a wrong value',
+  }),
 })
 
 export const noDuplicate = rule({
@@ -207,6 +231,11 @@ export const noDuplicate = rule({
   unseen: h => (h.sentTwice.length > 0 ? `sent twice by the clients themselves: ${some(h.sentTwice)}` : undefined),
   because: "the broker did not recognise a producer's retry",
   summary: h => `${h.readBack} read back, once each`,
+  withoutLog: () => ({
+    title: 'no value is stored under two keys',
+    expected: 'each value is read only under the key that it was written to',
+    because: 'a client was served the value of another key',
+  }),
 })
 
 export const orderKept = rule({
@@ -233,6 +262,11 @@ export const nothingSkipped = rule({
   afterDrain: true,
   because: 'a consumer skipped existing records',
   summary: h => `${h.readBack} read back, none skipped`,
+  withoutLog: ({item}) => ({
+    title: `no read misses a stored ${item}`,
+    expected: `a read returns each ${item} that was written before it`,
+    because: `the ${item} was lost, or the read was stale`,
+  }),
 })
 
 export const nothingVanished = rule({
@@ -247,6 +281,12 @@ export const nothingVanished = rule({
   afterDrain: true,
   because: 'the record was served above the high watermark, or was lost',
   summary: () => 'the final read contains every record read earlier',
+  withoutLog: ({item}) => ({
+    title: `${item}s that were read do not disappear`,
+    expected: `the final read contains every ${item} that was read earlier`,
+    because: `the ${item} was served before it was committed, or was lost`,
+    summary: () => `the final read contains every ${item} read earlier`,
+  }),
 })
 
 export const noAbortedRead = rule({
@@ -259,6 +299,12 @@ export const noAbortedRead = rule({
   afterDrain: false,
   because: 'the broker stored a record that it had rejected',
   summary: h => `${h.readBack} read back, all of them sent; ${h.failed} sends were rejected`,
+  withoutLog: ({item, container}) => ({
+    title: `no rejected or unwritten ${item} is read`,
+    expected: `every ${item} that is read comes from a write that did not definitely fail`,
+    because: `the ${container} returned a ${item} that it had not accepted`,
+    summary: h => `${h.readBack} read back, all of them written; ${h.failed} writes were rejected`,
+  }),
 })
 
 export const realTimeOrder = rule({

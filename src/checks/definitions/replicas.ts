@@ -6,12 +6,13 @@ import {formatCount} from '../../base/units.ts'
 import {defineCheck} from '../check.ts'
 import type {Operation, ReplicaReading, ReplicaSource} from '../evidence.ts'
 import {promised} from '../history/columns.ts'
+import {storeKeyAt} from '../history/store-keys.ts'
 import {permittedLoss} from '../promise/assess.ts'
 import {Permissions} from '../promise/permissions.ts'
 import {fail, type Judgement, notApplicable, pass, unknown} from '../verdict.ts'
 import {nodeWords, valueWords} from '../words.ts'
 
-const EXPECTED = 'every replica has the acknowledged records, and the same records as the other replicas'
+const LINES_MAX = 6
 
 const SOURCES: Readonly<Record<ReplicaSource, string>> = {
   node: 'read from the node',
@@ -36,6 +37,7 @@ export const replicasAgree = defineCheck({
   name: 'replicas-agree',
   failureMeans: 'divergence',
   title: 'every replica has the same records',
+  titleWithoutLog: ({item}) => `every replica has the same ${item}s`,
   description:
     'Every replica has the acknowledged records and the same records as the others, up to the end of the final read.',
   source: 'client history',
@@ -44,6 +46,7 @@ export const replicasAgree = defineCheck({
   judge: (evidence, about) => {
     const {history} = evidence
     const terms = termsOf(about.lacks)
+    const expected = expectation(terms)
     const permissions = new Permissions(evidence, about)
     const replicas = evidence.replicas.map(reading => withoutPermittedLag(reading, permissions))
     const read = replicas.filter(r => r.source !== undefined)
@@ -60,11 +63,11 @@ export const replicasAgree = defineCheck({
       }),
     )
     const violations = divergences.filter((_, at) => decisions[at].is === 'violation')
-    if (violations.length > 0) return diverged(violations, terms)
+    if (violations.length > 0) return diverged(violations, history, terms)
     const stuck = replicas.filter(r => r.failedAsLeader || (r.isDown && !permissions.mayStayBehind(r.node, r.atMs)))
     if (stuck.length > 0)
       return unknown({
-        expected: EXPECTED,
+        expected,
         seen: some(stuck.map(r => `n${r.node} ${r.group}: ${r.unread}`)),
         because: stuck.some(r => r.failedAsLeader)
           ? `a replica that led its ${terms.part} could not be read`
@@ -74,14 +77,14 @@ export const replicasAgree = defineCheck({
     if (divergences.length > 0) {
       const why = distinct(decisions.flatMap(decision => ('why' in decision ? decision.why : []))).join('; ')
       if (decisions.some(({is}) => is === 'undecided'))
-        return {...diverged(divergences, terms), result: 'unknown', because: why}
+        return {...diverged(divergences, history, terms), result: 'unknown', because: why}
       const nodes = nodeWords(distinct(divergences.map(d => d.reading.node)))
-      const loss = permittedLoss(`records on ${nodes}, so the replicas differ`, why)
-      return {...diverged(divergences, terms), result: 'not applicable', because: loss.summary, loss}
+      const loss = permittedLoss(`${terms.item}s on ${nodes}, so the replicas differ`, why)
+      return {...diverged(divergences, history, terms), result: 'not applicable', because: loss.summary, loss}
     }
     const seen = coverage(replicas, terms)
     const isCompared = read.some(a => read.some(b => a.group === b.group && a.node !== b.node))
-    return isCompared ? pass({expected: EXPECTED, seen, nodes: distinct(read.map(r => r.node))}) : notApplicable(seen)
+    return isCompared ? pass({expected, seen, nodes: distinct(read.map(r => r.node))}) : notApplicable(seen)
   },
 })
 
@@ -129,31 +132,48 @@ function firstSeenMs(history: readonly Operation[], group: GroupName, offset: Of
   return history.find(o => o.result === 'ok' && `${o.topic}/${o.partition}` === group && reaches(o))?.endedAtMs
 }
 
-function diverged(divergences: readonly Divergence[], {container, item}: Terms): Judgement {
-  const hasOffsets = container === 'topic'
-  const record = (value: string | undefined): string => (value === undefined ? `no ${item}` : valueWords(value))
-  const place = ({reading, offset}: Divergence): string =>
-    hasOffsets ? `${reading.group} offset ${offset}` : reading.group.replace(/\/(\d+)$/, ' (part $1)')
-  const details = (d: Divergence): string =>
-    [
-      `${place(d)} has ${record(d.value)} (${SOURCES[d.reading.source ?? 'node']})`,
-      `expected ${record(d.expected)}${d.send ? ', which was acknowledged' : ''}`,
-      d.others.length > 0 ? `as on ${nodeWords(d.others)}` : 'as in the final read',
-    ].join(', ')
+function expectation({item}: Terms): string {
+  return `every replica has the acknowledged ${item}s, and the same ${item}s as the other replicas`
+}
+
+function diverged(divergences: readonly Divergence[], history: readonly Operation[], terms: Terms): Judgement {
+  const {container, item} = terms
+  const describe = (d: Divergence): string => describeDivergence(d, history, terms)
+  const first = divergences.find(({send}) => send) ?? divergences[0]
+  const more = divergences.length > 1 ? ` (${divergences.length} replicas differ)` : ''
   return fail({
-    expected: EXPECTED,
-    seen: some(divergences.map(d => `n${d.reading.node} differs ${hasOffsets ? 'first at' : 'in'} ${place(d)}`)),
-    because: 'a replica has diverged, and clients get its records if it serves reads or becomes the leader',
+    expected: expectation(terms),
+    seen: `${describe(first)}${more}`,
+    because: `a replica has diverged, and clients get its ${item}s if it serves reads or becomes the leader`,
     nodes: distinct(divergences.map(d => d.reading.node)),
     entries: divergences.map(({reading: {group, node}, offset}) => ({
       group,
       node,
       offset,
-      note: hasOffsets ? `offset ${offset} differs` : `a ${item} differs`,
+      note: container === 'topic' ? `offset ${offset} differs` : `a ${item} differs`,
     })),
-    lines: divergences.slice(0, 6).map(d => ({label: `n${d.reading.node}`, text: details(d)})),
+    lines: divergences.slice(0, LINES_MAX).map(d => ({
+      label: `n${d.reading.node}`,
+      text: `${describe(d)}${acknowledgedAt(d)} (${SOURCES[d.reading.source ?? 'node']})`,
+    })),
     cites: divergences.flatMap(({send}) => (send ? {kind: 'operation' as const, operation: send.number} : [])),
   })
+}
+
+/** `n2 has no value under the key load-0.3f.9c…, where n1 n3 have v7` */
+function describeDivergence(d: Divergence, history: readonly Operation[], {container, item}: Terms): string {
+  const {reading, offset, value, expected, others} = d
+  const {node, group} = reading
+  const shown = (one: string | undefined): string => (one === undefined ? `no ${item}` : valueWords(one))
+  const key = container === 'store' && storeKeyAt(history, {group, offset}, [expected, value])
+  const place = container === 'topic' ? `at ${group} offset ${offset}` : `under ${key ? `the key ${key}` : 'a key'}`
+  const holders =
+    others.length === 0 ? 'the final read has' : `${nodeWords(others)} ${others.length > 1 ? 'have' : 'has'}`
+  return `n${node} has ${shown(value)} ${place}, where ${holders} ${shown(expected)}`
+}
+
+function acknowledgedAt({send}: Divergence): string {
+  return send?.endedAtMs === undefined ? '' : `, acknowledged at ${(send.endedAtMs / 1_000).toFixed(3)} s`
 }
 
 /** `9 of 9 replicas of 3 partitions compared (3 read from the node, 6 read from disk)` */

@@ -59,7 +59,11 @@ export interface Anomaly {
   key: string
   value?: string
   offset?: Offset
-  /** A description of the anomaly, with its values. */
+  /** The different values that were observed at `offset`. */
+  values?: string[]
+  /** The first record that a reader has skipped. */
+  skipped?: {offset: Offset; value: string}
+  /** A description in the terms of a log. `anomalyText` gives one for any engine. */
   text: string
   operations: number[]
   /** Present if the record is nowhere in the final read. `goneAtMs` is the time at which the loss was first evident. */

@@ -1,4 +1,4 @@
-import type {Anomalies} from './anomaly.ts'
+import type {Anomalies, Anomaly} from './anomaly.ts'
 import {type Columns, isAcknowledged, type PartitionColumns, promised} from './columns.ts'
 import {type Drain, survived} from './drain.ts'
 
@@ -77,6 +77,7 @@ export function pollOrder(p: PartitionColumns, c: Columns, anomalies: Anomalies)
         anomalies.add(kindOf(back, within), () => ({
           key: p.key,
           offset,
+          ...(!back && {skipped: recordAfter(from, p, c)}),
           text: `${o.process} read ${p.key} offset ${p.offsetOf(from)}, then ${offset}${back ? '' : `: ${rank - lower - 1} records between them were skipped`}`,
           operations: within ? [o.number] : [c.history[earlier].number, o.number],
         }))
@@ -85,6 +86,13 @@ export function pollOrder(p: PartitionColumns, c: Columns, anomalies: Anomalies)
     }
     if (before) last.set(o.process, before)
   }
+}
+
+/** The next record that was observed. The caller knows that there is one. */
+function recordAfter(slot: number, p: PartitionColumns, c: Columns): Anomaly['skipped'] {
+  let next = slot + 1
+  while (p.valueAt[next] < 0) next++
+  return {offset: p.offsetOf(next), value: c.values[p.valueAt[next]]}
 }
 
 /** The number of observed offsets below this one. */

@@ -1,7 +1,7 @@
 import type {NodeId} from '../../base/ids.ts'
 import {count} from '../../base/plural.ts'
-import {formatCount} from '../../base/units.ts'
-import {counterexample, isLinearizable, type SearchBudget} from '../../checks/linearizability.ts'
+import {formatCount, formatDuration} from '../../base/units.ts'
+import {counterexample, isLinearizable, type SearchBudget, type Value} from '../../checks/linearizability.ts'
 import {nodeWords, valueWords} from '../../checks/words.ts'
 import type {Anomaly, FaultEffects, Findings} from '../calls/definition.ts'
 import {lastFinalRead} from '../calls/whole-reads.ts'
@@ -109,8 +109,41 @@ function nonlinearizable(key: string, operations: readonly KeyOperation[], budge
   const proof = counterexample(operations, budget)
   const observers = proof.filter(one => one.reads !== undefined || one.differsFrom !== undefined)
   const last = observers.slice(-1)
-  const text = `no order of the operations on ${key} explains the result of ${last[0].call.f}${on(last)}`
-  return {kind: 'nonlinearizable', text, calls: callsOf(proof), nodes: nodesOf(last)}
+  const [read] = last
+  const missed = missedBy(read, operations)
+  const text = missed
+    ? `${read.call.f}${on(last)} found that ${key} is ${show(read.reads)}${although(missed, read)}`
+    : `no order of the operations on ${key} explains the result of ${read.call.f}${on(last)}`
+  return {kind: 'nonlinearizable', text, calls: callsOf(missed ? [...proof, missed] : proof), nodes: nodesOf(last)}
+}
+
+/**
+ * The operation that alone shows a read to be stale: it wrote or read another value before the read began, and after
+ * every write of the value that the read has found. A write is preferred to a read.
+ */
+function missedBy(read: KeyOperation, operations: readonly KeyOperation[]): KeyOperation | undefined {
+  if (read.reads === undefined) return undefined
+  const sources = operations.filter(one => one.writes === read.reads && one.startMs <= read.endMs)
+  const later = operations.filter(
+    one =>
+      ![undefined, read.reads].includes(valueAfter(one)) &&
+      one.endMs < read.startMs &&
+      sources.every(source => source.endMs < one.startMs),
+  )
+  return later.findLast(({writes}) => writes !== undefined) ?? later.at(-1)
+}
+
+function valueAfter({reads, writes}: KeyOperation): Value | undefined {
+  return writes === undefined ? reads : writes
+}
+
+/** `, although n3 had acknowledged the write of "b" 12 ms earlier` */
+function although(missed: KeyOperation, read: KeyOperation): string {
+  const {writes, reads, call, endMs} = missed
+  const who = call.node === undefined ? 'the store' : `n${call.node}`
+  const write = writes === null ? 'its deletion' : `the write of ${show(writes)}`
+  const what = writes === undefined ? `reported it as ${show(reads)}` : `acknowledged ${write}`
+  return `, although ${who} had ${what} ${formatDuration(read.startMs - endMs)} earlier`
 }
 
 /** Names the nodes whose value `operations` rule out, or else those outside the majority. */
@@ -125,10 +158,11 @@ function wrongFinalValue(history: KeyHistory, operations: readonly KeyOperation[
     impossible.length > 0
       ? counterexample([...operations, wrong[0]], budget)
       : operations.filter(({writes}) => finalReads.some(({reads}) => reads === writes))
-  const found = `${key} ${states([...wrong, ...finalReads])}`
+  const missed = missedBy(wrong[0], operations)
+  const found = `${key} ${states([...wrong, ...finalReads])}${missed ? although(missed, wrong[0]) : ''}`
   return {
     kind: nodesDiffer ? 'diverged' : 'lost',
-    text: nodesDiffer ? found : `${found}, so a committed write is lost`,
+    text: nodesDiffer ? found : `${found}: a committed write is lost`,
     calls: callsOf([...proof, ...wrong]),
     nodes: nodesOf(wrong),
   }

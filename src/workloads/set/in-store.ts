@@ -1,5 +1,5 @@
-import {createHash} from 'node:crypto'
 import type {LogClient} from '../../base/contracts/log-client.ts'
+import {storeKeyOf} from '../../checks/history/store-keys.ts'
 import {ADAPTED_METHODS, type Adapter, requireMethods} from '../clients/guarded-client.ts'
 import type {KvAddress, KvClient} from '../kv/client.ts'
 import {accepted} from './results.ts'
@@ -42,8 +42,6 @@ export function setsInStore(store: KvClient, sets: ValueSets, open?: () => Promi
   }
 }
 
-/** The keys are spread over 256 prefixes, because one `readReplica` returns a limited number of them. */
 export function addressOf({name: bucket}: ValueSet, value: string): KvAddress {
-  const hash = createHash('sha1').update(value).digest('hex')
-  return {bucket, key: `${bucket}.${hash.slice(0, 2)}.${hash.slice(2, 16)}`}
+  return {bucket, key: storeKeyOf(bucket, value)}
 }

@@ -3,6 +3,7 @@
 import type {AppendResult, LogAddress, ReadResult} from '../../base/contracts/log-client.ts'
 import {type Timeout, timeoutClock} from '../../base/io/node/timeout-clock.ts'
 import type {Operation} from '../../checks/evidence.ts'
+import {setNameOf} from '../../checks/history/store-keys.ts'
 import {IncompleteResult} from '../clients/guarded-client.ts'
 import {rejectionIn} from './results.ts'
 
@@ -148,8 +149,8 @@ export class ValueSet {
 export class ValueSets {
   readonly #sets = new Map<string, ValueSet>()
 
-  of({topic, partition}: LogAddress): ValueSet {
-    const name = `${topic}-${partition}`
+  of(log: LogAddress): ValueSet {
+    const name = setNameOf(log)
     const set = this.#sets.get(name) ?? new ValueSet(name)
     this.#sets.set(name, set)
     return set

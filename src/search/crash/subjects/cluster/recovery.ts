@@ -2,7 +2,7 @@
 
 import {setTimeout} from 'node:timers/promises'
 import type {NodeId} from '../../../../base/ids.ts'
-import {formatCount} from '../../../../base/units.ts'
+import {formatCount, formatDuration} from '../../../../base/units.ts'
 import {runCheck} from '../../../../checks/check.ts'
 import {conclude} from '../../../../checks/conclusion.ts'
 import {replicasAgree} from '../../../../checks/definitions/all.ts'
@@ -167,7 +167,10 @@ export async function checkRecords(session: Session, lastOffset: number): Promis
   const [lost, wrong] = [LOSSES, WRONG_DATA].map(kinds => assess(evidence, options.about, kinds))
   if (lost.violation.count > 0) throw lossIn(session, lost.violation.count)
   if (wrong.violation.count > 0)
-    throw new Violated('wrong-data', anomalyText(wrong.violation.examples[0], session.cluster.lab.lacks))
+    throw new Violated(
+      'wrong-data',
+      anomalyText(wrong.violation.examples[0], evidence.history, session.cluster.lab.lacks),
+    )
   const undecided = [lost.undecided, wrong.undecided].find(({count}) => count > 0)
   const parts = {expected: 'every acknowledged record', seen: ''}
   return undecided ? unknown({...parts, because: reasonsOf(undecided)}) : pass(parts)
@@ -208,6 +211,17 @@ export async function checkReplicas({cluster, timeline, options}: Session): Prom
   // The history and the faults are on the clock of the trace.
   const replicas = (await comparison.read()).map(reading => ({...reading, atMs: monotonicMs()}))
   const verdict = runCheck(replicasAgree, {...evidence, replicas}, options.about, '')
-  if (verdict.result === 'fail') throw new Violated('wrong-data', verdict.seen, {nodes: verdict.nodes})
+  if (verdict.result === 'fail')
+    throw new Violated('wrong-data', describeReplicas(verdict, timeline), {nodes: verdict.nodes})
   return [verdict]
+}
+
+/** The times of a trace mean nothing to users, so the write that the verdict names is dated by the crash. */
+function describeReplicas({seen, cites: [cite]}: Verdict, {history, origin}: Session['timeline']): string {
+  const atMs = cite?.kind === 'operation' ? history.operations[cite.operation - 1].endedAtMs : undefined
+  if (atMs === undefined) return seen
+  const event = origin && (isCleanStop(origin) ? 'the stop' : 'the crash')
+  const beforeMs = (origin?.atMs ?? monotonicMs()) - atMs
+  const when = beforeMs < 0 ? `after ${event}` : `${formatDuration(beforeMs)} before ${event ?? 'this read'}`
+  return `${seen}; the write was acknowledged ${when}`
 }

@@ -1,0 +1,52 @@
+import {expect, it} from 'vitest'
+import {checkKeys} from '../../src/workloads/kv/model.ts'
+
+type Step = [f: 'put' | 'get' | 'delete', node: number, value: string | null, fromMs: number, toMs: number]
+
+function anomalyIn(...steps: Step[]) {
+  const calls = steps.map(([f, node, value, invokedAtMs, endedAtMs], at) => ({
+    number: at + 1,
+    f,
+    node,
+    request: {key: 'b.p.k', ...(f === 'put' && {value})},
+    value: f === 'get' ? value : undefined,
+    result: endedAtMs === Infinity ? 'info' : 'ok',
+    invokedAtMs,
+    endedAtMs,
+  }))
+  return checkKeys(calls as never, undefined, {lossPeriods: () => []} as never).anomalies[0]
+}
+
+it.each<[string, Step[], RegExp]>([
+  ['a write', [['put', 3, 'new', 0, 10]], /n2 .* absent.* n3 .*acknowledged .*"new" 20 ms/],
+  [
+    'a read of an unacknowledged write',
+    [
+      ['put', 3, 'new', 0, Infinity],
+      ['get', 1, 'new', 5, 10],
+    ],
+    /n2 .* absent.* n1 .*reported .*"new" 20 ms/,
+  ],
+])('a read that finds nothing is shown with %s that it has missed', (_, steps, text) => {
+  expect(anomalyIn(...steps, ['get', 2, null, 30, 31]).text).toMatch(text)
+})
+
+it('a read of an old value is shown with both values', () => {
+  const {text} = anomalyIn(['put', 1, 'old', 0, 1], ['put', 3, 'new', 2, 10], ['get', 2, 'old', 30, 31])
+  expect(text).toMatch(/n2 .*"old".* n3 .*"new"/)
+})
+
+it('no write is named if either of two concurrent ones may be the later', () => {
+  const writes: Step[] = [
+    ['put', 1, 'one', 0, 10],
+    ['put', 3, 'two', 0, 10],
+  ]
+  const {kind, text} = anomalyIn(
+    ...writes,
+    ['get', 1, 'one', 20, 21],
+    ['get', 1, 'two', 22, 40],
+    ['get', 2, 'one', 23, 24],
+  )
+  expect(kind).toBe('nonlinearizable')
+  expect(text).not.toContain('acknowledged')
+})
