@@ -104,7 +104,6 @@ describe.each(ENGINES)('the commands on $name', ({engine, topic, hasHistory}) =>
   })
 
   it('wal diff ends with a conclusion', async () => {
-    // An idle NATS cluster soon has its metadata only in snapshots, whose contents cannot be compared.
     expect(await home.typed(`wal diff${log}`)).toMatch(/^OK: /m)
   })
 

@@ -12,7 +12,8 @@ interface ReadReplica extends Omit<Replica, 'log'> {
   lifetime: DecodedLog['lifetime']
 }
 
-export async function compareLogs(given: readonly Replica[]): Promise<Comparison[]> {
+/** `isTermEnough`: replicas without a common entry agree if they have the same term at the index of a snapshot. */
+export async function compareLogs(given: readonly Replica[], {isTermEnough = false} = {}): Promise<Comparison[]> {
   const replicas = given.map(({log, ...place}) => ({
     ...place,
     id: log.id,
@@ -24,27 +25,26 @@ export async function compareLogs(given: readonly Replica[]): Promise<Comparison
     replicas.some(({log}) => log[list].size > 0 || (list === 'entries' && log.snapshot > 0)),
   )
   if (lists.length === 0 && replicas.some(({log}) => log.problem)) lists.push('records')
-  return lists.flatMap(list => pairsOf(replicas).map(pair => compare(group, list, pair)))
+  return lists.flatMap(list => pairsOf(replicas).map(pair => compare(group, list, pair, isTermEnough)))
 }
 
-function compare(group: GroupName, list: List, pair: ReadReplica[]): Comparison {
+function compare(group: GroupName, list: List, pair: ReadReplica[], isTermEnough: boolean): Comparison {
   const compared = compareDecoded(list, pair[0].log, pair[1].log)
   const recreated =
     differentTopics(pair[0].id, pair[1].id) ?? (compared.at === undefined ? undefined : successive(pair))
   const {unmatched, withoutContent, ...result}: Result = recreated ? {verdict: 'apart'} : compared
   const numbering = list === 'records' && pair.some(({log}) => log.hasSequences) ? 'sequence' : undefined
+  const meetsAtSnapshot = result.sameWithoutContents !== undefined && withoutContent === undefined
   // The records show the effect of entries that have been compacted.
-  const needsOverlap = list === 'records' || pair.some(({log}) => log.records.size === 0)
+  const needsOverlap =
+    (list === 'records' || pair.some(({log}) => log.records.size === 0)) && !(isTermEnough && meetsAtSnapshot)
   const place = (at: number): string => `${list === 'entries' ? 'index' : (numbering ?? 'offset')} ${at}`
   const caveats = [
     recreated,
     unmatched !== undefined && `only one has ${place(unmatched)}, which may have expired`,
     withoutContent !== undefined &&
       `contents not compared: the engine's \`disk\` function gives no \`content\` for ${place(withoutContent)}`,
-    needsOverlap &&
-      result.sameWithoutContents &&
-      withoutContent === undefined &&
-      'contents not compared: that entry is in a snapshot',
+    needsOverlap && meetsAtSnapshot && 'contents not compared: that entry is in a snapshot',
   ]
   return {
     ...result,

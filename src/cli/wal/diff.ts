@@ -1,6 +1,6 @@
 // `wal diff`.
 import {EXIT, type ExitCode, UsageError} from '../../base/errors.ts'
-import {groupedBy} from '../../base/lists.ts'
+import {distinct, groupedBy} from '../../base/lists.ts'
 import {countWithCommas} from '../../base/plural.ts'
 import {formatCount} from '../../base/units.ts'
 import type {Replica} from '../../engines/disk/reader.ts'
@@ -22,8 +22,11 @@ export async function diff(inspection: Inspection): Promise<ExitCode> {
   const all: Comparison[] = []
   const diagrams = new DiffDiagrams(inspection.colour ?? false)
   const found = replicasOf(inspection, 'all')
-  const {compare = compareLogs} = (await reader.comparer?.(found)) ?? {}
   const {sets, single} = replicaSets(found, inspection.targets.length)
+  // Beside other logs, the metadata log has no data of clients, and an idle cluster may keep all of it in snapshots.
+  const compareItems = (set: readonly Replica[]): Promise<Comparison[]> =>
+    compareLogs(set, {isTermEnough: sets.length > 1 && set.at(0)?.log.group === reader.metadataGroup})
+  const {compare = compareItems} = (await reader.comparer?.(found)) ?? {}
   const fresh = (replica: Replica): Replica[] =>
     [reopened(reader, replica) ?? []].flat().map(log => ({...replica, log}))
   for (const replicas of sets) {
@@ -33,6 +36,7 @@ export async function diff(inspection: Inspection): Promise<ExitCode> {
       version: versionOf,
     })
     if (inspection.asJson) for (const comparison of comparisons) inspection.json(jsonOf(comparison))
+    else if (sets.length > 1 && areIdentical(comparisons)) inspection.out(sanitise(identicalLine(comparisons)))
     else {
       const detailsOf = (comparison: Comparison): Promise<string[]> =>
         differingLines(comparison, replicas.flatMap(fresh))
@@ -125,12 +129,34 @@ function conclusion(all: readonly Comparison[], absent: readonly Absent[]): stri
   const left = [...absent.map(({name}) => name), ...incomplete.map(({log}) => log)]
   if (left.length > 0) return `UNKNOWN: no divergence was found, but these were not compared in full: ${listed(left)}.`
   const behind = logsWith(({verdict}) => verdict === 'behind')
+  const withRecords = new Set(all.flatMap(({log, unit}) => (unit === 'records' ? log : [])))
+  const termsOnly = logsWith(one => one.sameWithoutContents !== undefined && !withRecords.has(one.log))
   const tails = logsWith(({verdict}) => verdict === 'tail')
   return [
     `OK: the replicas of ${countWithCommas(total, 'log')} agree`,
     tails.length > 0 ? `, apart from uncommitted entries at the end of ${listed(tails.map(({log}) => log))}.` : '.',
     behind.length > 0 ? ` A replica is behind in ${share(behind)}.` : '',
+    termsOnly.length > 0
+      ? ` Some replicas of ${listed(termsOnly.map(({log}) => log))} have only the term of a snapshot in common.`
+      : '',
   ].join('')
+}
+
+function areIdentical(comparisons: readonly Comparison[]): boolean {
+  const isIdentical = (one: Comparison): boolean =>
+    one.verdict === 'same' && one.same !== undefined && !one.hasGaps && !isIncomplete(one)
+  return comparisons.length > 0 && comparisons.every(isIdentical)
+}
+
+/** Among several logs, one whose replicas are identical gets one line, with the range that all of them have. */
+function identicalLine(comparisons: readonly Comparison[]): string {
+  const labels = distinct(comparisons.flatMap(({sides}) => sides.map(({label}) => label)))
+  const results = [...groupedBy(comparisons, ({unit}) => unit).values()].map(pairs => {
+    const ranges = pairs.flatMap(({same}) => same ?? [])
+    const same = {from: Math.max(...ranges.map(({from}) => from)), to: Math.min(...ranges.map(({to}) => to))}
+    return sharedText({...pairs[0], same})
+  })
+  return `${comparisons[0].log}  ${labels.join(' ')}: ${results.join(', ')}`
 }
 
 async function linesOf(

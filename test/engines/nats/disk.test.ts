@@ -177,6 +177,19 @@ it.each<[string, () => void, number, string]>([
   expect(await wal('diff', [ORIGINAL, copy])).toEqual({code, text: expect.stringContaining(text)})
 })
 
+it('wal diff accepts a metadata log that is only in snapshots, but only beside other logs', async () => {
+  writeFileSync(join(copy, META, 'msgs/1.blk'), '')
+  rmSync(join(copy, META, 'msgs/index.db'))
+  const other = tempDir()
+  cpSync(copy, other, {recursive: true})
+  const {code, text} = await wal('diff', [copy, other])
+  expect([code, text.match(/^my\.orders\/0 .*identical/gm)?.length]).toEqual([0, 1])
+  expect(text).toMatch(/^OK: .*_meta_\/0/ms)
+  expect((await wal('diff', [copy, other], '_meta_/0')).code).toBe(3)
+  rmSync(join(other, META, 'snapshots'), {recursive: true})
+  expect((await wal('diff', [copy, other])).code).toBe(3)
+})
+
 it('wal diff does not compare a stream with an earlier one of its name', async () => {
   expect(logOf('late/0').id).toBe('S-R3F-JQsoxiiS')
   flip(BLOCK, SUBJECT_LENGTH_AT)
