@@ -295,8 +295,8 @@ async function checkHistory(run: Run): Promise<void> {
   // One stuck client is no evidence against the brokers.
   if (noTransactions === undefined)
     check.that('transactions commit after the last restart', committed || undefined, {
-      expected: 'one more is committed',
-      seen: committed ? 'it was' : 'none in time',
+      expected: 'a transaction is committed',
+      seen: committed ? 'a transaction was committed' : 'no transaction was committed in time',
     })
   if (noTransactions === undefined || !cluster.has('transactions'))
     await check('no-uncommitted-read', 'transactions-atomic', 'no-transaction-hangs')

@@ -111,7 +111,7 @@ export interface Verdict {
   accepted?: string
   /** What an entry in that list must name. Absent: it cannot be accepted. */
   signature?: Signature
-  /** Present if it stands for more failures than `signature` covers: the entries that accept them all. */
+  /** The entries that `finding accept` writes, if one entry with `signature` would not accept all of its failures. */
   acceptedBy?: Signature[]
   /** For a loss on tracked disks: the kills that may have caused it. */
   kills?: KillTrace[]

@@ -4,14 +4,14 @@ import {count} from '../base/plural.ts'
 import type {PushedChange} from './evidence.ts'
 import type {Cite} from './verdict.ts'
 
+/** A vote of 0 is no vote, unless the engine's own id says that it is for a node 0, which Kafka can have. */
+export function voteWord(vote: NodeId | undefined, voteId?: string | number): string | undefined {
+  return (voteId ?? (vote === 0 ? 'none' : vote))?.toString()
+}
+
 /** `term 3 vote 1 commit 31`, without what is not known. */
-export function hardStateWords(h: {
-  term: Term
-  vote?: NodeId | string
-  voteId?: string | number
-  commit?: Index
-}): string {
-  const vote = h.vote === undefined ? '' : ` vote ${h.voteId ?? h.vote}`
+export function hardStateWords(h: {term: Term; vote?: NodeId; voteId?: string | number; commit?: Index}): string {
+  const vote = h.vote === undefined ? '' : ` vote ${voteWord(h.vote, h.voteId)}`
   return `term ${h.term}${vote}${h.commit === undefined ? '' : ` commit ${h.commit}`}`
 }
 

@@ -10,6 +10,8 @@ const RESPONSE_TIMEOUT_MS = 1_000
 /** A command that sends one action to the supervisor, and prints its effects. */
 export abstract class FaultCommand extends BaseCommand {
   static override strict = false
+  /** What it prints if the action has found no node to act on. */
+  protected readonly ifNoNode: string | undefined
 
   /**
    * How long the supervisor waits for the action's effects. It is shorter than the command's timeout, so that the
@@ -43,6 +45,7 @@ export abstract class FaultCommand extends BaseCommand {
       const rest = done.lines.filter(line => !shown.includes(line))
       if (this.asJson) this.json({command, did: done.did, lines: done.lines})
       else if (rest.length > 0) this.out(rest.join('\n'))
+      else if (done.did.length === 0 && this.ifNoNode) this.out(this.ifNoNode)
       this.next(...done.next)
       if (action.do !== 'start' && action.do !== 'restart') return EXIT.ok
       const failed = failedStarts(

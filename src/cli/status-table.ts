@@ -7,6 +7,7 @@ import type {ClusterSnapshot, NodeView} from '../base/contracts/supervisor-proto
 import {oneLine} from '../base/one-line.ts'
 import {formatAge, formatBytes, formatDuration} from '../base/units.ts'
 import {visibleLength} from '../base/wrap.ts'
+import {voteWord} from '../checks/words.ts'
 import {contractOf} from '../engines/index.ts'
 import {denseTable, naturalWidth, table} from './render/table.ts'
 import {columns, painted, terminalColumns} from './terminal.ts'
@@ -93,7 +94,7 @@ function statusRows(
       hasDetails ? stateCell(n, wide ? Number.POSITIVE_INFINITY : DETAIL_MAX) : n.state,
       role(n, snapshot),
       text(n.term),
-      text(n.vote),
+      voteWord(n.vote) ?? '-',
       text(n.commit),
       text(n.applied),
       text(n.lag),

@@ -357,14 +357,14 @@ function cause({onDisk}: Pair, report: RecoveredState): string | undefined {
   const disk = onDisk.hardState
   if (!disk) return 'the node reports a HardState that is not on its disk'
   if (report.term === 0 && report.vote === 0 && report.commit === 0 && report.lastIndex === onDisk.lastIndex)
-    return `${FOUND_NO_HARD_STATE}${onDisk.alsoReadsAs ? `; this one also reads as ${onDisk.alsoReadsAs}` : ''}`
+    return `${FOUND_NO_HARD_STATE}${onDisk.alsoReadsAs ? `; its bytes can be mistaken for ${onDisk.alsoReadsAs}` : ''}`
   const sameVote = report.term === disk.term && report.vote === disk.vote
   if (sameVote && (report.lastIndex ?? onDisk.lastIndex) < onDisk.lastIndex && report.commit === report.lastIndex)
     return `the recovered log ends at ${report.lastIndex} but the disk has entries up to ${onDisk.lastIndex}: its newest entries were dropped`
   // A HardState that is misread as an entry may replace the last entry. Then the log is as long as before, and only a
   // HardState that cannot be misread was recovered.
   if (onDisk.alsoReadsAs && (report.lastIndex !== onDisk.lastIndex || (report.commit === 0 && (disk.commit ?? 0) > 0)))
-    return `the record also reads as ${onDisk.alsoReadsAs}: recovered as a phantom entry`
+    return `the bytes of the HardState can be mistaken for ${onDisk.alsoReadsAs}, and the node has recovered them as an entry`
   const older = onDisk.votes.findLast(v => v.term === report.term && v.vote === report.vote && v.at !== disk.at)
   if (older && !sameVote) return `an older HardState was recovered: ${placeWords(older)}`
   return sameVote ? 'the commit index differs' : undefined

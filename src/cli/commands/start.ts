@@ -8,6 +8,7 @@ export default class Start extends FaultCommand {
   static override usage = '[NODES]'
   static override examples = ['chronik start', 'chronik start 2']
   static override flags = nodeFlags
+  protected override readonly ifNoNode = 'nothing to start: all nodes are running'
 
   protected async execute(flags: Interfaces.InferredFlags<typeof Start.flags>): Promise<ExitCode> {
     const who = selectorOf(this.words, flags, 'start')

@@ -1,5 +1,6 @@
 // `hardstate --history`.
 
+import {voteWord} from '../../checks/words.ts'
 import type {DecodedHardState, Replica} from '../../engines/disk/reader.ts'
 import {position} from '../../engines/disk/text.ts'
 import {Printer} from '../render/printer.ts'
@@ -56,7 +57,7 @@ function continues(before: DecodedHardState, {term, vote, voteId, commit = 0}: D
 
 function rowOf({node}: Replica, {first, last}: Run): string {
   const commit = first.commit === last.commit ? (first.commit ?? '-') : `${first.commit}-${last.commit}`
-  const numbers = [first.term, first.voteId ?? (first.vote || 'none'), commit]
+  const numbers = [first.term, voteWord(first.vote, first.voteId), commit]
   const cells = numbers.map((number, i) => String(number).padStart([4, 4, 13][i]))
   return sanitise([(node === undefined ? '-' : `n${node}`).padEnd(4), ...cells, position(first)].join('  '))
 }

@@ -110,15 +110,11 @@ function cellsOf(row: Row): string[] {
   const voteId = live?.vote === 0 && state?.voteId === 0 ? 0 : undefined
   return [
     label,
-    state ? stateText(state) : 'none',
+    state ? hardStateWords(state) : 'none',
     state ? position(state) : '-',
-    live ? stateText({...live, voteId}) : '-',
+    live ? hardStateWords({...live, voteId}) : '-',
     [verdictText(row), note].filter(Boolean).join(', '),
   ].map(cell => sanitise(cell))
-}
-
-function stateText({term, vote, voteId, commit}: LiveState & Pick<DecodedHardState, 'voteId'>): string {
-  return hardStateWords({term, vote: voteId ?? (vote === 0 ? 'none' : vote), commit})
 }
 
 function verdictText({problem, verdict}: Row): string | undefined {

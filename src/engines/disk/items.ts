@@ -1,5 +1,6 @@
 // Finds and describes the items of a log, in any format.
 import {linkedFiles} from '../../base/io/node/linked-files.ts'
+import {voteWord} from '../../checks/words.ts'
 import {fieldsJson} from '../../protocol/kafka/record-fields.ts'
 import type {DiskList} from '../api.ts'
 import type {DecodedItem, DecodedLog, Range} from './reader.ts'
@@ -34,7 +35,7 @@ export function descriptionOf(item: DecodedItem): string {
     case 'Problem':
       return `${item.problem.toUpperCase()}: ${item.why}${item.nextStart ? `. ${item.nextStart.text}` : ''}`
     case 'HardState':
-      return `vote ${item.voteId ?? item.vote}${item.commit === undefined ? '' : `  commit ${item.commit}`}`
+      return `vote ${voteWord(item.vote, item.voteId)}${item.commit === undefined ? '' : `  commit ${item.commit}`}`
     case 'Metadata':
       return item.summary
     case 'Record':

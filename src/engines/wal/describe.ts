@@ -1,5 +1,6 @@
 import {fromUtf8} from '../../base/bytes.ts'
 import {count} from '../../base/plural.ts'
+import {voteWord} from '../../checks/words.ts'
 import {BATCH_HEADER_BYTES, readBatchHeader} from '../../protocol/kafka/record-batch.ts'
 import {readMarker} from '../../protocol/kafka/transaction-marker.ts'
 import {ProtobufReader} from '../../protocol/protobuf.ts'
@@ -20,7 +21,7 @@ const TAG_COMPACTION = 4
 /** A one-line description of a record. It may contain text from the disk, so it must be sanitised for a terminal. */
 export function describe(window: FileWindow, record: SeenRecord, content: RecordContent): string {
   const description = describeContent(window, record, content)
-  return content.ambiguous ? `${description}  (AMBIGUOUS: also reads as ${content.ambiguous})` : description
+  return content.ambiguous ? `${description}  (AMBIGUOUS: can be mistaken for ${content.ambiguous})` : description
 }
 
 function describeContent(window: FileWindow, record: SeenRecord, content: RecordContent): string {
@@ -28,7 +29,7 @@ function describeContent(window: FileWindow, record: SeenRecord, content: Record
     case 'Entry':
       return describeEntry(window, content.entry)
     case 'HardState':
-      return `vote ${content.vote}  commit ${content.commit}`
+      return `vote ${voteWord(content.vote)}  commit ${content.commit}`
     case 'ConfState':
       return describeConfState(content.confState)
     case 'SnapshotMarker':

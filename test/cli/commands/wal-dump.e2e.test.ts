@@ -48,7 +48,7 @@ describe('wal dump', () => {
     expect(stdout.split('\n')).toEqual([
       `n2  __raft_metadata/0  ~/.local/state/chronik/clusters/default/node2/${META}`,
       '    AT  BYTES  CRC  KIND       TERM  INDEX  WHAT',
-      '   336     57  ok   HardState     0         vote 0  commit 0',
+      '   336     57  ok   HardState     0         vote none  commit 0',
       '   393     62  ok   ConfState               voters n1 n2 n3',
       '   455     57  ok   Snapshot      0      0  no snapshot',
       "   902     61  ok   Entry         1      1  (empty: the new leader's first entry)",
@@ -131,7 +131,7 @@ describe('wal dump', () => {
   it('another writer’s HardState is not taken for an entry, and the trap is named', async () => {
     const {stdout} = await home.ok('wal', 'dump', join(fixture, 'node2'), '--tail', '1')
     expect(stdout).toContain(
-      '  3496     63  ok   HardState     4         vote 2  commit 23  (AMBIGUOUS: also reads as Entry type 4 term 2 index 23)',
+      '  3496     63  ok   HardState     4         vote 2  commit 23  (AMBIGUOUS: can be mistaken for Entry type 4 term 2 index 23)',
     )
   })
 

@@ -19,6 +19,7 @@ export default class ReportLs extends BaseCommand {
           run: id,
           dir,
           suite: report?.suite ?? null,
+          engine: report?.cluster?.engine ?? null,
           result: report?.result ?? null,
           partial: report?.partial,
           loss: report?.loss,
@@ -36,6 +37,7 @@ export default class ReportLs extends BaseCommand {
           ? [
               id,
               report.suite,
+              report.cluster?.engine ?? '-',
               runOutcome(report),
               resultLine({...report, loss: undefined}),
               seconds(report.tookMs),
@@ -45,7 +47,10 @@ export default class ReportLs extends BaseCommand {
           : withoutReport(id, dir),
       )
       this.out(
-        columns([['RUN', 'SUITE', 'RESULT', 'CHECKS', 'TOOK', 'SEED', 'PLANT'], ...rows.map(row => row.map(oneLine))]),
+        columns([
+          ['RUN', 'SUITE', 'ENGINE', 'RESULT', 'CHECKS', 'TOOK', 'SEED', 'PLANT'],
+          ...rows.map(row => row.map(oneLine)),
+        ]),
       )
     }
     return EXIT.ok
@@ -55,5 +60,5 @@ export default class ReportLs extends BaseCommand {
 /** The row for a summary of several runs, or for a run that never ended. */
 function withoutReport(id: string, dir: string): string[] {
   const sum = readSummary(dir)
-  return [id, '-', ...(sum ? [outcomeOf(sum), `${sum.runs.length} runs`] : ['no report', '']), '', '', '']
+  return [id, '-', '-', ...(sum ? [outcomeOf(sum), `${sum.runs.length} runs`] : ['no report', '']), '', '', '']
 }
