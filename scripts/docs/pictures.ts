@@ -54,8 +54,7 @@ async function recordFailover(target: string): Promise<void> {
   }
   try {
     await shown(/acked [1-9]/)
-    dashboard.type('g')
-    const [, leader] = await shown(/── load\/0.* n(\d) LEADER +1/s)
+    const [, leader] = await shown(/── load\/\d.* n(\d) LEADER +1/s)
     dashboard.type(leader)
     await recordUntil(/HEALTHY/)
     dashboard.type('P\r')

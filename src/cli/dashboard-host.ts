@@ -19,6 +19,7 @@ import {drawSeed, startSuite} from '../run/run.ts'
 import {findLab} from '../run/suites.ts'
 import {faultMenu} from './dashboard/fault-menu.ts'
 import {lacksOfCluster} from './dashboard/lacks.ts'
+import {messageFirst} from './dashboard/message-first.ts'
 import {ClusterReplicaFeed} from './dashboard/replica-feed.ts'
 import {suiteMenu} from './dashboard/suite-menu.ts'
 import {walFeed} from './dashboard/wal-feed.ts'
@@ -65,7 +66,7 @@ export class ClusterHost implements Host {
   logFeed(node: NodeId): Feed {
     const path = logFileOf(this.#place.dir, readCluster(this.#place).spec?.engineOptions, node)
     const output = new OutputReader(path, {lastBytes: TAIL_BYTES})
-    return () => [...output.lines()].map(line => ({text: ` ${outputText(line)}`}))
+    return () => [...output.lines()].map(line => ({text: ` ${outputText({...line, text: messageFirst(line.text)})}`}))
   }
 
   run(words: readonly string[], onLine: (text: string) => void): Running {

@@ -4,6 +4,7 @@ import type {ClusterPlace} from '../cluster/supervisor/registry.ts'
 import {ClusterHost} from './dashboard-host.ts'
 import {tildePath} from './status-table.ts'
 import {hasUnicode} from './terminal.ts'
+import type {CommandFlags} from './tui/completion.ts'
 import type {Session} from './tui/session.ts'
 
 /**
@@ -29,7 +30,14 @@ export async function openSession(
     import('./tui/tour/guide.ts'),
   ])
   const dir = tildePath(place.dir)
-  const model = initialModel({name: place.name, clusterFlag, dir, asksOnLeave: fromStart, nowMs: Date.now()})
+  const model = initialModel({
+    name: place.name,
+    clusterFlag,
+    dir,
+    commands: flagsOf(o.commands),
+    asksOnLeave: fromStart,
+    nowMs: Date.now(),
+  })
   const session = new Session({
     host: new ClusterHost(place, requester, o.commands),
     model: task === undefined ? model : {...model, tour: tourFrom(task)},
@@ -43,4 +51,14 @@ export async function openSession(
   process.prependListener('uncaughtException', () => session.close())
   process.prependListener('unhandledRejection', () => session.close())
   return session
+}
+
+function flagsOf(commands: readonly Command.Cached[]): CommandFlags {
+  const listed = commands.filter(({hidden, id, aliases}) => !hidden && !aliases.includes(id))
+  return Object.fromEntries(
+    listed.map(({id, flags}) => [
+      id.replaceAll(':', ' '),
+      Object.entries(flags).flatMap(([name, {hidden}]) => (hidden ? [] : `--${name}`)),
+    ]),
+  )
 }

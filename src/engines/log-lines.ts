@@ -106,7 +106,7 @@ function withoutTimes(line: string): {text: string; wallMs?: number} {
 }
 
 /** A line of JSON: Docker's field is `log`, the others are those of programs that log JSON. */
-function messageIn(text: string): {text: string; wallMs?: number} | undefined {
+export function messageIn(text: string): {text: string; wallMs?: number} | undefined {
   let found: Record<string, unknown>
   try {
     found = JSON.parse(text) as Record<string, unknown>

@@ -1,3 +1,4 @@
+import {candidatesFor} from './completion.ts'
 import {hintRows} from './key-help.ts'
 import {DEFAULT_SUITE, verifyLine} from './keys/verify.ts'
 import {abridged, cells, cutMiddle, fitted, type Line, span} from './lines.ts'
@@ -26,6 +27,13 @@ function commandRows(model: Model, width: number, format: Format): Line[] {
   return [fitted([...begin, span(gap), ...second(width - taken - gap.length)], width)]
 }
 
+function commandHint(line: string, {commands}: Model): string {
+  const candidates = line === '' ? [] : candidatesFor(line, commands)
+  return candidates.length > 0
+    ? `Tab: ${candidates.join(' ')}`
+    : 'any chronik command · Tab complete · Enter run · Esc back'
+}
+
 type Part = (width: number) => Line
 
 function words(model: Model): [Part, Part] {
@@ -35,11 +43,11 @@ function words(model: Model): [Part, Part] {
     width => [span(cutMiddle(text, width), tone)]
   if (typing) {
     const [mark, hint] = {
-      command: [':', 'any chronik command · Enter run · Esc back'],
+      command: [':', commandHint(typing.text, model)],
       filter: ['/', 'Enter apply filter (empty shows all) · Esc back'],
       mark: ['mark', 'add a marker to the journal · Enter add · Esc back'],
     }[typing.what]
-    return [fixed(` ${mark} ${typing.text}_`), fixed(`   ${hint}`, 'dim')]
+    return [fixed(` ${mark} ${typing.text}_`), width => [span(abridged(`   ${hint}`, width), 'dim')]]
   }
   if (question === 'leave')
     return [fixed(` ${model.name} is up.`, 'warn'), fixed(' Enter keep it running · d stop it · Esc back')]

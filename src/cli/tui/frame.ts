@@ -10,6 +10,7 @@ import {clock} from './labels.ts'
 import {fitted, type Line, rule, type Size, type Span, span} from './lines.ts'
 import {menuRows} from './menu-pane.ts'
 import type {Model} from './model.ts'
+import {nodePane} from './node-pane.ts'
 import {nodeTable} from './node-table.ts'
 import {rowPaneName} from './pane-state.ts'
 import {EMPTY_WORDS, followLabel, paneRows, paneTitle} from './panes.ts'
@@ -34,6 +35,8 @@ const MENU_ROWS_LEAST = 11
 const EVENT_ROWS_GUIDED = 3
 /** The number of events shown below the checks of `verify`, and the least below the replica logs. */
 const EVENTS_BESIDE = 3
+/** The state of an open node takes at most this share of the rows, and its output the rest. */
+const NODE_STATE_SHARE = 0.6
 /** The number of unwritable partitions that are listed by name. */
 const NAMED_MAX = 2
 
@@ -65,7 +68,7 @@ function formatOf(size: Size): Format {
 }
 
 export function showsWal(model: Model, size: Size): boolean {
-  return model.focus === 'wal' || (formatOf(size) === 'full' && !model.zoomed)
+  return model.focus === 'wal' || (formatOf(size) === 'full' && !model.zoomed && model.focus !== 'node')
 }
 
 function drawn(model: Model, size: Size, rows: number): Line[] {
@@ -83,6 +86,10 @@ function drawn(model: Model, size: Size, rows: number): Line[] {
     const nodes = shown.nodes.length
     const table = available - nodes > MENU_ROWS_LEAST ? nodeTable(model, shown, width, nodes) : []
     return [...top, ...table, ...menuRows(model, model.menu, width, available - table.length), ...foot]
+  }
+  if (model.focus === 'node' && model.snapshot && !model.zoomed) {
+    const state = nodePane(model, model.snapshot, width, Math.ceil(available * NODE_STATE_SHARE))
+    return [...top, ...state, ...pane(model, width, available - state.length, format), ...foot]
   }
   if (model.zoomed) return [...top, ...pane(model, width, available, format), ...foot]
   if (format === 'full') return [...top, ...full(model, shown, width, available), ...foot]

@@ -9,6 +9,7 @@ const GAP = '  '
 /** Most important first: a narrow screen omits the last ones. */
 const HINTS = [
   '1-9 ↑↓ select',
+  'Enter open',
   'K kill',
   's start',
   'F faults',
@@ -16,10 +17,10 @@ const HINTS = [
   'H heal all',
   'v/V verify',
   'd replica logs',
-  'S save lab',
   'b load on/off',
   'g group',
   ': command',
+  'S save lab',
   'x stop',
   'p pause',
   'P isolate',
@@ -39,6 +40,7 @@ const HELP_TOUR: ReadonlyArray<[string, string]> = [
 const PERSISTENT_ROWS = 2
 const HELP: ReadonlyArray<[string, string]> = [
   ['1-9 j k up down', 'select a node, or a check in the verify pane'],
+  ['Enter  Esc', "open the node's state and output, or the check; go back"],
   ['K  L', "kill the selected node, or the group's leader (SIGKILL)"],
   ['x  s  r', 'stop (SIGTERM), start or restart the node'],
   ['p  P', 'pause or resume; isolate or reconnect (Enter confirms)'],
@@ -47,12 +49,12 @@ const HELP: ReadonlyArray<[string, string]> = [
   ['g  G', 'show the next or previous Raft group or partition'],
   ['d  ← →  [ ]', 'replica logs; select an entry; jump to the next change'],
   ['b', 'toggle the workload: 50 writes/s, read back'],
-  ['v  V', 'run verify recovery, or any suite; Enter opens evidence'],
+  ['v  V', 'run verify recovery, or any suite'],
   ['S', 'save the faults so far as a lab in the current directory'],
   ['e  w  l  z', 'events, WAL of all nodes, log of the selected node; zoom'],
   ['PgUp PgDn f /', 'scroll; toggle following; filter the pane (Esc clears)'],
   ['m', 'add a marker to the journal'],
-  [':', "run a chronik command; show the last command's output"],
+  [':', 'run a chronik command (Tab completes); show the last output'],
   ['D  u', 'stop the cluster (data is kept); start it again'],
   ['q  Ctrl-C', 'quit; the cluster keeps running'],
 ]

@@ -10,6 +10,7 @@ export interface InkKey {
   pageDown?: boolean
   return?: boolean
   escape?: boolean
+  tab?: boolean
   backspace?: boolean
   delete?: boolean
   ctrl?: boolean
@@ -26,9 +27,10 @@ export function keyNames(input: string, key: InkKey): Key[] {
   if (key.pageDown) return ['pagedown']
   if (key.return) return ['enter']
   if (key.escape) return ['escape']
+  if (key.tab) return ['tab']
   // Terminals send DEL for Backspace.
   if (key.backspace || key.delete) return ['backspace']
   if (key.ctrl) return input === 'c' || input === 'u' ? [`ctrl-${input}`] : []
   if (key.meta) return []
-  return [...input].flatMap(c => (c === '\r' || c === '\n' ? ['enter'] : c < ' ' ? [] : [c]))
+  return [...input].flatMap(c => (c === '\r' || c === '\n' ? ['enter'] : c === '\t' ? ['tab'] : c < ' ' ? [] : [c]))
 }

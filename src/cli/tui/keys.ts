@@ -2,7 +2,7 @@ import {METADATA_GROUP} from '../../base/ids.ts'
 import {act, alive, begun, type Key, only, type Pressed, withMessage} from './effects.ts'
 import {groupsOf} from './focused.ts'
 import {menuKey} from './keys/menu.ts'
-import {cutOffOrHeal, onNode, select, step} from './keys/nodes.ts'
+import {cutOffOrHeal, onNode, openNode, select, step} from './keys/nodes.ts'
 import {answered, typed} from './keys/prompt.ts'
 import {unlocked, verifyKey} from './keys/verify.ts'
 import {clock} from './labels.ts'
@@ -60,6 +60,8 @@ function command(model: Model, key: Key, page: number): Pressed {
       return only({...model, focus: 'log'})
     case 'z':
       return only({...model, zoomed: !model.zoomed})
+    case 'enter':
+      return openNode(model)
     case 'escape':
       return escaped(model)
     case '?':
@@ -155,5 +157,6 @@ function escaped(model: Model): Pressed {
     return only({...model, focus: 'events'}, ...(running ? [{effect: 'endRun'} as const] : []))
   }
   if (paneOf(model).filter !== '') return only(withPane(model, pane => ({...pane, filter: ''})))
+  if (model.focus === 'node') return only({...model, focus: model.focusBefore ?? 'events'})
   return only(model.zoomed ? {...model, zoomed: false} : model)
 }

@@ -2,11 +2,12 @@ import type {JournalEvent} from '../../base/contracts/journal.ts'
 import type {ClusterHealth, ClusterSnapshot} from '../../base/contracts/supervisor-protocol.ts'
 import {type GroupName, METADATA_GROUP, type NodeId} from '../../base/ids.ts'
 import type {NumberedVerdict} from '../../lab/results.ts'
+import type {CommandFlags} from './completion.ts'
 import type {Tone} from './lines.ts'
 import type {Menu, MenuItem} from './menu.ts'
 import {EMPTY_VIEW, type ReplicaView} from './replica-logs/view.ts'
 
-export type PaneName = 'events' | 'wal' | 'log' | 'output' | 'verify' | 'replicas'
+export type PaneName = 'events' | 'wal' | 'log' | 'output' | 'verify' | 'replicas' | 'node'
 
 export interface StoredVote {
   node: NodeId
@@ -128,6 +129,8 @@ export interface Model {
   dir: string
   /** Quitting asks whether to stop the cluster, because it was started with the dashboard. */
   asksOnLeave: boolean
+  /** What Tab completes on the `:` line. */
+  commands: CommandFlags
   nowMs: number
   snapshot?: ClusterSnapshot
   /** The wall-clock time of the latest snapshot. */
@@ -139,6 +142,8 @@ export interface Model {
   /** Who stopped the cluster, if that was reported before the connection closed. */
   endedBy?: string
   group: GroupName
+  /** No group has been selected yet, so the first log that gets writes will be. */
+  awaitsWrites: boolean
   selected: NodeId
   /** For each node, one letter per 3 s, oldest first. */
   history: Readonly<Record<NodeId, string>>
@@ -146,6 +151,8 @@ export interface Model {
   panes: Readonly<Record<'events' | 'wal' | 'log' | 'output', Pane>>
   replicas: ReplicaView
   focus: PaneName
+  /** The pane to which Esc returns from an open node. */
+  focusBefore?: PaneName
   zoomed: boolean
   help: boolean
   /** Counts the presses of PgDn. The first page follows the last. */
@@ -178,6 +185,7 @@ export function initialModel(o: {
   clusterFlag: string
   dir: string
   asksOnLeave: boolean
+  commands: CommandFlags
   nowMs: number
 }): Model {
   return {
@@ -186,6 +194,7 @@ export function initialModel(o: {
     healthSince: {health: 'STARTING', atMs: o.nowMs},
     unwritable: {},
     group: METADATA_GROUP,
+    awaitsWrites: true,
     selected: 1,
     history: {},
     slot: Math.floor(o.nowMs / SLOT_MS),
@@ -202,7 +211,7 @@ export function initialModel(o: {
 }
 
 export function withGroup(model: Model, group: GroupName): Model {
-  return group === model.group ? model : {...model, group, history: {}, replicas: EMPTY_VIEW}
+  return group === model.group ? model : {...model, group, awaitsWrites: false, history: {}, replicas: EMPTY_VIEW}
 }
 
 export function emptied(pane: Pane): Pane {

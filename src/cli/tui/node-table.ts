@@ -1,5 +1,7 @@
+import {describeGroup} from '../../base/contracts/describe-quorum.ts'
 import type {ClusterSnapshot, NodeView} from '../../base/contracts/supervisor-protocol.ts'
 import {formatAge} from '../../base/units.ts'
+import {voteWord} from '../../checks/words.ts'
 import {ago, roleWord, stateText, stateTone, stateWord} from './labels.ts'
 import {cells, cut, fitted, type Line, span} from './lines.ts'
 import {HISTORY_LETTERS, type Model} from './model.ts'
@@ -29,7 +31,7 @@ function columnsOf(wide: boolean): Column[] {
       text: (n, m) => ((m.snapshot?.controllers ?? m.snapshot?.addedBrokers) && n.observer ? 'broker' : roleWord(n)),
     },
     {title: 'TERM', gap: 1, width: 4, right: true, text: n => number(n.term)},
-    {title: 'VOTE', gap: 1, width: 4, right: true, text: n => number(n.vote)},
+    {title: 'VOTE', gap: 1, width: 4, right: true, text: n => voteWord(n.vote) ?? '-'},
     {title: 'COMMIT', gap: 1, width: 6, right: true, text: n => number(n.commit)},
     {title: 'RECORDS', gap: 1, width: 7, right: true, text: n => number(recordsOf(n))},
     {title: 'LAG', gap: 1, width: 3, right: true, text: n => number(n.lag)},
@@ -69,9 +71,10 @@ function upText(node: NodeView, model: Model): string {
   return formatAge(node.uptimeMs + Math.max(0, (model.gone?.atMs ?? model.nowMs) - model.asOfMs))
 }
 
-function fitting(width: number): Column[] {
+function fitting(width: number, {hasOwnClient, nodes}: ClusterSnapshot): Column[] {
   const wide = width >= 90
-  let columns = columnsOf(wide)
+  const hasRecords = !hasOwnClient || nodes.some(node => recordsOf(node) !== undefined)
+  let columns = columnsOf(wide).filter(({title}) => hasRecords || title !== 'RECORDS')
   const taken = (): number => NAME_CELLS + columns.reduce((sum, c) => sum + c.gap + c.width, 0)
   for (const title of DROP_ORDER) {
     if (taken() <= width) break
@@ -85,7 +88,7 @@ function fitting(width: number): Column[] {
  * others, and explains the history.
  */
 export function nodeTable(model: Model, shown: ClusterSnapshot, width: number, rows: number): Line[] {
-  const columns = fitting(width)
+  const columns = fitting(width, shown)
   const head = placed('   NODE', columns, c => c.title)
   const nodes = inView(shown, model.selected, rows)
   return [
@@ -103,6 +106,32 @@ export function nodeTable(model: Model, shown: ClusterSnapshot, width: number, r
   ]
 }
 
+const GROUP_COLUMNS = ['ROLE', 'TERM', 'VOTE', 'COMMIT', 'LAG']
+const GROUP_CELLS_MAX = 40
+
+/** One node in each of its groups, in at most `rows` rows. The last of them says how many groups do not fit. */
+export function groupTable(
+  model: Model,
+  replicas: ReadonlyArray<[shown: ClusterSnapshot, node: NodeView]>,
+  width: number,
+  rows: number,
+): Line[] {
+  if (replicas.length === 0 || rows < 2) return []
+  const columns = columnsOf(false).filter(({title}) => GROUP_COLUMNS.includes(title))
+  const listed = replicas.slice(0, replicas.length < rows ? undefined : Math.max(1, rows - 2))
+  const nameOf = (shown: ClusterSnapshot): string => describeGroup(shown).replace(/^group /, '')
+  const names = ['GROUP', ...listed.map(([shown]) => nameOf(shown))].map(name => `   ${cut(name, GROUP_CELLS_MAX)}`)
+  const nameCells = Math.max(...names.map(cells)) + 1
+  const head = placed(names[0], columns, c => c.title, nameCells)
+  const body = listed.map(([, node], at) => {
+    const row = placed(names[at + 1], columns, c => c.text(node, model), nameCells)
+    return span(row, stateTone(node))
+  })
+  const more = replicas.length - listed.length
+  const note = more > 0 ? [span(`   ${more} more; g puts the next group first`, 'dim')] : []
+  return [span(head, 'dim'), ...body, ...note].map(row => fitted([row], width))
+}
+
 function noteRows(hidden: readonly NodeView[], columns: readonly Column[], width: number): Line[] {
   const hasHistory = columns.some(column => column.title === HISTORY_TITLE)
   if (hidden.length === 0 && !hasHistory) return []
@@ -115,9 +144,9 @@ function noteRows(hidden: readonly NodeView[], columns: readonly Column[], width
 }
 
 /** Aligns each text with its column. One that is too long shifts the following ones. */
-function placed(name: string, columns: readonly Column[], text: (c: Column) => string): string {
+function placed(name: string, columns: readonly Column[], text: (c: Column) => string, nameCells = NAME_CELLS): string {
   let row = name
-  let at = NAME_CELLS
+  let at = nameCells
   for (const column of columns) {
     at += column.gap
     const cell = text(column)

@@ -2,6 +2,7 @@ import type {Model, Pane} from './model.ts'
 
 /** The focused pane of rows, or the events, which are shown beside the other kinds of pane. */
 export function rowPaneName({focus}: Model): keyof Model['panes'] {
+  if (focus === 'node') return 'log'
   return focus === 'verify' || focus === 'replicas' ? 'events' : focus
 }
 

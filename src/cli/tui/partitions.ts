@@ -1,5 +1,6 @@
 import type {PartitionState} from '../../base/contracts/node-state.ts'
 import type {ClusterSnapshot} from '../../base/contracts/supervisor-protocol.ts'
+import {isInternalTopic} from '../../base/ids.ts'
 import {isCutOff, isRunning} from './focused.ts'
 
 /** The partitions that running nodes report. The leader's view takes precedence. */
@@ -19,6 +20,15 @@ export function partitionsOf(shown: ClusterSnapshot): PartitionState[] {
   return [...found.values()].sort((a, b) =>
     a.topic === b.topic ? a.partition - b.partition : a.topic < b.topic ? -1 : 1,
   )
+}
+
+/** The first partition of a user's topic that has committed records between these snapshots. */
+export function writtenPartition(before: ClusterSnapshot, now: ClusterSnapshot): string | undefined {
+  const ends = new Map(partitionsOf(before).map(p => [nameOf(p), p.highWatermark]))
+  const written = partitionsOf(now).find(
+    p => !isInternalTopic(p.topic) && (p.highWatermark ?? 0) > (ends.get(nameOf(p)) ?? Infinity),
+  )
+  return written && nameOf(written)
 }
 
 export function nameOf(p: PartitionState): string {

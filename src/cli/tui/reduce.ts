@@ -24,8 +24,9 @@ import {
   type Row,
   type RowContent,
   SLOT_MS,
+  withGroup,
 } from './model.ts'
-import {unwritable} from './partitions.ts'
+import {unwritable, writtenPartition} from './partitions.ts'
 import {EMPTY_VIEW, type ReplicaInput, withInput} from './replica-logs/view.ts'
 import {verifyStarted, withRunEvent} from './verify-model.ts'
 
@@ -59,7 +60,7 @@ export function reduce(model: Model, h: Input): Model {
     case 'tick':
       return ticked({...model, nowMs: h.nowMs})
     case 'snapshot':
-      return withSnapshot(model, h.snapshot, h.nowMs)
+      return withSnapshot(withWrittenGroup(model, h.snapshot), h.snapshot, h.nowMs)
     case 'event':
       return journalled(model, h.event)
     case 'group':
@@ -122,6 +123,14 @@ function appended(pane: Pane, rows: readonly RowContent[]): Pane {
   let {last} = pane
   const added: Row[] = rows.map(row => ({...row, number: ++last}))
   return {...pane, rows: [...pane.rows, ...added].slice(-ROWS_KEPT), last}
+}
+
+/** The group changes only once, and not while the user looks at something that belongs to the current one. */
+function withWrittenGroup(model: Model, now: ClusterSnapshot): Model {
+  const {awaitsWrites, focus, menu, snapshot, tour} = model
+  const mayChange = awaitsWrites && focus === 'events' && !menu && !tour
+  const written = mayChange && snapshot && writtenPartition(snapshot, now)
+  return written ? withGroup(model, written) : model
 }
 
 function withSnapshot(model: Model, snapshot: ClusterSnapshot, nowMs: number): Model {

@@ -73,7 +73,8 @@ function partitionPane(model: Model, shown: ClusterSnapshot, rows: number): Span
     lines.push(span(row, nameOf(p) in model.unwritable ? 'bad' : undefined))
   }
   if (all.length > available) lines.push(span(`   ${all.length - available} more: chronik topic ls`))
-  if (all.length === 0) lines.push(span(model.gone ? '   no node reports any' : '   no topics yet'))
+  if (all.length === 0)
+    lines.push(span(model.gone || shown.hasOwnClient ? '   no node reports any' : '   no topics yet'))
   return lines
 }
 

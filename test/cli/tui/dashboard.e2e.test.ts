@@ -25,7 +25,10 @@ describe('dashboard', {timeout: 120_000}, () => {
     await shows(terminal, `n${before.leader} leads, term ${before.leaderTerm}`)
     terminal.type('b')
     await shows(terminal, /acked [1-9]/)
-    terminal.type('L')
+    await shows(terminal, /group load\/\d/)
+    // Go back from the partition that gets the writes to the metadata log, whose leader `status` reports.
+    const [, partition] = /group load\/(\d)/.exec(terminal.output) ?? []
+    terminal.type(`${'G'.repeat(Number(partition) + 1)}L`)
     await shows(terminal, 'KILLED by you')
     await shows(terminal, /n\d leads term \d+ after \d+ ms/)
     const after = await status()

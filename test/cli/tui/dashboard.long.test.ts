@@ -8,9 +8,9 @@ describe('dashboard', {timeout: 120_000}, () => {
     skip(!hasPseudoTerminal, 'needs script or Python 3 for a pseudo-terminal')
     const terminal = dashboard()
     await shows(terminal, 'HEALTHY')
-    terminal.type('b')
+    terminal.type('db')
     await shows(terminal, /acked [1-9]/)
-    terminal.type('gd')
+    terminal.type('g')
     await shows(terminal, 'Replica logs ── load/0')
     // On a busy machine, the leader may step down before a write reaches it.
     const at = await until(

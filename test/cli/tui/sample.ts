@@ -163,6 +163,7 @@ export function empty(more: Partial<Parameters<typeof initialModel>[0]> = {}): M
     clusterFlag: '',
     dir: '~/.local/state/chronik/clusters/default',
     asksOnLeave: false,
+    commands: {kill: ['--leader', '--all'], 'wal diff': ['--json'], 'wal dump': ['--tail', '--topic']},
     nowMs: NOW,
     ...more,
   })

@@ -19,6 +19,12 @@ export function step(model: Model, by: number): Pressed {
   return only(next === undefined ? model : {...model, selected: next})
 }
 
+/** In the tour, Enter means the next task. */
+export function openNode(model: Model): Pressed {
+  const {focus, snapshot, tour} = model
+  return only(focus === 'node' || tour || !snapshot ? model : {...model, focus: 'node', focusBefore: focus})
+}
+
 export function onNode(model: Model, key: Key, shown: ClusterSnapshot): Pressed {
   const node = shown.nodes.find(n => n.id === model.selected)
   if (!node) return withMessage(model, `${key}: select a node first (1-9)`)

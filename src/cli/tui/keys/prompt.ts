@@ -1,6 +1,7 @@
 // The keys while the user types a line or answers a question.
 import {definitionOf} from '../../../cluster/faults/catalogue.ts'
 import {splitArguments} from '../../split-arguments.ts'
+import {completed} from '../completion.ts'
 import {act, alive, begun, type Key, only, type Pressed, withMessage} from '../effects.ts'
 import {emptied, type Model} from '../model.ts'
 import {withPane} from '../pane-state.ts'
@@ -19,6 +20,8 @@ export function typed(model: Model, key: Key): Pressed {
   const typing = model.typing
   if (!typing) return only(model)
   if (key === 'escape' || (key === 'backspace' && typing.text === '')) return only({...model, typing: undefined})
+  if (key === 'tab' && typing.what === 'command')
+    return only({...model, typing: {...typing, text: completed(typing.text, model.commands)}})
   if (key !== 'enter') return only({...model, typing: {...typing, text: edited(typing.text, key)}})
   const done: Model = {...model, typing: undefined}
   switch (typing.what) {
@@ -44,10 +47,12 @@ export function runLine(model: Model, text: string): Pressed {
   return only({...started.model, command, panes, focus: 'output'}, {effect: 'run', id: started.id, words})
 }
 
-/** A fault's output must not replace the replica logs, which show its effect. `P` types `partition` or `heal`. */
+/** A fault's output must not replace a pane that shows its effect. `P` types `partition` or `heal`. */
 function keepsPane({focus}: Model, [verb, ...rest]: readonly string[]): boolean {
   if (rest.some(word => ['ls', '-h', '--help', '--json'].includes(word))) return false
-  return focus === 'replicas' ? definitionOf({do: verb}) !== undefined : verb === 'partition' || verb === 'heal'
+  return focus === 'replicas' || focus === 'node'
+    ? definitionOf({do: verb}) !== undefined
+    : verb === 'partition' || verb === 'heal'
 }
 
 export function answered(model: Model, key: Key): Pressed {
