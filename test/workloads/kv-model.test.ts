@@ -36,6 +36,18 @@ it('a read of an old value is shown with both values', () => {
   expect(text).toMatch(/n2 .*"old".* n3 .*"new"/)
 })
 
+it('the age of a lost write is counted to the read itself, although a replica may lag until then', () => {
+  const address = {key: 'b.p.k', prefix: 'b.p.'}
+  const calls = [
+    {number: 1, f: 'put', request: {...address, value: 'new'}, invokedAtMs: 0, endedAtMs: 10},
+    {number: 2, f: 'create', request: {}, final: true, invokedAtMs: 20, endedAtMs: 21},
+    {number: 3, f: 'readReplica', request: address, value: {}, final: true, invokedAtMs: 510, endedAtMs: 511},
+  ].map(call => ({...call, node: 1, result: 'ok'}))
+  const faults = {lossPeriods: () => [], mayStayBehind: () => false}
+  const {anomalies} = checkKeys(calls as never, undefined, faults as never)
+  expect(anomalies).toMatchObject([{kind: 'lost', text: expect.stringMatching(/"new" 500 ms/)}])
+})
+
 it('no write is named if either of two concurrent ones may be the later', () => {
   const writes: Step[] = [
     ['put', 1, 'one', 0, 10],

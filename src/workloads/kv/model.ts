@@ -143,7 +143,7 @@ function although(missed: KeyOperation, read: KeyOperation): string {
   const who = call.node === undefined ? 'the store' : `n${call.node}`
   const write = writes === null ? 'its deletion' : `the write of ${show(writes)}`
   const what = writes === undefined ? `reported it as ${show(reads)}` : `acknowledged ${write}`
-  return `, although ${who} had ${what} ${formatDuration(read.startMs - endMs)} earlier`
+  return `, although ${who} had ${what} ${formatDuration(read.call.invokedAtMs - endMs)} earlier`
 }
 
 /** Names the nodes whose value `operations` rule out, or else those outside the majority. */
