@@ -1,7 +1,8 @@
 import type {NodeId} from '../base/ids.ts'
 import {LastItems} from '../base/last-items.ts'
 import {type OutputLine, OutputReader} from '../cluster/output/reader.ts'
-import {type JournalFile, markText} from './journal-file.ts'
+import type {JournalFile} from '../cluster/supervisor/journal-file.ts'
+import {markText} from './journal-file.ts'
 
 /** How much of a log's end is searched first for its last lines, and by which factor that grows. */
 const FIRST_SEARCH_BYTES = 65_536

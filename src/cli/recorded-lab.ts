@@ -1,6 +1,7 @@
 import {isClusterStart} from '../base/contracts/journal.ts'
 import {ChronikError, EXIT} from '../base/errors.ts'
 import type {ClusterSpec} from '../cluster/supervisor/files/spec.ts'
+import {JournalFile} from '../cluster/supervisor/journal-file.ts'
 import type {ClusterPlace} from '../cluster/supervisor/registry.ts'
 import {DEFAULT_ENGINE} from '../engines/index.ts'
 import {rerunCommand} from '../lab/request.ts'
@@ -8,7 +9,7 @@ import {labSource} from '../run/explore/lab-source.ts'
 import {sessionTestCase} from '../run/explore/session.ts'
 import {engineOptionsAsTyped, placeOptions} from '../run/resolved-run.ts'
 import {drawSeed} from '../run/run.ts'
-import {JournalFile, sinceWallMs} from './journal-file.ts'
+import {sinceWallMs} from './journal-file.ts'
 
 /** A lab that replays the faults that were injected into a cluster, and the command that runs it. */
 export function recordedLab(

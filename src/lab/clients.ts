@@ -18,6 +18,7 @@ import {LogClientDriver} from '../workloads/clients/log-client-driver.ts'
 import {kafkaNodeFetcher, type NodeFetcher} from '../workloads/clients/node-reader.ts'
 import type {Availability} from '../workloads/drain.ts'
 import type {StoreCopies} from '../workloads/set/store-copies.ts'
+import type {ValueSets} from '../workloads/set/value-set.ts'
 import {FULL_SUPPORT, OWN_CLIENT_SUPPORT, type Support} from '../workloads/support.ts'
 import type {LabCluster} from './cluster.ts'
 import {engineClientsOf} from './engine-clients.ts'
@@ -41,6 +42,8 @@ export interface LabClients extends Support, WorkloadAccess {
   openOwn?(): CheckedClient
   nodeFetcher(node: NodeId, name: string): NodeFetcher
   storeCopies?: StoreCopies
+  /** What the clients have written, if the engine has no log. */
+  sets?: ValueSets
   addressOf(node: NodeId): Address
   /** The addresses of the nodes that serve clients and are not paused. */
   bootstrap(): string[]
@@ -58,7 +61,7 @@ export async function labClients(cluster: LabCluster): Promise<LabClients> {
   const snapshot = cluster.snapshot()
   const malformed = new MalformedResponses()
   const access = accessTo(snapshot, {malformed: malformed.add})
-  const {log: own, workloads: ownClients, storeCopies} = await engineClientsOf(snapshot)
+  const {log: own, workloads: ownClients, storeCopies, sets} = await engineClientsOf(snapshot)
   const support = own ? OWN_CLIENT_SUPPORT : await probe(snapshot, access, malformed)
   const brokers = () => brokersOf(cluster.snapshot()).map(({id, kafka}) => ({id, ...kafka}))
   const source = support.kafkajs ? undefined : new LogClientSource(own ?? kafkaLogClient(access), brokers)
@@ -102,6 +105,7 @@ export async function labClients(cluster: LabCluster): Promise<LabClients> {
     openOwn: own && source && (() => source.open()),
     nodeFetcher: (node, name) => (own && source ? source.open(node) : kafkaNodeFetcher(access, addressOf(node), name)),
     storeCopies: storeCopies?.(brokers),
+    sets,
     driver: () =>
       source
         ? new LogClientDriver(source, Math.max(CREATE_MS, cluster.failoverTimeoutMs))

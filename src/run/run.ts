@@ -112,7 +112,7 @@ export function startSuite(planned: ResolvedRun, emit: (line: HostLine) => void)
     if (wild !== undefined) cutLog(join(dir, 'suite-host.log'))
     const {end} = events
     const wentWell = end !== undefined && !end.notGivenBack
-    const back = wentWell || !run.cluster ? undefined : await awaitRelease(run.cluster, run.who)
+    const back = wentWell || !run.cluster || run.lab.isSession ? undefined : await awaitRelease(run.cluster, run.who)
     const broken = end ? undefined : hostDied(how, join(dir, 'suite-host.log'), run.lab.foreign === true)
     const ran =
       wild === undefined ? undefined : {code: 'CHRONIK_LAB_WILD', message: oneLine(wild), exitCode: EXIT.unknown}
@@ -264,7 +264,8 @@ export function assemble(
     error?: Report['error']
   },
 ): Report {
-  const again = rerunCommand(run.request, {hasSeed: !events.cluster?.cluster.command || !events.search})
+  const hasSeed = !run.lab.isSession && (!events.cluster?.cluster.command || !events.search)
+  const again = rerunCommand(run.request, {hasSeed})
   const steps = judgedSteps(run, events.steps).map(s => ({
     ...s,
     checks: s.checks.map((c): NumberedVerdict => ({...c, again: c.again || again})),

@@ -11,27 +11,33 @@ import {emit, errorOf, type HostEnd} from './hosting.ts'
 import {loadLab} from './load-lab.ts'
 import {type HostedRun, withSeed} from './resolved-run.ts'
 import {onOwnServers} from './restart-host.ts'
+import {onSession, openSession} from './session/host.ts'
 
 const TIMES_REPORT_MS = 1_000
 
 /** Runs one lab to its end, and writes its events to file descriptor 3. Never rejects. */
 export async function runSuite(run: HostedRun, signal: AbortSignal): Promise<void> {
-  timeoutClock.record()
   const stopReporting = everyRealMs(TIMES_REPORT_MS, reportTimes)
   const times: Record<string, number> = {}
   let end: HostEnd
   try {
-    const lab = await loadLab(run.lab.path)
-    const seed = run.isSeedDrawn ? lab.about.seed : undefined
-    emit({say: 'lab', ...lab.about, seed})
-    requireSuitableFlags(run, lab)
-    end = await onSuitableHost(withSeed(run, seed), lab, signal, times)
+    const session = run.lab.isSession && openSession(run)
+    timeoutClock.record()
+    end = session ? await onSession(run, session, signal, times) : await runLabFile(run, signal, times)
   } catch (thrown) {
     end = {...emptyEnd(times), error: errorOf(thrown)}
   }
   stopReporting()
   reportTimes()
   emit({say: 'end', ...end, interrupted: end.interrupted || signal.aborted})
+}
+
+async function runLabFile(run: HostedRun, signal: AbortSignal, times: Record<string, number>): Promise<HostEnd> {
+  const lab = await loadLab(run.lab.path)
+  const seed = run.isSeedDrawn ? lab.about.seed : undefined
+  emit({say: 'lab', ...lab.about, seed})
+  requireSuitableFlags(run, lab)
+  return onSuitableHost(withSeed(run, seed), lab, signal, times)
 }
 
 function reportTimes(): void {

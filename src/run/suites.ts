@@ -25,6 +25,8 @@ export interface SuiteTraits {
   isCrashSearch?: true
   /** The suite has workers of its own. Beside other runs, it chooses their number, whatever `--jobs` says. */
   hasWorkers?: true
+  /** It judges what has happened to a running cluster, and changes nothing in it. It has no lab file. */
+  isSession?: true
 }
 
 /** The number of brokers, and of separate controllers. */
@@ -162,6 +164,8 @@ function labFilesBelow(folder: string, above: readonly string[]): string[] {
 export function appLab(): LabModule {
   return {name: APP, path: builtInPath(APP), typed: APP}
 }
+
+export const SESSION_LAB: LabModule = {name: 'session', path: 'session', typed: 'session', isSession: true}
 
 export interface LabModule extends SuiteTraits, Pick<Suite, 'requires' | 'cluster' | 'typicalMs' | 'hasBriefForm'> {
   /** The suite's name, or the file name without its extension. */

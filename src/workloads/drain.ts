@@ -38,7 +38,8 @@ export interface Availability {
 /**
  * The final read of a partition, from `from` or the log start to the high watermark. `committed`: at read_committed,
  * which reaches the end once every transaction has ended. `table`: the topic is compacted, so offsets have gaps and
- * keys are recorded. `withinMs` counts from the last progress towards the expected end.
+ * keys are recorded. `keeps` selects the values to record, if other clients write to the partition too. `withinMs`
+ * counts from the last progress towards the expected end.
  *
  * A partition whose topic is gone, or that a healed cluster does not serve although it serves others, is recorded as
  * empty.
@@ -46,7 +47,12 @@ export interface Availability {
 export async function drain(
   context: DrainContext,
   {topic, partition, from: first}: {topic: string; partition: number; from: Offset},
-  {withinMs, committed, table}: {withinMs: number; committed?: true; table?: true},
+  {
+    withinMs,
+    committed,
+    table,
+    keeps,
+  }: {withinMs: number; committed?: true; table?: true; keeps?(value: string): boolean},
 ): Promise<void> {
   const {availability, history, clients, now, signal} = context
   let timeout = timeoutClock.start(withinMs)
@@ -93,10 +99,11 @@ export async function drain(
         isEndUnconfirmed = !lag.isOver
         if (isEndUnconfirmed) end = expectedEnd
       } else if (endsEarly) end = await reader.logEnd(topic, partition)
-      const skips = table || (records.length === 0 && next > from)
+      const kept = keeps ? records.filter(({value}) => keeps(value)) : records
+      const skips = table || kept.length < records.length || (records.length === 0 && next > from)
       history.read(
         operation,
-        table ? records : records.map(({offset, value}) => ({offset, value})),
+        table ? kept : kept.map(({offset, value}) => ({offset, value})),
         highWatermark,
         committed ? {next, lastStable} : skips ? {next} : {},
       )

@@ -1,8 +1,8 @@
 import {writeFileSync} from 'node:fs'
 import {join} from 'node:path'
 import {beforeEach, expect, it} from 'vitest'
-import {JournalFile} from '../../src/cli/journal-file.ts'
 import {MergedOutput, type OutputSelection} from '../../src/cli/merged-output.ts'
+import {JournalFile} from '../../src/cluster/supervisor/journal-file.ts'
 import {appendStamped} from '../helpers/stamped-log.ts'
 import {tempDir} from '../helpers/temp-dir.ts'
 

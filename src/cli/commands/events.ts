@@ -1,8 +1,9 @@
 import {Flags, type Interfaces} from '@oclif/core'
 import {eventLine, isLoadStats} from '../../base/contracts/journal.ts'
 import {EXIT, type ExitCode} from '../../base/errors.ts'
+import {JournalFile} from '../../cluster/supervisor/journal-file.ts'
 import {BaseCommand} from '../base.ts'
-import {JournalFile, sinceWallMs} from '../journal-file.ts'
+import {sinceWallMs} from '../journal-file.ts'
 
 export default class Events extends BaseCommand {
   static override summary = "Show the cluster's journal of actions and observed events."

@@ -7,11 +7,17 @@ import {nodeClock} from '../../base/io/node/clock.ts'
 import {formatCount, formatDuration} from '../../base/units.ts'
 import {judgeLoad, type LoadTotals} from '../../checks/numbered-writes.ts'
 import type {SupervisorClient} from '../../cluster/supervisor/client.ts'
+import {LoadRecord} from '../../cluster/supervisor/session/load-record.ts'
 import {contractOf} from '../../engines/index.ts'
 import {CREATE_TOPICS} from '../../protocol/client/admin.ts'
 import type {KafkaCluster, TopicSeen} from '../../protocol/client/metadata.ts'
 import {INIT_PRODUCER_ID} from '../../protocol/client/producer.ts'
-import {CountedLoad, type CountedLoadSpec, type LoadFigures} from '../../workloads/continuous/counted-load.ts'
+import {
+  type CompletedOperation,
+  CountedLoad,
+  type CountedLoadSpec,
+  type LoadFigures,
+} from '../../workloads/continuous/counted-load.ts'
 import {overKafka, overLogClient} from '../../workloads/continuous/partition-client.ts'
 import {untilAborted, Workloads} from '../../workloads/workload.ts'
 import {duration, integer} from '../base.ts'
@@ -77,6 +83,7 @@ export default class Load extends KafkaCommand {
       acks: ACKS[acks],
       tag,
       now: () => performance.now(),
+      completed: recorderOf(snapshot, tag),
     })
     const watch = new FaultImpactReporter(load, client)
     const workloads = new Workloads()
@@ -202,6 +209,19 @@ export default class Load extends KafkaCommand {
       `The cluster went away: ${formatCount(f.acked)} acknowledged, ${formatCount(f.readBack)} of them read back by then.`,
       {next: 'chronik cluster up'},
     )
+  }
+}
+
+/**
+ * Records the load for `verify session`. That command makes its own final read, unless the load has consumed the
+ * messages. The reads that follow a store or a queue have no order to check.
+ */
+function recorderOf(snapshot: ClusterSnapshot, tag: string): (operation: CompletedOperation) => void {
+  const record = new LoadRecord(snapshot.dir, tag)
+  const {lacks = {}} = contractOf(snapshot)
+  return operation => {
+    const isNeeded = operation.do === 'send' || (operation.isFinal ? lacks['repeatable-reads'] : !lacks.offsets)
+    if (isNeeded) record.add(operation)
   }
 }
 

@@ -119,7 +119,10 @@ export abstract class VerifyCommand extends RunCommand {
   }
 }
 
-function requireAttachedForPromise(flags: VerifyFlags, cluster: ClusterPlace | undefined): void {
+export function requireAttachedForPromise(
+  flags: Pick<VerifyFlags, 'promise'>,
+  cluster: ClusterPlace | undefined,
+): void {
   if (isOfEngine(flags.promise) && !(cluster && readCluster(cluster).spec?.engineOptions?.attached))
     throw new UsageError(
       '--promise kafka is for an attached cluster (-c NAME) whose brokers chronik does not recognise',

@@ -54,9 +54,9 @@ export abstract class RunCommand extends BaseCommand {
     const live = new LiveRun(screen, {...run.request, suite: run.lab.name, out: run.out}, layout)
     const withinMs = this.typed.has('timeout') ? this.timeoutMs : undefined
     const widerSearches: string[] = []
-    if (hasCommand(run.request)) this.#hasCluster = false
+    if (hasCommand(run.request) || run.lab.isSession) this.#hasCluster = false
     const running = startSuite({...run, withinMs, passedSearches: this.#passedSearches, who: this.requester}, line => {
-      if (line.say === 'cluster') this.#hasCluster = !line.cluster.command
+      if (line.say === 'cluster') this.#hasCluster = !line.cluster.command && !run.lab.isSession
       if (line.say === 'widerSearch') widerSearches.push(line.key)
       live.report(line)
       onEvent?.(line)

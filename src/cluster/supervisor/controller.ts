@@ -49,6 +49,7 @@ import {ProcessHandle} from './processes/process-handle.ts'
 import {ProcessList} from './processes/process-list.ts'
 import {diedStarting} from './processes/started.ts'
 import {needsLeader, select} from './select.ts'
+import {SessionRecorder} from './session/recorder.ts'
 import {verbOf} from './verbs/index.ts'
 import type {ActionContext, Cluster} from './verbs/verb.ts'
 import {Waits} from './waits.ts'
@@ -95,6 +96,7 @@ export class Controller implements Cluster {
   readonly inside: InsideFaults
   /** When the metadata group last had a leader (monotonic clock, ms). */
   #leaderSeenMs = performance.now()
+  #session: SessionRecorder | undefined
   isOver = false
   heldBy: {why: string; owner: unknown} | undefined
 
@@ -173,6 +175,15 @@ export class Controller implements Cluster {
     const found = this.nodes.find(n => n.config.node === id)
     if (!found) throw new ChronikError('CHRONIK_NO_NODE', EXIT.usage, `Unknown node n${id}.`)
     return found
+  }
+
+  /** From now on, records what `verify session` needs. The session begins with the journal's last event. */
+  beginSession(): void {
+    this.#session = new SessionRecorder(this, this.journal.number)
+  }
+
+  #recorded(action: Action, run: () => Promise<ActionOutcome>): Promise<ActionOutcome> {
+    return this.#session ? this.#session.record(action, run) : run()
   }
 
   onChange(run: () => void): () => void {
@@ -281,7 +292,7 @@ export class Controller implements Cluster {
     const context = {by, report, signal}
     const verb = verbOf(action)
     const run = (): Promise<ActionOutcome> => {
-      if (!signal.aborted) return verb.run(action, this, context)
+      if (!signal.aborted) return this.#recorded(action, () => verb.run(action, this, context))
       const message = `${action.do}: cancelled, because the client disconnected while the request was queued.`
       throw new ChronikError('CHRONIK_GIVEN_UP', EXIT.interrupted, message)
     }
@@ -333,7 +344,9 @@ export class Controller implements Cluster {
       signal: new AbortController().signal,
     }
     const takesTurn = 'act' in fault.undo || fault.state === 'asked'
-    const done = takesTurn ? this.act(heal, context.by, context.report) : this.alsoDo(heal, context)
+    const done = takesTurn
+      ? this.act(heal, context.by, context.report)
+      : this.#recorded(heal, () => this.alsoDo(heal, context))
     done.catch(error => {
       if (!wasTried) this.journal.add('node', `${fault.name} could not be healed: ${messageOf(error)}`)
       if ('act' in fault.undo) return

@@ -186,6 +186,7 @@ class Supervisor {
       }),
     )
     this.#controller = controller
+    if (!temporary) controller.beginSession()
     await this.#listen(controller, this.#socket)
     this.#record({starting: true})
     if (traced && 'prepare' in engine) await Promise.all(configs.map(config => engine.prepare(config, cluster)))

@@ -25,6 +25,8 @@ export interface ComparisonContext extends Pick<LabContext, 'cluster' | 'signal'
   logs?: LabContext['logs']
   /** False: no leader is killed any more to read another replica. Default: true. */
   mayFailOver?(): boolean
+  /** For a cluster that others use too: it is not healed, and only the values that this accepts are compared. */
+  session?: {isOwnValue(value: string): boolean}
   evidence: EvidenceSet
   fetcher(node: NodeId): NodeFetcher
   replicationFactor(): number
@@ -65,7 +67,7 @@ export class ReplicaComparison {
   async read(): Promise<ReplicaReading[]> {
     const logs = this.pending()
     for (const log of logs) this.#compared.add(log.operation)
-    await this.#heal()
+    if (!this.#context.session) await this.#heal()
     const replicas = (await Promise.all(logs.map(log => this.#replicasOf(log)))).flat()
     const {readsLocally} = this.#context
     const diskRecords = this.#context.diskRecords()
@@ -256,13 +258,17 @@ export class ReplicaComparison {
   /** An error leaves the earlier result in place. */
   #record(replica: Replica, source: ReplicaSource, content: ReplicaContent): void {
     if ('error' in content || (content.records.size === 0 && this.#mayHaveNoReplica)) return
-    const differences = differencesFrom(replica.log, content.records)
+    const {session} = this.#context
+    const records = session
+      ? new Map([...content.records].filter(([, value]) => session.isOwnValue(value)))
+      : content.records
+    const differences = differencesFrom(replica.log, records)
     // The disk shows the damage itself. What counts is whether the node serves it.
     if (source === 'disk' && differences.length > 0 && this.#hasDamagedFiles(replica.node)) return
     replica.reading = {
       ...this.#emptyReading(replica.log, replica.node),
       source,
-      isBehind: isBehind(differences, content.records),
+      isBehind: isBehind(differences, records),
       differences: differences.slice(0, DIFFERENCES_KEPT),
       differing: differences.length,
     }

@@ -2,7 +2,7 @@
 
 import type {Lab} from '../../lab/api.ts'
 import {loadTracedWorkloads} from '../../search/crash/subjects/cluster/cluster-search.ts'
-import type {HostEnd} from '../hosting.ts'
+import {emit, type HostEnd} from '../hosting.ts'
 import type {HostedRun} from '../resolved-run.ts'
 import {leaveCluster} from './leave.ts'
 import {LabParts} from './parts.ts'
@@ -22,6 +22,7 @@ export async function onCluster(
   const opened = await openCluster(run, lab, signal, times)
   const parts = new LabParts({run, lab, signal, opened, workloads})
   const error = await runLab(parts)
+  emit({say: 'progress', text: run.cluster ? 'restoring the cluster' : 'stopping the cluster'})
   const counted = await endLab(parts)
   const left = await leaveCluster(parts, counted.loss)
   opened.history.close()

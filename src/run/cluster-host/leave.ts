@@ -22,17 +22,27 @@ export type LeftCluster = Pick<HostEnd, 'stopped' | 'notGivenBack'>
 
 /** The result of the run, and `loss`, decide what is kept for inspection. */
 export async function leaveCluster(parts: LabParts, loss: DataLoss | undefined): Promise<LeftCluster> {
-  const {context, run, signal} = parts
+  const {run} = parts
   const {client, cluster} = parts.opened
-  const {result, isPartial} = conclude([...workOf(context.verdicts), ...context.leftOpen], {
+  const hasFailed = conclusionOf(parts).result === 'fail'
+  // After a failure the topics stay for inspection, until the next run on this cluster.
+  if (run.cluster) return releaseCluster(client, hasFailed ? undefined : parts.createdTopics)
+  return {stopped: await stopTemporaryCluster(run, client, cluster, {keep: needsInspection(parts, loss)})}
+}
+
+/** Does the run keep the data and logs of its nodes? */
+export function needsInspection(parts: LabParts, loss: DataLoss | undefined): boolean {
+  const {context, run, signal} = parts
+  const {result, isPartial} = conclusionOf(parts)
+  const hasLoss = worstLoss([{loss}, ...context.verdicts]) !== undefined
+  return (result !== 'pass' && !isPartial) || hasLoss || run.keepAlways === true || signal.aborted
+}
+
+function conclusionOf({context, run}: LabParts): ReturnType<typeof conclude> {
+  return conclude([...workOf(context.verdicts), ...context.leftOpen], {
     hasTimeLimit: run.request.for !== undefined || run.endsAtWallMs !== undefined,
     isShard: run.shard !== undefined,
   })
-  // After a failure the topics stay for inspection, until the next run on this cluster.
-  if (run.cluster) return releaseCluster(client, result === 'fail' ? undefined : parts.createdTopics)
-  const hasLoss = worstLoss([{loss}, ...context.verdicts]) !== undefined
-  const keep = (result !== 'pass' && !isPartial) || hasLoss || run.keepAlways === true || signal.aborted
-  return {stopped: await stopTemporaryCluster(run, client, cluster, {keep})}
 }
 
 /**
@@ -82,7 +92,7 @@ async function stopTemporaryCluster(
 }
 
 /** Copies the nodes' output for the reports. For a passed run it is deleted once they are written. */
-function keepOutput(runDir: string, cluster: LabCluster): void {
+export function keepOutput(runDir: string, cluster: LabCluster): void {
   const nodes = [...cluster.logFiles].map(([id, logFile]) => ({id, logFile}))
   keepLogs(join(runDir, 'nodes'), nodes)
 }

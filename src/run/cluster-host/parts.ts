@@ -20,7 +20,7 @@ import {LabLoad} from '../../lab/load.ts'
 import {LabLogs} from '../../lab/logs.ts'
 import type {NewCluster} from '../../lab/new-cluster.ts'
 import {RapidFaults} from '../../lab/rapid/rapid-faults.ts'
-import {ReplicaComparison} from '../../lab/replicas/comparison.ts'
+import {type ComparisonContext, ReplicaComparison} from '../../lab/replicas/comparison.ts'
 import type {HostLine} from '../../lab/run-events.ts'
 import {LabTopics} from '../../lab/topics.ts'
 import {type CrashStatesContext, LabCrashStates} from '../../search/crash/subjects/cluster/cluster-search.ts'
@@ -45,6 +45,7 @@ export interface LabPartsOptions {
   opened: OpenedCluster
   /** The workloads of `--workload`, for the crash search. */
   workloads: TracedWorkloads
+  session?: ComparisonContext['session']
 }
 
 /** The parts depend on each other in cycles, so a part reaches those that are built after it through callbacks. */
@@ -67,13 +68,15 @@ export class LabParts {
   readonly #conformance: LabConformanceClient
   readonly #logs: LabLogs
   readonly #deadline: Deadline | undefined
+  readonly #session: LabPartsOptions['session']
 
-  constructor({run, lab, signal, opened, workloads}: LabPartsOptions) {
+  constructor({run, lab, signal, opened, workloads, session}: LabPartsOptions) {
     const {book, clients, cluster, history, snapshot} = opened
     this.run = run
     this.lab = lab
     this.signal = signal
     this.opened = opened
+    this.#session = session
     this.topics = this.#newTopics()
     this.storms = this.#newStormWatch()
     book.onChange = change => this.storms.observe(change)
@@ -263,6 +266,7 @@ export class LabParts {
     return new ReplicaComparison({
       cluster,
       logs: this.#logs,
+      session: this.#session,
       mayFailOver: () => !this.run.request.brief && this.#leftMs > 0,
       signal: this.signal,
       now,

@@ -45,9 +45,8 @@ export async function runLab(parts: LabParts): Promise<unknown> {
 
 /** Adds the last verdicts, counts the records, and stops the lab's clients and its service. */
 export async function endLab(parts: LabParts): Promise<CountedRecords> {
-  const {app, context, crashStates, load, run, topics} = parts
+  const {app, context, crashStates, load, topics} = parts
   const {book, clients, cluster, history} = parts.opened
-  emit({say: 'progress', text: run.cluster ? 'restoring the cluster' : 'stopping the cluster'})
   await Promise.all([topics.close(), crashStates.close()])
   const violation = clients.violation()
   if (violation) context.found('the log client returns valid results', violation)
@@ -65,11 +64,9 @@ export async function endLab(parts: LabParts): Promise<CountedRecords> {
 /** Begins to observe the cluster, reports it, and locks it if it is an existing one. */
 async function prepare(parts: LabParts): Promise<void> {
   const {lab, run} = parts
-  const {client, clients, cluster, seed} = parts.opened
+  const {client, clients, seed} = parts.opened
   writePlan(parts)
-  await cluster.watch()
-  // A service's failures are not in the broker's logs.
-  if (!run.app) await cluster.logRecorder.start()
+  await observeCluster(parts)
   emit({say: 'cluster', cluster: clusterReport(parts)})
   if (!run.cluster) return
   await client.hold(`verify ${lab.about.name}`)
@@ -78,7 +75,13 @@ async function prepare(parts: LabParts): Promise<void> {
   parts.createdTopics = await CreatedTopics.begin(run.cluster.dir, kafka, [run.request.seed, seed.toString(36)])
 }
 
-function clusterReport({run, opened: {snapshot, inForce}}: LabParts): ClusterReport {
+export async function observeCluster({run, opened: {cluster}}: LabParts): Promise<void> {
+  await cluster.watch()
+  // A service's failures are not in the broker's logs.
+  if (!run.app) await cluster.logRecorder.start()
+}
+
+export function clusterReport({run, opened: {snapshot, inForce}}: LabParts): ClusterReport {
   const {command, instances = 0, inputs, outputs} = run.app ?? {}
   const service = command && {
     program: {command: redactArguments(command).shown.map(shellWord).join(' '), instances, inputs, outputs},

@@ -50,12 +50,13 @@ export interface OpenedCluster extends Connection {
   killTraces: KillTraces | undefined
 }
 
-/** Sets `times.upMs` as soon as the cluster is up. */
+/** Sets `times.upMs` as soon as the cluster is up. `timeOfRecord` gives the times of the evidence and the history. */
 export async function openCluster(
   run: HostedRun,
   lab: Lab,
   signal: AbortSignal,
   times: Record<string, number>,
+  timeOfRecord = now,
 ): Promise<OpenedCluster> {
   const beganMs = now()
   const start = (isLossy: boolean): Promise<Connection> => startOrConnect(run, lab, isLossy, signal)
@@ -73,8 +74,8 @@ export async function openCluster(
   const inForce = await settingsInForce(snapshot, rules)
   const missingSyncSetting = lackedForSync(rules, inForce.values, inForce.release)
 
-  const book = new EvidenceBook(now, () => timeoutClock.cpuWaits())
-  const history = new HistoryFile(join(run.runDir, 'history.jsonl'), now)
+  const book = new EvidenceBook(timeOfRecord, () => timeoutClock.cpuWaits())
+  const history = new HistoryFile(join(run.runDir, 'history.jsonl'), timeOfRecord)
   const tracesKills = snapshot.disk === 'lossy' && !offers(contract, 'simulated-disk')
   const killTraces = tracesKills ? new KillTraces(node => unsyncedDirOf(snapshot.dir, node)) : undefined
   const cluster = new LabCluster({

@@ -2,6 +2,7 @@ import type {LogAddress} from '../../base/contracts/log-client.ts'
 import type {Offset} from '../../base/ids.ts'
 import {countWrites, type LoadTotals, type WriteCounts} from '../../checks/numbered-writes.ts'
 import type {Fetched} from '../../protocol/client/consumer.ts'
+import type {Sent} from '../../protocol/client/producer.ts'
 import {after} from '../after.ts'
 import type {Workload} from '../workload.ts'
 import type {PartitionClient} from './partition-client.ts'
@@ -11,6 +12,8 @@ const LATENCIES_KEPT = 512
 const BACKLOG_MAX = 500
 const STALLED_MS = 5_000
 const RETRY_MS = 50
+/** A value of any load: `TAG.PARTITION.NUMBER`. */
+const VALUE = /^[\w-]+\.\d+\.\d+$/
 
 export interface CountedLoadSpec {
   /** Creates the topics unless they exist, and returns their partitions. */
@@ -26,7 +29,15 @@ export interface CountedLoadSpec {
    * Creates a separate client: a broker responds in order on each connection, so a waiting fetch would delay writes.
    */
   client(log: LogAddress): PartitionClient
+  /** Receives each write, and each read that followed a partition or was the final one. */
+  completed?(operation: CompletedOperation): void
 }
+
+/** One request, or a whole final read. */
+export type CompletedOperation = LogAddress & {process: string; tookMs: number} & (
+    | {do: 'send'; values: string[]; acks: -1 | 0 | 1; idempotent: boolean; sent: Sent}
+    | {do: 'read'; from: Offset; next: Offset; records: Array<{offset: Offset; value: string}>; isFinal?: true}
+  )
 
 /** Running totals of the writes. */
 export interface LoadFigures {
@@ -249,7 +260,7 @@ export class CountedLoad implements Workload {
   }
 
   async #write(lane: PartitionState, place: number, stop: AbortSignal): Promise<void> {
-    const {now, rate, acks, tag} = this.#spec
+    const {now, rate, acks} = this.#spec
     const everyMs = (1_000 * this.#lanes.length) / rate
     let next = now() + (everyMs * place) / this.#lanes.length
     for (;;) {
@@ -260,9 +271,11 @@ export class CountedLoad implements Workload {
       next = Math.max(next + due * everyMs, now() - everyMs * BACKLOG_MAX)
       const base = lane.offsets.length
       lane.open += due
-      const values = Array.from({length: due}, (_, i) => `${tag}.${lane.partition}.${base + i}`)
+      const values = Array.from({length: due}, (_, i) => this.#valueOf(lane, base + i))
       const begun = now()
       const sent = await lane.writer.append(values)
+      const idempotent = lane.writer.isIdempotent ?? false
+      this.#spec.completed?.({...this.#completion(lane, 'writer', begun), do: 'send', values, acks, idempotent, sent})
       for (let i = 0; i < due; i++) lane.offsets.push(sent.result === 'ok' ? sent.offset + i : undefined)
       // A write without a response keeps an unknown outcome.
       if (sent.result !== 'info' || acks === 0) lane.open -= due
@@ -302,8 +315,20 @@ export class CountedLoad implements Workload {
         await after(20)
         continue
       }
-      const response = await this.#fetch(lane.reader, lane, lane.from, 100)
+      const [from, begunMs] = [lane.from, this.#spec.now()]
+      const response = await this.#fetch(lane.reader, lane, from, 100)
       if ('error' in response) continue
+      const records = response.records
+        .filter(({value}) => VALUE.test(value))
+        .map(({offset, value}) => ({offset, value}))
+      if (records.length > 0)
+        this.#spec.completed?.({
+          ...this.#completion(lane, 'reader', begunMs),
+          do: 'read',
+          from,
+          next: response.next,
+          records,
+        })
       for (const {value} of response.records) {
         const number = this.#numberOf(value)
         if (number !== undefined && !lane.unread.delete(number) && lane.offsets[number] === undefined)
@@ -329,7 +354,8 @@ export class CountedLoad implements Workload {
     const read = {numbers: [] as number[], offsets: [] as Offset[]}
     let from = reached.first
     let end: Offset | undefined
-    let movedMs = now()
+    const begunMs = now()
+    let movedMs = begunMs
     try {
       // A new leader's high watermark may lag. A log that stays short while its leader responds has ended.
       while (from <= last ? now() - movedMs <= STALLED_MS : end === undefined || from < end) {
@@ -353,6 +379,11 @@ export class CountedLoad implements Workload {
     } finally {
       this.#clients.delete(client)
       client.close()
+    }
+    if (untilMs < Infinity && this.#spec.completed) {
+      const records = read.offsets.map((offset, n) => ({offset, value: this.#valueOf(lane, read.numbers[n])}))
+      const range = {from: reached.first, next: from}
+      this.#spec.completed({...this.#completion(lane, 'final', begunMs), do: 'read', ...range, records, isFinal: true})
     }
     const counts = countWrites({acknowledged: lane.offsets.slice(0, reached.records), read, logStart: lane.begins})
     return {...counts, missing: counts.lost.map(number => this.#named(lane, number))}
@@ -378,7 +409,16 @@ export class CountedLoad implements Workload {
   }
 
   #named(lane: PartitionState, number: number): string {
-    return `${lane.topic}/${lane.partition}@${lane.offsets[number]} ${this.#spec.tag}.${lane.partition}.${number}`
+    return `${lane.topic}/${lane.partition}@${lane.offsets[number]} ${this.#valueOf(lane, number)}`
+  }
+
+  #valueOf({partition}: PartitionState, number: number): string {
+    return `${this.#spec.tag}.${partition}.${number}`
+  }
+
+  /** The fields that all completed operations have. */
+  #completion({topic, partition}: PartitionState, role: string, begunMs: number): Omit<CompletedOperation, 'do'> {
+    return {topic, partition, process: `${this.#spec.tag}-${role}-${partition}`, tookMs: this.#spec.now() - begunMs}
   }
 
   #numberOf(value: string): number | undefined {

@@ -22,6 +22,8 @@ export type PartitionRead = Fetched | {logStart: Offset} | {error: string; isAbs
 /** Writes batches to one partition, or reads it. */
 export interface PartitionClient {
   readonly batchMax: number
+  /** It sends a batch again if the response is missing. */
+  readonly isIdempotent?: boolean
   append(values: readonly string[]): Promise<Sent>
   read(from: Offset, waitMs: number): Promise<PartitionRead>
   close(): unknown
@@ -36,6 +38,7 @@ export function overKafka(
   let producer = new Producer(cluster, options)
   return {
     batchMax: 500,
+    isIdempotent: how.idempotent,
     append(values) {
       if (producer.spent) producer = new Producer(cluster, options)
       const records = values.map(value => ({value: utf8(value)}))

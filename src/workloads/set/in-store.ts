@@ -7,7 +7,7 @@ import {StoreReader} from './store-reader.ts'
 import type {Element, ValueSet, ValueSets} from './value-set.ts'
 
 /** How far the reads of a healed store may lag, if it permits stale reads. */
-const STALE_MS = 3_000
+export const STALE_MS = 3_000
 
 /** Keeps each value under a key of its own. `open` returns another client like `store`. */
 export function setsInStore(store: KvClient, sets: ValueSets, open?: () => Promise<KvClient>): LogClient & Adapter {

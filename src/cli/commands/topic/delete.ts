@@ -1,5 +1,6 @@
 import {Args, type Interfaces} from '@oclif/core'
 import {messageOf, UsageError} from '../../../base/errors.ts'
+import {recordDeletion} from '../../../cluster/supervisor/session/load-record.ts'
 import {DELETE_TOPICS, removeTopic} from '../../../protocol/client/admin.ts'
 import {nameOf} from '../../../protocol/client/producer.ts'
 import {KafkaError} from '../../../protocol/kafka/errors.ts'
@@ -30,6 +31,7 @@ export default class TopicDelete extends KafkaCommand {
         const gone = repeated && errorCode === KafkaError.UNKNOWN_TOPIC_OR_PARTITION
         if (errorCode !== 0 && !gone) throw refused(nameOf(errorCode), errorMessage)
       })
+    recordDeletion(snapshot.dir, args.name)
     if (this.asJson) this.json({topic: args.name, deleted: true})
     else this.out(`deleted ${args.name}`)
   }

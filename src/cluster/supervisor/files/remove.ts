@@ -3,6 +3,7 @@ import {join} from 'node:path'
 import type {NodeIdentity} from '../../../base/contracts/node-config.ts'
 import {FETCHED} from '../attached/attached.ts'
 import {ASIDE} from '../faults/damage-file.ts'
+import {SESSION_DIR} from '../session/files.ts'
 import {takeLockOf, takeOver} from './take-over.ts'
 
 /** The files that chronik creates in a cluster's directory. All others are kept. */
@@ -24,6 +25,7 @@ export function removeCluster(dir: string, clusterId: string, o: {keepLogs?: boo
     const ours = stat.isDirectory()
       ? name === ASIDE ||
         name === FETCHED ||
+        name === SESSION_DIR ||
         BESIDE_NODE.test(name) ||
         (NODE.test(name) && clusterOf(path) === clusterId)
       : !stat.isSymbolicLink() && FILES.test(name) && !(o.keepLogs && LOGS.test(name))
