@@ -18,6 +18,13 @@ export function sinceWallMs(text: string, dir: string, now: number): number {
   return found
 }
 
+/** The time from which `--since` counts back in a stored run; 0 without an event. */
+export function lastEventMs(dir: string): number {
+  let wallMs = 0
+  for (const event of new JournalFile(dir).events()) wallMs = event.wallMs
+  return wallMs
+}
+
 /** The text of a mark, without its author. */
 export function markText(event: JournalEvent): string {
   const text = event.data?.text

@@ -1,5 +1,6 @@
 import type {NodeId} from '../base/ids.ts'
 import {LastItems} from '../base/last-items.ts'
+import {keptOutput} from '../cluster/output/kept-logs.ts'
 import {type OutputLine, OutputReader} from '../cluster/output/reader.ts'
 import type {JournalFile} from '../cluster/supervisor/journal-file.ts'
 import {markText} from './journal-file.ts'
@@ -16,6 +17,8 @@ export interface OutputSelection {
   grep?: RegExp
   /** Of the lines that exist at the first call, only the last so many are yielded. */
   tail?: number
+  /** The logs are those of a run's folder. */
+  areCopies?: boolean
 }
 
 /** Follows the logs of several nodes and the marks of the journal, in the order of their times. */
@@ -24,7 +27,7 @@ export class MergedOutput {
   readonly withoutTime = new Set<NodeId>()
   readonly #journal: JournalFile
   readonly #selection: OutputSelection
-  readonly #readers: Array<{node: NodeId; reader: OutputReader}>
+  readonly #readers: Array<{node: NodeId; reader: Pick<OutputReader, 'lines'>}>
   #tail: number | undefined
 
   constructor(logFiles: ReadonlyMap<NodeId, string>, journal: JournalFile, selection: OutputSelection) {
@@ -33,7 +36,9 @@ export class MergedOutput {
     this.#tail = selection.tail
     this.#readers = [...logFiles].map(([node, logFile]) => ({
       node,
-      reader: new OutputReader(logFile, {lastBytes: this.#bytesOfTail(logFile)}),
+      reader: selection.areCopies
+        ? {lines: () => keptOutput(logFile)}
+        : new OutputReader(logFile, {lastBytes: this.#bytesOfTail(logFile)}),
     }))
   }
 

@@ -16,7 +16,7 @@ type NodePort = {id: NodeId} & ({kafkaPort: number} | {kafka: {port: number}})
 
 const WITHOUT_ENGINE: Naming = {metadataGroup: DEFAULT_METADATA_GROUP, nodeOf: () => undefined}
 
-type ClusterRef = EngineRef & {nodes?: readonly NodePort[]}
+export type ClusterRef = EngineRef & {nodes?: readonly NodePort[]}
 
 /** The reader for the nodes of a cluster. Undefined if its engine has none. */
 export async function clusterReader(ref: ClusterRef): Promise<DiskReader | undefined> {

@@ -41,6 +41,8 @@ export interface ResolvedRun extends Partial<EngineChoice> {
   failFast?: boolean
   /** Keep the data and logs of the nodes even if the run passes. */
   keepAlways?: boolean
+  /** The place of the temporary cluster, which stays up if the run fails. */
+  keepCluster?: ClusterPlace
   /** The run folder itself, instead of one below RUNS. */
   out?: string
   /** The user's limit for the whole run, which replaces the one for the start of a temporary cluster. */

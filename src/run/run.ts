@@ -5,6 +5,7 @@ import {cpus} from 'node:os'
 import {basename, join} from 'node:path'
 import {createInterface} from 'node:readline'
 import {execa} from 'execa'
+import type {EngineFile} from '../base/contracts/engine.ts'
 import {ChronikError, EXIT, environmentError, isDiskFull, messageOf} from '../base/errors.ts'
 import {type ChildLog, openChildLog} from '../base/io/node/child-log.ts'
 import {timeoutClock} from '../base/io/node/timeout-clock.ts'
@@ -29,6 +30,7 @@ import {withAcceptedFindings} from './accepted-run.ts'
 import {awaitRelease, type ClusterRelease} from './cluster-release.ts'
 import {addAdvice} from './durability/advice.ts'
 import {engineRemedies, withChanges} from './durability/changed-run.ts'
+import {rememberEngineFile} from './engine-files.ts'
 import {endOfStep, judgedSteps, withFindingFolder} from './fault-finding.ts'
 import {HostEvents} from './host-events.ts'
 import {RunRedactor} from './redaction.ts'
@@ -68,6 +70,8 @@ export function startSuite(planned: ResolvedRun, emit: (line: HostLine) => void)
   const startedWallMs = Date.now()
   const begun = performance.now()
   const {dir, log} = runFolder(run, startedWallMs)
+  const engineFile = engineFileOf(run)
+  if (engineFile) rememberEngineFile(engineFile.path)
   const env = hostEnv(run)
   const redactor = new RunRedactor(run, env)
   const clock = skipsIdleTime(run)
@@ -183,7 +187,7 @@ async function advise(
     const folder = `runs/advice-${++runs}`
     const request = {...changed.request, incidents: only.join(','), acks: undefined, noRerun: true}
     const report = await start(
-      {...changed, request, only, failFast: false, out: join(dir, folder)},
+      {...changed, request, only, failFast: false, keepCluster: undefined, out: join(dir, folder)},
       `testing the advice for ${only.join(', ')}`,
     )
     return report ? {steps: report.steps, run: folder} : 'interrupted'
@@ -353,10 +357,14 @@ const PASSED_ON = [
   STACKS,
 ]
 
-function hostEnv({cluster, engineOptions}: ResolvedRun): NodeJS.ProcessEnv {
+function engineFileOf({cluster, engineOptions}: ResolvedRun): EngineFile | undefined {
+  return (cluster ? readSpecFile(specPath(cluster.dir))?.engineOptions : engineOptions)?.file
+}
+
+function hostEnv(run: ResolvedRun): NodeJS.ProcessEnv {
   const {env} = process
   // An engine file may read any variable.
-  if ((cluster ? readSpecFile(specPath(cluster.dir))?.engineOptions : engineOptions)?.file) return env
+  if (engineFileOf(run)) return env
   return Object.fromEntries(PASSED_ON.flatMap(name => (env[name] === undefined ? [] : [[name, env[name]]])))
 }
 

@@ -1,5 +1,10 @@
 // The temporary clusters of a run.
+import {mkdirSync} from 'node:fs'
+import {dirname} from 'node:path'
 import type {NodeSettings} from '../base/contracts/node-config.ts'
+import {ChronikError, EXIT, systemCode} from '../base/errors.ts'
+import {makeFolder} from '../base/io/node/make-folder.ts'
+import type {ClusterPlace} from '../cluster/supervisor/registry.ts'
 import {startLimitMs} from '../cluster/supervisor/start-limit.ts'
 import {scratch, type UpRequest} from '../cluster/supervisor/up.ts'
 import {contractOf} from '../engines/index.ts'
@@ -36,6 +41,28 @@ export function scratchRequest(
     seed: run.request.seed,
     wait: true,
   }
+}
+
+/** Creates the directory of a cluster that may be kept. It must be new, because it is deleted with that cluster. */
+export function claimPlace(place: ClusterPlace): Pick<ClusterPlace, 'name' | 'dir'> {
+  makeFolder(dirname(place.dir))
+  try {
+    mkdirSync(place.dir, {mode: 0o700})
+  } catch (error) {
+    throw systemCode(error) === 'EEXIST' ? nameInUse(place) : error
+  }
+  return {name: place.name, dir: place.dir}
+}
+
+export function nameInUse({name}: ClusterPlace): ChronikError {
+  return new ChronikError(
+    'CHRONIK_EXISTS',
+    EXIT.labState,
+    `Cluster ${name} exists. Choose another name, or remove it.`,
+    {
+      next: `chronik cluster purge -c ${name}`,
+    },
+  )
 }
 
 /** A cluster for `crashStates`: formatted, and not started. */

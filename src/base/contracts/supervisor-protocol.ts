@@ -31,6 +31,7 @@ export interface SupervisorResponses {
   report: {number: number}
   hold: Record<string, never>
   release: Record<string, never>
+  keep: Record<string, never>
 }
 
 export type NodeStateWord = 'starting' | 'up' | 'paused' | 'stopped' | 'killed' | 'CRASHED' | 'refused' | 'unknown'

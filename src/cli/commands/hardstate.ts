@@ -9,8 +9,13 @@ import {InspectCommand, logFlags, readerFlag} from '../wal/inspect-command.ts'
 
 export default class HardState extends InspectCommand {
   static override summary = 'Compare term, vote and commit on disk and in memory. Exits 1 if they differ.'
-  static override usage = '[NODES|PATH...] [-t T --partition P] [--history]'
-  static override examples = ['chronik hardstate', 'chronik hardstate 2 --history', 'chronik hardstate ./node1/wal']
+  static override usage = '[RUN] [NODES|PATH...] [-t T --partition P] [--history]'
+  static override examples = [
+    'chronik hardstate',
+    'chronik hardstate 2 --history',
+    'chronik hardstate ./node1/wal',
+    'chronik hardstate latest',
+  ]
   static override strict = false
   static override flags = {
     ...logFlags,
@@ -40,8 +45,7 @@ export default class HardState extends InspectCommand {
 
   /** The supervisor, if one is running. Reading the disk does not need it. */
   private async connect(): Promise<SupervisorClient | undefined> {
-    const place = this.place()
-    if (readCluster(place).state !== 'up') return undefined
+    if (this.storedRun || readCluster(this.place()).state !== 'up') return undefined
     try {
       return await this.supervisor()
     } catch (error) {

@@ -14,6 +14,7 @@ import {type BatchResult, batchSizeOf, runBatch} from './batch.ts'
 import {requireValidCommand} from './command-flags.ts'
 import {continuationFor} from './continue-flags.ts'
 import {requireSuitesFor, type VerifyFlags} from './flags.ts'
+import {canKeepCluster, placeToKeep} from './keep-cluster.ts'
 import {type PlannedRun, planRuns} from './plan.ts'
 import {RunCommand} from './run-command.ts'
 import type {SuiteCall} from './stored-requests.ts'
@@ -24,13 +25,15 @@ export abstract class VerifyCommand extends RunCommand {
   /** Runs each call on each of its engines, as often and as parallel as the flags say. */
   protected async runSuites(
     calls: readonly SuiteCall[],
-    flags: VerifyFlags,
+    given: VerifyFlags,
     {isSequential = false} = {},
   ): Promise<ExitCode> {
+    const flags = given['keep-cluster'] === undefined ? given : {...given, 'fail-fast': true}
     const {repeats, shard} = batchSizeOf(flags)
     this.#requireValidFlags(calls, flags)
     const planned = await planRuns(calls)
     this.inform(new Set(planned.flatMap(fileSummary)))
+    const keepCluster = placeToKeep(flags, planned, this.placeTyped)
     const cluster = await this.#confirmedCluster()
     requireAttachedForPromise(flags, cluster)
     const isAll = this.words.includes('all')
@@ -45,11 +48,14 @@ export abstract class VerifyCommand extends RunCommand {
       suiteCount: calls.length,
       repeats,
       shard,
-      isSequential: isSequential || cluster !== undefined,
+      isSequential: isSequential || cluster !== undefined || keepCluster !== undefined,
       flags,
       isInterrupted: () => this.isInterrupted,
       note: text => this.note(text),
-      run: (run, layout) => this.runOne(this.resolved({...run, cluster}, flags), layout),
+      run: (run, layout) => {
+        const places = {cluster, keepCluster: canKeepCluster(run) ? keepCluster : undefined}
+        return this.runOne(this.resolved({...run, ...places}, flags), layout)
+      },
     })
     if (!this.asJson) this.#printBatch(batch, planned.length - applicable.length)
     return batch.summary.exitCode

@@ -167,6 +167,10 @@ export const batchFlags = group('Several runs', {
   jobs: integer({char: 'j', min: 1, max: 256, summary: 'number of parallel runs (default: based on CPUs and memory)'}),
   shard: Flags.string({helpValue: 'I/N', summary: 'run only part I of N; report merge combines the --out folders'}),
   'fail-fast': Flags.boolean({summary: 'stop at the first step with a failed check'}),
+  'keep-cluster': Flags.string({
+    helpValue: 'NAME',
+    summary: 'like --fail-fast, and leave the cluster up under this name; the runs keep real time',
+  }),
 })
 
 export const outputFlags = group('Output', {

@@ -15,7 +15,8 @@ import {CRASH_POINTS, findLab, findRuns, SCENARIOS, SUITES, UPGRADE} from '../..
 import {chosenEngines} from '../engine-choice.ts'
 import {commandFlagsOf} from './command-flags.ts'
 import {flagsForSuite, runOptionsOf, type VerifyFlags} from './flags.ts'
-import {failedCalls, mergeSettings, type SuiteCall} from './stored-requests.ts'
+import type {FailedRun} from './last-failures.ts'
+import {mergeSettings, type SuiteCall, storedCall} from './stored-requests.ts'
 
 /** One lab on one engine. */
 export type PlannedRun = Pick<ResolvedRun, 'lab' | 'only' | 'accepted'> & EngineChoice & {options: RunOptions}
@@ -67,17 +68,23 @@ function clusterFlagOf(flags: VerifyFlags): string | undefined {
   return name && `--${name}`
 }
 
-/** Returns the suites that did not pass in their last run. The flags that are given now replace the stored flags. */
-export async function rerunCalls(words: readonly string[], flags: VerifyFlags): Promise<SuiteCall[]> {
+/** The calls that repeat these runs. The flags that are given now replace the stored flags. */
+export async function rerunCalls(
+  runs: readonly FailedRun[],
+  words: readonly string[],
+  flags: VerifyFlags,
+): Promise<SuiteCall[]> {
   if (words.length > 0 || flags.phase !== undefined)
     throw new UsageError('rerun-failed selects the suites that did not pass; do not specify any')
   if (flags.shard !== undefined)
     throw new UsageError('rerun-failed cannot be sharded: each machine has its own failed runs.')
-  const failed = await failedCalls()
-  if (failed.length === 0) {
-    const message = "Nothing to rerun: no suite's latest run failed or was unknown."
+  if (runs.length === 0) {
+    const message = 'Nothing to rerun: the last verify or crash command had no run that failed or was unknown.'
     throw new ChronikError('CHRONIK_NOTHING_FAILED', EXIT.unknown, message, {next: 'chronik report ls'})
   }
+  const failed = (await Promise.all(runs.map(storedCall))).filter(call => call !== undefined)
+  if (failed.length < runs.length)
+    throw new UsageError('rerun-failed repeats neither verify app nor a run on a named cluster.', runs[0].again)
   const nameOf = (pair: string): string => pair.split('=', 1)[0]
   const isIn = (call: SuiteCall, pair: string): boolean => call.flags.set?.map(nameOf).includes(nameOf(pair)) ?? false
   return failed.map(call => {

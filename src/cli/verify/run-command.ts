@@ -1,4 +1,5 @@
 import {EXIT} from '../../base/errors.ts'
+import {type ClusterPlace, readCluster} from '../../cluster/supervisor/registry.ts'
 import {hasCommand, type RunOptions} from '../../lab/request.ts'
 import type {HostLine} from '../../lab/run-events.ts'
 import type {FinishedRun} from '../../run/batch/summary.ts'
@@ -8,6 +9,7 @@ import {BaseCommand} from '../base.ts'
 import {LiveRun} from '../live-run.ts'
 import {clearLine} from '../progress.ts'
 import type {VerifyFlags} from './flags.ts'
+import {type FailedRun, FailureList} from './last-failures.ts'
 
 /** How a run is printed. */
 export interface RunLayout {
@@ -22,6 +24,9 @@ type UnresolvedRun = Omit<ResolvedRun, 'request' | 'who'> & {options: RunOptions
 
 /** The base of the commands that start a suite host. It prints each run, and stops it on an interruption. */
 export abstract class RunCommand extends BaseCommand {
+  /** The failures of the last command, if this one repeats them. They stay stored until they are repeated. */
+  protected toRepeat: readonly FailedRun[] = []
+  #failures: FailureList | undefined
   readonly #running = new Set<RunningSuite>()
   /** The keys of the wider searches that regression tests have passed. */
   readonly #passedSearches: string[] = []
@@ -55,6 +60,8 @@ export abstract class RunCommand extends BaseCommand {
     const withinMs = this.typed.has('timeout') ? this.timeoutMs : undefined
     const widerSearches: string[] = []
     if (hasCommand(run.request) || run.lab.isSession) this.#hasCluster = false
+    // A session is often checked between a failure and its rerun.
+    if (!run.lab.isSession) this.#failures ??= new FailureList(this.toRepeat)
     const running = startSuite({...run, withinMs, passedSearches: this.#passedSearches, who: this.requester}, line => {
       if (line.say === 'cluster') this.#hasCluster = !line.cluster.command && !run.lab.isSession
       if (line.say === 'widerSearch') widerSearches.push(line.key)
@@ -71,8 +78,19 @@ export abstract class RunCommand extends BaseCommand {
       this.inform([addAccepted(run.accepted.file, [report])])
     }
     if (stop?.aborted && report.interrupted && report.result !== 'fail') live.stopped(report)
-    else live.end(report)
+    else {
+      live.end(report, () => run.keepCluster && this.#printIfKept(run.keepCluster))
+      this.#failures?.add(report)
+    }
     return {dir: running.dir, report}
+  }
+
+  /** Also with --json and --quiet, so that no cluster stays up unnoticed. */
+  #printIfKept(place: ClusterPlace): void {
+    if (readCluster(place).state !== 'up') return
+    this.err(`The cluster stays up as ${place.name}, with the faults that are in force.`)
+    this.err('To inspect it:', `chronik dashboard -c ${place.name}`)
+    this.err('To remove it:', `chronik cluster purge -c ${place.name}`)
   }
 
   /** The first interruption lets the runs clean up, the second kills them, and the third exits. */

@@ -1,12 +1,10 @@
 // Reads the requests of stored runs, to repeat them.
 import {Parser} from '@oclif/core'
-import {EXIT, UsageError} from '../../base/errors.ts'
+import {UsageError} from '../../base/errors.ts'
 import {oneLine} from '../../base/one-line.ts'
 import {REDACTED} from '../../base/secrets.ts'
 import {optionArguments} from '../../lab/request.ts'
 import type {Report} from '../../report/report.ts'
-import {wasSkipped} from '../../run/batch/summary.ts'
-import {listRuns} from '../../run/runs.ts'
 import {runFlags, type VerifyFlags} from './flags.ts'
 
 /** A suite or lab file, and the flags to run it with. */
@@ -19,7 +17,7 @@ export interface SuiteCall {
  * How to repeat a run on a temporary cluster; undefined for any other run. A report may come from a bundle, so its
  * request is validated as flags are.
  */
-export async function storedCall({request}: Report): Promise<SuiteCall | undefined> {
+export async function storedCall({request}: Pick<Report, 'request'>): Promise<SuiteCall | undefined> {
   if (typeof request?.suite !== 'string') return undefined
   const {suite, ...options} = request
   try {
@@ -28,22 +26,6 @@ export async function storedCall({request}: Report): Promise<SuiteCall | undefin
     // The run had flags that a rerun does not take, such as -c or the flags of `verify app`.
     return undefined
   }
-}
-
-/** Returns the suites whose newest stored run, on each engine, did not pass. */
-export async function failedCalls(root?: string): Promise<SuiteCall[]> {
-  const seen = new Set<string>()
-  const failed: SuiteCall[] = []
-  for (const {report} of listRuns(root)) {
-    const call = report && (await storedCall(report))
-    const {engine, run, brief, 'leader-changes': leaderChanges} = call?.flags ?? {}
-    const key = JSON.stringify([call?.suite, engine, run, brief, leaderChanges])
-    if (!report || !call || seen.has(key)) continue
-    seen.add(key)
-    const isAccepted = (report.result === 'pass' || report.partial) && report.exitCode === EXIT.ok
-    if ((!isAccepted && !wasSkipped(report)) || report.interrupted) failed.push(call)
-  }
-  return failed
 }
 
 /**

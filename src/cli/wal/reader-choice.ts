@@ -3,13 +3,25 @@ import {ChronikError, EXIT, UsageError} from '../../base/errors.ts'
 import {linkedFiles} from '../../base/io/node/linked-files.ts'
 import type {DiskReader} from '../../engines/disk/reader.ts'
 import type {Absent} from '../../engines/disk/results.ts'
-import {builtInReader, engineReader, formatAt, formatOfNode, isNode} from '../../engines/find-reader.ts'
-import type {EngineRef} from '../../engines/index.ts'
+import {
+  builtInReader,
+  type ClusterRef,
+  engineReader,
+  formatAt,
+  formatOfNode,
+  isNode,
+} from '../../engines/find-reader.ts'
 import {findOtherFormat} from '../../engines/wal/other-formats.ts'
 import {sanitise} from '../render/sanitise.ts'
 import {isEmpty, nodesIn, withoutLog} from './node-folders.ts'
 import {noLog, type Target} from './targets.ts'
 import {unsupported} from './unsupported.ts'
+
+export interface ReaderAndNodes {
+  reader: DiskReader
+  targets: Target[]
+  absent: Absent[]
+}
 
 /**
  * Replaces each folder of several nodes by those nodes. With `skipsEmpty`, nodes without a log are returned as absent.
@@ -17,9 +29,9 @@ import {unsupported} from './unsupported.ts'
  */
 export async function readerAndNodes(
   given: readonly Target[],
-  engine?: EngineRef,
+  engine?: ClusterRef,
   skipsEmpty = false,
-): Promise<{reader: DiskReader; targets: Target[]; absent: Absent[]}> {
+): Promise<ReaderAndNodes> {
   const own = engine && (await engineReader(engine))
   const readerOfNode = (path: string): DiskReader | undefined => {
     if (own) return isNode(own, path) ? own : undefined
@@ -39,7 +51,7 @@ export async function readerAndNodes(
   return {reader: own ?? builtInReader(sharedFormat(targets, engine)), targets, absent}
 }
 
-function sharedFormat(targets: readonly Target[], engine: EngineRef | undefined): string {
+function sharedFormat(targets: readonly Target[], engine: ClusterRef | undefined): string {
   const formats = targets.map(({node, path}) => (node === undefined ? formatAt(path) : formatOfNode(path)))
   const format = formats.find(Boolean)
   if (engine?.engineOptions?.file && !format) {

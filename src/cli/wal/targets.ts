@@ -24,6 +24,10 @@ export interface Target {
 /** `1`, `n1` and `node1` are the same node. */
 const NODE_ARGUMENT = /^(?:node|n)?([1-9]\d{0,3})$/
 
+export function isNodeArgument(arg: string): boolean {
+  return NODE_ARGUMENT.test(arg)
+}
+
 /** Resolves the arguments. Without any, the targets are all nodes of the cluster in `dir`. */
 export function targetsOf(args: readonly string[], {cluster, dir}: {cluster: string; dir: string}): Target[] {
   const nodes = nodeDirs(dir)

@@ -6,7 +6,7 @@ import {join} from 'node:path'
 import type {NodeId} from '../../base/ids.ts'
 import {type Line, logLines} from '../../engines/log-lines.ts'
 import {withoutLeadingTime} from './own-time.ts'
-import {OutputReader} from './reader.ts'
+import {type OutputLine, OutputReader} from './reader.ts'
 
 export function keptLog(logDir: string, node: NodeId): string {
   return join(logDir, `n${node}.log`)
@@ -35,6 +35,16 @@ export function* keptLines(copy: string, bytesMax: number): Generator<Line> {
   for (const line of logLines(readFileSync(copy).subarray(0, bytesMax))) {
     const wallMs = times[number++]
     yield typeof wallMs === 'number' ? {...line, text: withoutLeadingTime(line.text), wallMs} : line
+  }
+}
+
+/** All lines of a copy, as `OutputReader` has read them from the original. */
+export function* keptOutput(copy: string): Generator<OutputLine> {
+  const times = timesOf(copy)
+  let number = 0
+  for (const line of new OutputReader(copy).lines({isLastCall: true})) {
+    const wallMs = times[number++]
+    yield typeof wallMs === 'number' ? {...line, wallMs, isStamped: true} : line
   }
 }
 

@@ -140,6 +140,10 @@ export class SupervisorClient {
     await this.#call({call: 'release'})
   }
 
+  async keep(): Promise<void> {
+    await this.#call({call: 'keep'})
+  }
+
   shutdown(mode: 'stop' | 'kill'): Promise<SupervisorResponses['shutdown']> {
     return this.#call({call: 'shutdown', mode}) as Promise<SupervisorResponses['shutdown']>
   }

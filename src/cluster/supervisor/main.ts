@@ -11,6 +11,7 @@ import {SeededRandom} from '../../base/random.ts'
 import {printError} from '../../base/source-lines.ts'
 import {attached} from '../../engines/attached/index.ts'
 import {readBrokerSettings, requireKnown, settingNotes} from '../../engines/broker-settings.ts'
+import type {EngineCluster} from '../../engines/engine.ts'
 import {contractOf, engineOf} from '../../engines/index.ts'
 import {keepLogs} from '../output/kept-logs.ts'
 import {accessTo} from './access.ts'
@@ -111,9 +112,12 @@ class Supervisor {
   #ending = false
   /** The first connection of the owner's process: it may have others. */
   #owner: Requester | undefined
+  /** It is stopped and deleted with its owner. */
+  #isTemporary: boolean
 
   constructor(options: SupervisorOptions, dir: string, report: (line: SupervisorMessage) => void) {
     this.#options = options
+    this.#isTemporary = options.ownerPid !== undefined
     this.#dir = dir
     this.#report = report
   }
@@ -153,7 +157,13 @@ class Supervisor {
     const engine = foreign ? attached : await engineOf(spec)
     const temporary = ownerPid === undefined ? undefined : {logDir, traced}
     const routesFile = join(dir, 'routes')
-    const cluster = {dir, options: spec.engineOptions ?? {}, ...(plant ? {plant} : {}), temporary, routesFile}
+    const cluster: EngineCluster = {
+      dir,
+      options: spec.engineOptions ?? {},
+      ...(plant ? {plant} : {}),
+      temporary,
+      routesFile,
+    }
     const journal = new Journal(dir)
     for (const p of ended)
       journal.add('healed', `n${p.node} pid ${p.pid} was left by the previous supervisor: killed with SIGKILL`, {
@@ -187,7 +197,7 @@ class Supervisor {
     )
     this.#controller = controller
     if (!temporary) controller.beginSession()
-    await this.#listen(controller, this.#socket)
+    await this.#listen(controller, cluster, this.#socket)
     this.#record({starting: true})
     if (traced && 'prepare' in engine) await Promise.all(configs.map(config => engine.prepare(config, cluster)))
     else await controller.startAll(progress => this.#report({progress}))
@@ -274,7 +284,7 @@ class Supervisor {
     return made.spec
   }
 
-  async #listen(controller: Controller, socket: string): Promise<void> {
+  async #listen(controller: Controller, cluster: EngineCluster, socket: string): Promise<void> {
     const {ownerPid} = this.#options
     this.#server = new Server(controller, {
       ended: who => {
@@ -288,7 +298,14 @@ class Supervisor {
         if (who.pid === ownerPid) this.#owner ??= who
       },
       left: who => {
-        if (who === this.#owner) void this.#end('its parent process exited')
+        if (who === this.#owner && this.#isTemporary) void this.#end('its parent process exited')
+      },
+      keep: who => {
+        if (who !== this.#owner || !this.#isTemporary) return
+        this.#isTemporary = false
+        cluster.temporary = undefined
+        controller.journal.add('cluster', `kept by ${who.name} (pid ${who.pid})`, {data: {kept: true}})
+        controller.beginSession()
       },
     })
     await removeStaleSocket(socket)
@@ -311,7 +328,7 @@ class Supervisor {
     if (this.#ending) return
     this.#ending = true
     this.#controller?.journal.add('cluster', why)
-    await this.#controller?.end(this.#options.ownerPid === undefined ? 'stop' : 'kill', why)
+    await this.#controller?.end(this.#isTemporary ? 'kill' : 'stop', why)
     this.#leave(0)
   }
 
@@ -338,7 +355,7 @@ class Supervisor {
     try {
       rmSync(join(dir, 'supervisor.json'), {force: true})
       freeLock(dir)
-      if (this.#options.ownerPid !== undefined) rmSync(dir, {recursive: true, force: true})
+      if (this.#isTemporary) rmSync(dir, {recursive: true, force: true})
       // An incomplete first start leaves no cluster behind. After a failure, its logs are kept.
       else if (this.#created && !this.#ready && this.#spec) removeCluster(dir, this.#spec.clusterId, o)
     } catch (error) {

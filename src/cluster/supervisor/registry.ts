@@ -32,6 +32,15 @@ export function engineChecksRoot(env: Env = process.env): string {
   return join(stateRoot(env), 'engine-checks')
 }
 
+/** Names the engine files that runs have used. */
+export function engineFilesRoot(env: Env = process.env): string {
+  return join(stateRoot(env), 'engine-files')
+}
+
+export function lastFailuresFile(env: Env = process.env): string {
+  return join(stateRoot(env), 'last-failures.json')
+}
+
 export function runsRoot(env: Env = process.env): string {
   return join(stateRoot(env), 'runs')
 }

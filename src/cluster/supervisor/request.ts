@@ -27,6 +27,8 @@ export type SupervisorRequest = {id: number} & (
    */
   | {call: 'hold'; why: string}
   | {call: 'release'}
+  /** A temporary cluster becomes an ordinary one, which outlives its owner. */
+  | {call: 'keep'}
 )
 
 const anyObject = z.looseObject({})
@@ -50,6 +52,7 @@ const CALLS: Record<SupervisorRequest['call'], z.ZodMiniType> = {
   report: z.strictObject({...header, kind: z.enum(['load', 'verify', 'mark']), text, data: z.optional(anyObject)}),
   hold: z.strictObject({...header, why: text}),
   release: z.strictObject(header),
+  keep: z.strictObject(header),
 }
 
 /** Parses a request. For an invalid one, returns the problem and the request's id, if it has one. */

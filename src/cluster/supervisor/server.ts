@@ -35,6 +35,8 @@ export interface ServerEvents {
   /** A client sent `hello`, or disconnected. */
   said(who: Requester): void
   left(who: Requester): void
+  /** This client asks that a temporary cluster stay up. */
+  keep?(who: Requester): void
 }
 
 /** The supervisor's socket: JSON lines. A misbehaving client only loses its own connection. */
@@ -233,6 +235,9 @@ export class Server {
         return {}
       case 'release':
         if (c.heldBy?.owner === socket) c.heldBy = undefined
+        return {}
+      case 'keep':
+        this.#events.keep?.(who)
         return {}
       default:
         throw new ChronikError('CHRONIK_PROTOCOL', EXIT.labState, 'The supervisor does not support this request.')

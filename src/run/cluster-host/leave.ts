@@ -1,4 +1,4 @@
-// Leaves the cluster after a lab: an existing one is healed and released, and a temporary one is removed.
+// Leaves the cluster after a lab: an existing one is healed and released, and a temporary one is removed or kept.
 
 import {join} from 'node:path'
 import {conclude} from '../../checks/conclusion.ts'
@@ -27,7 +27,27 @@ export async function leaveCluster(parts: LabParts, loss: DataLoss | undefined):
   const hasFailed = conclusionOf(parts).result === 'fail'
   // After a failure the topics stay for inspection, until the next run on this cluster.
   if (run.cluster) return releaseCluster(client, hasFailed ? undefined : parts.createdTopics)
+  if (run.keepCluster && hasFailed && !parts.signal.aborted) return keepCluster(parts)
   return {stopped: await stopTemporaryCluster(run, client, cluster, {keep: needsInspection(parts, loss)})}
+}
+
+async function keepCluster(parts: LabParts): Promise<LeftCluster> {
+  const {client} = parts.opened
+  copyRunningNodes(parts)
+  // A cluster that cannot be kept is removed when this connection closes.
+  await client.keep().catch(() => undefined)
+  client.close()
+  return {stopped: 0}
+}
+
+/** A copy of a running node may end within a write. The disks of an attached cluster may have any size. */
+export function copyRunningNodes({run, opened: {cluster, snapshot}}: LabParts): void {
+  try {
+    keepOutput(run.runDir, cluster)
+    if (!snapshot.attached) cluster.nodeDisks.keep()
+  } catch {
+    // A full disk must not cost the verdict.
+  }
 }
 
 /** Does the run keep the data and logs of its nodes? */
@@ -92,7 +112,7 @@ async function stopTemporaryCluster(
 }
 
 /** Copies the nodes' output for the reports. For a passed run it is deleted once they are written. */
-export function keepOutput(runDir: string, cluster: LabCluster): void {
+function keepOutput(runDir: string, cluster: LabCluster): void {
   const nodes = [...cluster.logFiles].map(([id, logFile]) => ({id, logFile}))
   keepLogs(join(runDir, 'nodes'), nodes)
 }

@@ -23,7 +23,7 @@ import {emit, now} from '../hosting.ts'
 import {lackedForSync, rulesUnder} from '../promise.ts'
 import type {HostedRun} from '../resolved-run.ts'
 import {lacksOfSettings, type SettingsInForce, settingsInForce} from '../settings-in-force.ts'
-import {scratchRequest} from '../temporary-cluster.ts'
+import {claimPlace, scratchRequest} from '../temporary-cluster.ts'
 
 interface Connection {
   client: SupervisorClient
@@ -118,5 +118,7 @@ async function startOrConnect(run: HostedRun, lab: Lab, isLossy: boolean, signal
     return {client, snapshot: await client.snapshot()}
   }
   const onProgress = (text: string): void => emit({say: 'progress', text})
-  return scratch({...scratchRequest(run, lab, isLossy), onProgress, signal}, run.who)
+  signal.throwIfAborted()
+  const request = scratchRequest(run, lab, isLossy)
+  return scratch({...request, ...(run.keepCluster && claimPlace(run.keepCluster)), onProgress, signal}, run.who)
 }

@@ -5,7 +5,7 @@ import {moveTimeAxisTo, SessionClock} from '../../lab/session/clock.ts'
 import {sessionStartOf} from '../../lab/session/files.ts'
 import {restartTable} from '../../lab/session/restarts.ts'
 import {LabStopped} from '../../lab/step-recorder.ts'
-import {keepOutput, needsInspection} from '../cluster-host/leave.ts'
+import {copyRunningNodes, needsInspection} from '../cluster-host/leave.ts'
 import {LabParts} from '../cluster-host/parts.ts'
 import {writePlan} from '../cluster-host/plan-file.ts'
 import {clusterReport, endLab} from '../cluster-host/run-lab.ts'
@@ -41,7 +41,7 @@ export async function onSession(
   emit({say: 'cluster', cluster: clusterReport(parts)})
   const error = await runSteps(parts)
   const counted = await endLab(parts)
-  if (needsInspection(parts, counted.loss)) keepFiles(parts)
+  if (needsInspection(parts, counted.loss)) copyRunningNodes(parts)
   opened.client.close()
   opened.history.close()
   parts.evidenceRecorder.end()
@@ -57,15 +57,5 @@ async function runSteps({context, lab, signal}: LabParts): Promise<unknown> {
   } catch (thrown) {
     if (!signal.aborted) context.failed(thrown)
     return thrown instanceof LabStopped || isVerdict(thrown) ? undefined : thrown
-  }
-}
-
-/** The nodes keep running, so a copy may end within a write. The disks of an attached cluster may have any size. */
-function keepFiles({run, opened: {cluster, snapshot}}: LabParts): void {
-  keepOutput(run.runDir, cluster)
-  try {
-    if (!snapshot.attached) cluster.nodeDisks.keep()
-  } catch {
-    // A full disk must not cost the verdict.
   }
 }

@@ -12,12 +12,13 @@ const TAIL_MAX = 1_000_000
 export default class WalDump extends InspectCommand {
   static override summary = 'Print the entries and records of a log. Read-only.'
   static override usage =
-    '[NODES|PATH...] [-t T --partition P] [--kind LIST] [--index A..B] [--grep TEXT] [--at OFFSET] [--tail N] [--hex] [--raw] [-f] [--decoder CMD] [--open-transactions]'
+    '[RUN] [NODES|PATH...] [-t T --partition P] [--kind LIST] [--index A..B] [--grep TEXT] [--at OFFSET] [--tail N] [--hex] [--raw] [-f] [--decoder CMD] [--open-transactions]'
   static override examples = [
     'chronik wal dump 2 --tail 5',
     'chronik wal dump --leader --kind hardstate',
     'chronik wal dump -t orders --partition 1 --index 10..20',
     'chronik wal dump 1 --grep order-42',
+    'chronik wal dump latest 2 --grep order-42',
     'chronik wal dump ./wal_0_0.log --at 3496 --hex',
     'chronik wal dump ./kafka-logs --open-transactions',
   ]

@@ -6,7 +6,7 @@ import {ls} from '../../wal/verify.ts'
 
 export default class WalLs extends InspectCommand {
   static override summary = 'List log files with their size, content and state. Read-only.'
-  static override usage = '[NODES|PATH...] [-t T --partition P]'
+  static override usage = '[RUN] [NODES|PATH...] [-t T --partition P]'
   static override examples = ['chronik wal ls', 'chronik wal ls 2 -t orders', 'chronik wal ls ./node1/wal']
   static override strict = false
   static override flags = {...logFlags, engine: readerFlag}

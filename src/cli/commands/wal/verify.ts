@@ -6,7 +6,7 @@ import {verify} from '../../wal/verify.ts'
 
 export default class WalVerify extends InspectCommand {
   static override summary = 'Check a WAL or a Kafka data directory for damage. Read-only.'
-  static override usage = '[NODES|PATH...] [-t T --partition P] [--strict] [--all]'
+  static override usage = '[RUN] [NODES|PATH...] [-t T --partition P] [--strict] [--all]'
   static override examples = ['chronik wal verify', 'chronik wal verify 2 --strict', 'chronik wal verify ./kafka-logs']
   static override strict = false
   static override flags = {
