@@ -108,15 +108,18 @@ export class LiveRun {
     return this.#beside ? `${this.#request.suite}  ` : ''
   }
 
-  end(report: Report): void {
+  /** `printNotes` is called before the lines that name the report and the verdict. */
+  end(report: Report, printNotes?: () => void): void {
     clearLine(this.#screen)
     if (this.#screen.asJson) {
+      printNotes?.()
       this.#screen.json(report)
       return
     }
     const look = this.#look
     this.#print(this.#kept)
     this.#print(afterSteps(report, look))
+    printNotes?.()
     const onStderr = {...look, columns: terminalColumns(process.stderr)}
     if (report.error && !report.interrupted) process.stderr.write(`${errorLine(report.error, onStderr)}\n`)
     if (!report.interrupted) this.#print([reportWords(look)])

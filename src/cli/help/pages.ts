@@ -67,6 +67,7 @@ After ten seconds, a command says on stderr what it is waiting for.
     client.properties     Kafka client settings (--security)
     events.jsonl          journal of actions and observed events
     actions.jsonl         the actions, for lab new --from-events
+    session/              faults, states and writes, for verify session
     supervisor.log        supervisor output
     node1.log             output of node 1, across restarts
     node1.log.times       when that output arrived

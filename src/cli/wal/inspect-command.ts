@@ -2,6 +2,7 @@ import {Flags} from '@oclif/core'
 import {UsageError} from '../../base/errors.ts'
 import {readSpecFile, specPath} from '../../cluster/supervisor/files/spec.ts'
 import {type EngineRef, resolveEngine} from '../../engines/index.ts'
+import {rememberEngineFile} from '../../run/engine-files.ts'
 import {nodeCopiesOf, type StoredEngine, storedEngineOf} from '../../run/stored-nodes.ts'
 import {BaseCommand} from '../base.ts'
 import {groupFlags, groupOf, type NodeChoice, nodeFlags, selectorOf} from '../nodes.ts'
@@ -41,7 +42,7 @@ export abstract class InspectCommand extends BaseCommand {
     // With further paths, the folder of a run is one more path.
     this.storedRun = rest.every(isNodeArgument) ? run : undefined
     const found = await (this.storedRun ? this.#inRun(this.storedRun, rest, flags) : this.#inCluster(flags))
-    return {...this.screen, ...found, group, hint: command => this.hint(command)}
+    return {...this.screen, ...found, group, hint: command => (this.storedRun ? undefined : this.hint(command))}
   }
 
   async #inRun(run: StoredRun, words: readonly string[], flags: InspectFlags): Promise<ReaderAndNodes> {
@@ -72,8 +73,11 @@ export abstract class InspectCommand extends BaseCommand {
     spec?: EngineRef,
   ): Promise<ReaderAndNodes> {
     const {namesAbsentNodes} = this
-    if (engine !== undefined)
-      return readerAndNodes(given, {...(await named(engine)), nodes: stored?.nodes}, namesAbsentNodes)
+    if (engine !== undefined) {
+      const own = await named(engine)
+      if (stored && own.engineOptions?.file) rememberEngineFile(own.engineOptions.file.path)
+      return readerAndNodes(given, {...own, nodes: stored?.nodes}, namesAbsentNodes)
+    }
     return stored
       ? storedReaderAndNodes(given, stored, namesAbsentNodes)
       : readerAndNodes(given, spec, namesAbsentNodes)

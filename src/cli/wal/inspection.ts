@@ -17,8 +17,8 @@ export interface Inspection {
   colour?: boolean
   out(text: string): void
   json(value: unknown): void
-  /** Adds the flag that selects this cluster to a suggested command. */
-  hint?(command: string): string
+  /** Adds the flag that selects this cluster to a suggested command. The nodes of a stored run get none. */
+  hint?(command: string): string | undefined
 }
 
 type Choice = Pick<Inspection, 'reader' | 'targets' | 'group'>

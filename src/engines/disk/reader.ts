@@ -37,9 +37,12 @@ export interface DiskReader<Log extends DecodedLog = DecodedLog> {
   prefersMetadata?: boolean
   /**
    * Replaces the check of the items and `files` of each log, for a format whose files must be checked against each
-   * other. `hint` completes a suggested command.
+   * other. `hint` completes a command for the nodes' cluster, or withholds it if they have none.
    */
-  checkFiles?(replicas: ReadonlyArray<Replica<Log>>, hint: (command: string) => string): Promise<CheckedFile[]>
+  checkFiles?(
+    replicas: ReadonlyArray<Replica<Log>>,
+    hint: (command: string) => string | undefined,
+  ): Promise<CheckedFile[]>
   /** Replaces the comparison of items. It gets all the logs that will be compared. */
   comparer?(all: ReadonlyArray<Replica<Log>>): Promise<Comparer<Log>>
   /** Replaces the evidence that the checks derive from items. */

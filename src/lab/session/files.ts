@@ -1,8 +1,7 @@
 // Reads the files of a session, which may be growing.
 import {existsSync, readdirSync} from 'node:fs'
 import {join} from 'node:path'
-import type {JournalEvent} from '../../base/contracts/journal.ts'
-import {isLoadStats} from '../../base/contracts/journal.ts'
+import {isLoadStats, type JournalEvent} from '../../base/contracts/journal.ts'
 import {JournalFile} from '../../cluster/supervisor/journal-file.ts'
 import type {ClusterPlace} from '../../cluster/supervisor/registry.ts'
 import {

@@ -1,5 +1,6 @@
 // Reads back what the loads of a session have written.
 import {type GroupName, groupName} from '../../base/ids.ts'
+import {after} from '../../workloads/after.ts'
 import type {LogDriver} from '../../workloads/clients/driver.ts'
 import {drain} from '../../workloads/drain.ts'
 import type {Recorder} from '../../workloads/recorder.ts'
@@ -13,14 +14,16 @@ export interface FinalReadContext {
   now(): number
   signal: AbortSignal
   withinMs: number
+  /** When the last write and the last action had ended. */
+  settledAtMs: number
 }
 
 /** Returns the partitions that begin after an acknowledged record. Those records are entered as deleted. */
 export async function readBack(context: FinalReadContext, {logs, values}: Written): Promise<GroupName[]> {
   const {clients, history, withinMs} = context
   clients.sets?.restore(history.operations.filter(operation => operation.do === 'send'))
-  // Only the creation of a bucket tells whether its reads may be stale.
-  for (const log of logs) if (clients.sets) clients.sets.of(log).visibleWithinMs = STALE_MS
+  // Only the creation of a bucket tells whether its reads may be stale, so every store gets that time.
+  if (clients.sets) await after(Math.max(0, context.settledAtMs + STALE_MS - context.now()), context.signal)
   const driver = clients.driver()
   const truncated: GroupName[] = []
   const read = async (log: Written['logs'][number]): Promise<void> => {

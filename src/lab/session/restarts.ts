@@ -10,6 +10,7 @@ import {fail, type Judgement, notApplicable, pass, unknown} from '../../checks/v
 import type {BeforeAfter} from '../results.ts'
 import type {Restart} from './replay.ts'
 
+const LINES_MAX = 6
 const EXPECTED = 'the recovered term, vote and commit index match what the disk held before the start'
 
 /** A node whose files the user has damaged may recover anything. */
@@ -23,7 +24,10 @@ export function judgeRestarts(all: readonly Restart[], evidence: Pick<Evidence, 
     nodes: distinct(found.map(({node}) => node)),
   })
   const differing = restarts.filter(({match}) => match?.result === 'differs')
-  if (differing.length > 0) return fail({...about(differing), because: "the node's state differs from its disk"})
+  if (differing.length > 0) {
+    const lines = differing.slice(0, LINES_MAX).map(one => ({label: `n${one.node}`, text: describeRecovery(one)}))
+    return fail({...about(differing), because: "the node's state differs from its disk", lines})
+  }
   const unread = restarts.filter(({diskError}) => diskError !== undefined)
   if (unread.length > 0) return unknown({...about(unread), because: "the engine's disk reader has failed"})
   const compared = restarts.filter(({match}) => match)

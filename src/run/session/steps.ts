@@ -157,7 +157,8 @@ export class SessionSteps {
     const stop = new AbortController()
     const poll = setInterval(() => (this.#wasDisturbed || this.#parts.signal.aborted) && stop.abort(), POLL_MS)
     const withinMs = Math.max(READ_WITHIN_MS, cluster.failoverTimeoutMs)
-    const context = {clients, history, now: this.#session.clock.now, signal: stop.signal, withinMs}
+    const settledAtMs = history.operations.reduce((ms, o) => Math.max(ms, o.endedAtMs ?? 0), this.replayed.lastActionMs)
+    const context = {clients, history, now: this.#session.clock.now, signal: stop.signal, withinMs, settledAtMs}
     const truncated = await readBack(context, this.written).finally(() => clearInterval(poll))
     if (truncated.length > 0)
       this.#lacks(

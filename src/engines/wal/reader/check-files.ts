@@ -20,7 +20,7 @@ import {relisted, versionOf, type WalLog, type WalSource} from './log.ts'
 import {snapshotJson} from './snapshot-item.ts'
 
 type Source = WalSource & Pick<Replica, 'label' | 'node'>
-type Hint = (command: string) => string
+type Hint = (command: string) => string | undefined
 type CheckedSegment = Omit<SegmentCheck, 'verdict'> & {verdict: Verdict}
 
 interface CheckedGroup {
@@ -112,11 +112,11 @@ function stepsFor({node, root}: Source, files: readonly CheckedFile[], hint: Hin
   const has = (verdict: Verdict): boolean => files.some(file => file.verdict === verdict)
   if (has('CORRUPT')) {
     // chronik repair changes a node of a cluster, not the path that was named.
-    const command = node === undefined ? undefined : `chronik repair ${node}`
+    const command = node === undefined ? undefined : hint(`chronik repair ${node}`)
     const text =
       'The node refuses a corrupt log. If the other replicas have a leader, rebuild the log from them' +
       `${command ? '' : ', with chronik repair and the number of the node'}. That keeps the corrupt files.`
-    const commands = command === undefined ? undefined : [hint(command)]
+    const commands = command === undefined ? undefined : [command]
     const inUse = inUseSentence(root, 'chronik repair stops the node, and refuses while any other process remains.')
     return [{text, commands, inUse, ...stated([{kind: 'none', what: 'committed entry'}])}]
   }
