@@ -84,6 +84,7 @@ describe('the record of a supervisor', () => {
     await recorder.record(KILL, async () => outcome('unchanged'))
     await expect(recorder.record(KILL, () => Promise.reject(new Error('refused')))).rejects.toThrow('refused')
     expect(replayed()).toMatchObject({
+      injected: 1,
       actionsInProgress: 0,
       faults: [{what: 'power loss', nodes: [1], landed: true, ended: ['i1']}],
       exits: [{node: 1, asked: true}],

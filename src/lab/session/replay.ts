@@ -7,12 +7,16 @@ import type {EndedAction, Observation} from '../../cluster/supervisor/session/fi
 import type {EvidenceBook} from '../evidence/evidence-book.ts'
 import type {SessionClock} from './clock.ts'
 
+const REMEDIES: ReadonlySet<string> = new Set(['start', 'resume', 'heal', 'repair'])
+
 /** What the supervisor has found out when it started a node. */
 export type Restart = Extract<Fact, {fact: 'started'}> & {atMs: number}
 
 /** What the evidence does not tell about a session. */
 export interface ReplayedSession {
   restarts: Restart[]
+  /** The number of faults that were seen to take effect. The evidence omits those of clocks and disks. */
+  injected: number
   /** The number of actions that have begun and not ended. */
   actionsInProgress: number
   /** When the last action that changed something ended. */
@@ -28,12 +32,13 @@ export function replaySession(
   const events = recorded.events.map(event => ({atMs: recordedMsOf(event), event}))
   for (const line of [...events, ...recorded.observations].sort((a, b) => a.atMs - b.atMs))
     clock.at(line.atMs, () => replay.take(line))
-  const {restarts, actionsInProgress, lastActionMs} = replay
-  return {restarts, actionsInProgress, lastActionMs}
+  const {restarts, injected, actionsInProgress, lastActionMs} = replay
+  return {restarts, injected, actionsInProgress, lastActionMs}
 }
 
 class Replay implements ReplayedSession {
   readonly restarts: Restart[] = []
+  injected = 0
   actionsInProgress = 0
   lastActionMs = -Infinity
   readonly #book: EvidenceBook
@@ -69,6 +74,7 @@ class Replay implements ReplayedSession {
     // To kill a node that is down, or to resume one that runs, is no fault. A power loss also hits a dead node.
     if (!outcome?.did.some(effect => hadEffect(effect) || effect.removed)) return
     this.lastActionMs = doneAtMs
+    if (!REMEDIES.has(action.do) && outcome.did.some(effect => effect.outcome === 'applied')) this.injected++
     book.acted(action, {did: outcome.did, lines: [], next: []}, {atMs, doneAtMs, before, snapshot})
     for (const started of outcome.facts.filter(fact => fact.fact === 'started')) {
       const {node, upMs, is} = started

@@ -33,7 +33,7 @@ export interface Session {
 }
 
 export class SessionSteps {
-  replayed: ReplayedSession = {restarts: [], actionsInProgress: 0, lastActionMs: -Infinity}
+  replayed: ReplayedSession = {restarts: [], injected: 0, actionsInProgress: 0, lastActionMs: -Infinity}
   written: Written = {values: new Set(), logs: []}
   readonly #parts: LabParts
   readonly #session: Session
@@ -77,9 +77,9 @@ export class SessionSteps {
     const {context, opened} = this.#parts
     const {book, cluster} = opened
     await this.#replay()
-    const injected = this.#evidence.events.slice(0, this.#eventsBefore).filter(({kind}) => kind === 'fault')
+    const {injected} = this.replayed
     const {faults, starts} = this.#evidence
-    if (injected.length + faults.length === 0)
+    if (injected + faults.length === 0)
       this.#lacks('a fault was injected', 'no fault so far', this.#advice('inject one', 'chronik kill --leader'))
     if (faults.length > 0) await context.check('fault-happened')
     await this.#judgeRecovery()
@@ -89,7 +89,7 @@ export class SessionSteps {
     const hasElection = hasLeaderChange(this.#evidence)
     await context.check(...ALWAYS_HOLD.filter(name => hasElection || name !== 'leader-has-committed'))
     context.reportFailures(['same-state'])
-    context.note(`${count(injected.length, 'fault')}, ${count(starts.length, 'restart')}`)
+    context.note(`${count(injected, 'fault')}, ${count(starts.length, 'restart')}`)
   }
 
   /** The history is read first, so that every fault before its last operation is known. */
@@ -112,7 +112,7 @@ export class SessionSteps {
     const {cluster} = opened
     const title = 'the cluster has recovered'
     this.#obstacles = obstaclesIn(cluster.snapshot(), this.replayed.actionsInProgress)
-    for (const {seen, next} of this.#obstacles) this.#lacks(title, seen, this.#advice('first run', next))
+    for (const {seen, next} of this.#obstacles) this.#lacks(title, seen, this.#advice('to continue', next))
     if (this.#obstacles.length > 0) return
     const within = {withinMs: cluster.failoverTimeoutMs}
     const states = await Promise.all(cluster.nodes.map(node => cluster.seen(node.caughtUp, within)))
@@ -142,7 +142,7 @@ export class SessionSteps {
     const isServing = health === 'HEALTHY' || health === 'DEGRADED'
     const [obstacle] = this.#obstacles.filter(({preventsReads}) => preventsReads || !isServing)
     if (obstacle)
-      return this.#lacks('the writes are read back', obstacle.seen, this.#advice('first run', obstacle.next))
+      return this.#lacks('the writes are read back', obstacle.seen, this.#advice('to continue', obstacle.next))
     // A queue delivers each message once, and the load has received them.
     if (cluster.has('repeatable-reads')) await this.#readBack()
     // The disks show where a lost record still is.
