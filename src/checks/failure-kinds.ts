@@ -9,7 +9,7 @@ import {linesWith, type Verdict} from './verdict.ts'
 export const RULES_CHECK = 'raft-rules'
 
 /** Long lines of a node's output are cut, at a place that depends on their numbers. This is well before it. */
-const ERROR_CHARACTERS = 200
+const ERROR_CHARACTERS = 150
 
 /** The broken rule, the errors of the nodes that have exited, or a workload's kinds of anomaly. It may be empty. */
 export function kindsOf(verdict: Verdict): string[] {
@@ -39,9 +39,9 @@ function panicLocationsOf(verdict: Verdict): string[] {
 }
 
 function errorKind(lines: readonly string[]): string {
-  // A structured line may be cut within the field that has the error, so it is compared as text.
-  const messages = lines.map(line => (/^\{|\blevel=/.test(line) ? line : loggedMessage(line)))
-  return messages
+  // A structured line may be cut within the field that has the error, which then lacks its closing quote.
+  return lines
+    .map(line => loggedMessage(line.replace(/…$/, '"')))
     .join(' ')
     .replace(/(?<![\w.])\/[^\s"':,]+/g, '*')
     .replace(/\b(0x)?[\da-f]*\d[\da-f]*\b|\d+/g, '*')

@@ -28,8 +28,9 @@ export function distinctFailures(reports: readonly Report[]): DistinctFailure[] 
     leadingFailures(report).map(verdict => ({verdict, report, keys: keysOf(verdict)})),
   )
   const groups: Met[][] = []
-  // A diagnosis says the most, so it heads its entry.
-  for (const met of all.toSorted((a, b) => Number(!a.verdict.crash?.cause) - Number(!b.verdict.crash?.cause))) {
+  // The failure that says the most heads its entry: a diagnosis, or else a finding, which has a regression test.
+  const rankOf = ({verdict}: Met): number => (verdict.crash?.cause ? 0 : findingOf(verdict) ? 1 : 2)
+  for (const met of all.toSorted((a, b) => rankOf(a) - rankOf(b))) {
     const group = groups.find(some => some.some(({keys}) => keys.some(key => met.keys.includes(key))))
     if (group) group.push(met)
     else groups.push([met])

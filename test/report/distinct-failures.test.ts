@@ -36,14 +36,14 @@ describe('the distinct failures of several runs', () => {
 
   it('have one entry for an error that a search and a suite have both met, headed by its diagnosis', () => {
     const fatal = (bytes: number) =>
-      `{"level":"fatal","ts":"2027-01-08T00:0${bytes % 10}:00Z","error":"wal: max entry size limit exceeded, recBytes: ${bytes}"}`
+      `{"level":"fatal","ts":"2027-01-08T00:0${bytes % 10}:00Z","caller":"etcdmain/etcd.go:204","msg":"discovery failed","error":"wal: max entry size limit exceeded, recBytes: ${bytes}, fileSize(2048) - offset(592) - padBytes(2) = …`
     const finding = (title: string, cause: string, text: string) =>
       failed('lab-assertion', {title, crash: {cause, harm: 'exit'}, lines: [{label: 'log', text}]})
     const search = run(
       'crash-points',
       finding('torn', 'torn-write', fatal(9)),
       finding('unsynced', 'not-synced', fatal(908)),
-      finding('renamed', 'renamed-before-fsync', 'panic: no snapshot'),
+      finding('renamed', 'renamed-before-fsync', fatal(9).replace('max entry size limit exceeded', 'file not found')),
     )
     expect(distinctFailures([run('power-loss', exit(fatal(77))), search])).toMatchObject([
       {title: 'torn', also: ['unsynced'], runs: ['crash-points', 'power-loss']},
