@@ -26,7 +26,7 @@ it('an election storm does not complete the work of rapid faults with a single f
   }
   const load = {sendToEveryNode: async () => undefined, acknowledged: async () => 3, readWorkloads() {}}
   const {signal} = new AbortController()
-  const run = {signal, seed: '1', now: () => 0, check() {}, note() {}, reportFailures: () => false}
+  const run = {signal, rapidRuns: [], seed: '1', now: () => 0, check() {}, note() {}, reportFailures: () => false}
   const context = {cluster, load, run, evidence, rules: {}, throttle: new Throttle()}
   electMany()
   const rapid = new RapidFaults({...context, leftMs: () => Infinity, extendLimit() {}} as never)
