@@ -140,7 +140,7 @@ export default lab(
     needs: ['acks-all', 'failover'],
     typicalMs: 20_000,
     withinMs: 600_000,
-    cluster: {nodesMin: 3},
+    cluster: {nodesMin: 3, tracesLogs: true},
     proves:
       'Each term has at most one leader, logs match, elections lose no committed entry, and terms and votes are durable.',
   },

@@ -8,6 +8,7 @@ import type {Removed} from '../base/contracts/power-loss.ts'
 import type {NodeReading} from '../base/contracts/supervisor-protocol.ts'
 import type {CpuWaits} from '../base/cpu-waits.ts'
 import type {GroupName, NodeId, Offset} from '../base/ids.ts'
+import type {LogRecording} from './raft/recording.ts'
 
 export type {GroupReading, HardStateFound, Place, RecordFound}
 
@@ -311,6 +312,7 @@ export interface EvidenceSet {
   windows: WindowRecord[]
   replicas: ReplicaReading[]
   calls: Call[]
+  recordings: LogRecording[]
 }
 
 /** What one check is given. */
@@ -352,6 +354,7 @@ export function emptyEvidence(): EvidenceSet {
     windows: [],
     replicas: [],
     calls: [],
+    recordings: [],
   }
 }
 

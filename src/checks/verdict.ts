@@ -4,6 +4,7 @@ import type {CrashFinding} from '../base/contracts/crash-search.ts'
 import type {FaultFinding, Finding} from '../base/contracts/finding.ts'
 import type {KillTrace} from '../base/contracts/kill-trace.ts'
 import type {Limit} from '../base/contracts/limits.ts'
+import type {RaftStory} from '../base/contracts/raft-story.ts'
 import type {RestartCounts, RestartFinding} from '../base/contracts/restart-case.ts'
 import type {WorkItem} from '../base/contracts/work.ts'
 import type {EventNumber} from './evidence.ts'
@@ -86,6 +87,8 @@ export interface Verdict {
   cites: Cite[]
   /** What the report's diagram shows. */
   entries?: FaultyEntries[]
+  /** For a failure under rapid faults: the events that led to it. */
+  story?: RaftStory
   /** The calls of a workload that show its first anomaly. */
   calls?: Array<{number: number; text: string}>
   /** Never present with `pass`: a permitted loss has the result `not applicable`, and is shown as LOST. */

@@ -112,6 +112,7 @@ export const LAB_OPTIONS = z.strictObject({
       nodesMin: some.optional(),
       settings: z.partialRecord(z.enum(Object.keys(DEFAULT_SETTINGS)), z.unknown()).optional(),
       testsFsync: flag.optional(),
+      tracesLogs: flag.optional(),
       testsDiskFaults: flag.or(z.literal('if-possible')).optional(),
       powerLossOptional: flag.or(z.literal('if-unsupported')).optional(),
       disk: z.literal('lossy', 'must be "lossy"').optional(),

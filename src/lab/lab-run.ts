@@ -16,6 +16,7 @@ import type {StormWatch} from './elections/storm-watch.ts'
 import type {EvidenceBook, Mark} from './evidence/evidence-book.ts'
 import {lacks} from './evidence/lacking.ts'
 import {countsOfKinds, type Judged} from './evidence/stored-evidence.ts'
+import type {EvidenceExtent, FoundFailure} from './found-failure.ts'
 import {damageLines, type FailureContext} from './failure-context.ts'
 import {historyVerdict} from './history-verdict.ts'
 import {ALWAYS_HOLD, DISKS_HOLD, RAFT_INVARIANTS, RESTARTS_HOLD} from './implied-checks.ts'
@@ -354,24 +355,33 @@ export class LabRun extends StepRecorder implements LabContext {
     return this.#book.evidence.faults.some(changesFiles)
   }
 
-  /**
-   * For checks that a step repeats. It runs these, and those of the workloads that have been read back, and reports
-   * only failures. Returns whether the step has one.
-   */
-  reportFailures(names: readonly CheckName[]): boolean {
-    this.#addFailed(names, this.#workloadChecks())
+  /** For checks that a step repeats. It runs these, and those of the workloads that have been read back since. */
+  findFailures(names: readonly CheckName[]): FoundFailure[] {
+    return this.#failuresOf([...names.map(namedCheck), ...this.#workloadChecks()])
+  }
+
+  /** Returns whether the step has a failure. */
+  reportFailures(failures: readonly FoundFailure[]): boolean {
+    for (const {verdict, about, extent} of failures) this.#judged(this.add(verdict), about, extent)
     return this.openStep?.checks.some(({result}) => result === 'fail') ?? false
   }
 
   /** Runs these checks, and reports only those that fail. */
-  #addFailed(names: readonly CheckName[], more: readonly CheckDefinition[] = []): void {
-    const about = this.#about()
-    const evidence = this.#evidenceOfStep()
-    for (const check of [...names.map(findCheck), ...more]) {
-      if (!check || this.openStep?.checks.some(c => c.check === check.name && c.result === 'fail')) continue
-      const verdict = runCheck(check, evidence, about, this.again)
-      if (verdict.result === 'fail') this.#judged(this.add(verdict), about)
-    }
+  #addFailed(names: readonly CheckName[]): void {
+    this.reportFailures(this.#failuresOf(names.map(namedCheck)))
+  }
+
+  /** Without the checks that have already failed in this step. */
+  #failuresOf(checks: readonly CheckDefinition[]): FoundFailure[] {
+    const [about, evidence, extent] = [this.#about(), this.#evidenceOfStep(), this.#extentOfEvidence()]
+    return checks
+      .filter(({name}) => !this.openStep?.checks.some(c => c.check === name && c.result === 'fail'))
+      .map(check => ({verdict: runCheck(check, evidence, about, this.again), about, extent}))
+      .filter(({verdict}) => verdict.result === 'fail')
+  }
+
+  #extentOfEvidence(): EvidenceExtent {
+    return {to: countsOfKinds(this.#book.evidence), atMs: this.now()}
   }
 
   /** Adds the verdicts that the lab has not asked for, and ends the open step. */
@@ -496,15 +506,14 @@ export class LabRun extends StepRecorder implements LabContext {
   }
 
   /** Records which evidence a verdict used, so that `report check` can repeat it. */
-  #judged<T extends Verdict>(verdict: T, about: About): T {
+  #judged<T extends Verdict>(verdict: T, about: About, extent = this.#extentOfEvidence()): T {
     const step = this.openStep
     if (step && this.#stepStart)
       this.judged.push({
         number: step.checks[step.checks.length - 1].number,
         check: verdict.check,
         from: fromOf(this.#stepStart.mark),
-        to: countsOfKinds(this.#book.evidence),
-        atMs: this.now(),
+        ...extent,
         about,
       })
     return verdict
@@ -525,7 +534,8 @@ export class LabRun extends StepRecorder implements LabContext {
     if (!onAnyMachine) verdict.lines = [...verdict.lines, ...(this.#failureContext?.linesFor(verdict) ?? [])]
     if (verdict.result === 'fail' && !verdict.crash) {
       const {faults} = this.#evidenceOfStep()
-      verdict.lines = [...verdict.lines, ...(this.rapidRuns.at(-1)?.linesFor(verdict) ?? []), ...damageLines(faults)]
+      Object.assign(verdict, this.rapidRuns.at(-1)?.explain(verdict))
+      verdict.lines = [...verdict.lines, ...damageLines(faults)]
     }
     if (!this.isClosed && showsLoss(verdict) && !verdict.crash) this.#addKills(verdict)
     return super.add(verdict)
@@ -588,6 +598,7 @@ function fromOf(mark: Mark): Judged['from'] {
     replicas,
     topicOrders: 0,
     calls: 0,
+    recordings: 0,
     readings: 0,
     changes: 0,
     events: 0,

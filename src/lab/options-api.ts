@@ -57,5 +57,10 @@ export interface LabOptions {
      * With `if-possible`, the lab runs without those faults where that cannot be done.
      */
     testsDiskFaults?: boolean | 'if-possible'
+    /**
+     * Traces the writes of an external broker that has `state` and `disk`, so that `rapidFaults` checks Raft's rules on
+     * each of them. Where that cannot be done, the lab runs without that check.
+     */
+    tracesLogs?: boolean
   }
 }

@@ -1,5 +1,6 @@
 // Decides whether a run has lossy disks, and whether its kills are power losses.
 
+import {unmetNeed} from '../base/contracts/capabilities.ts'
 import type {ClusterSnapshot} from '../base/contracts/supervisor-protocol.ts'
 import {ChronikError} from '../base/errors.ts'
 import {unsyncedDirOf} from '../cluster/supervisor/files/spec.ts'
@@ -25,7 +26,7 @@ interface Started<Up> {
 /** Starts the cluster with the disks that the lab asks for. */
 export async function withDisks<Up>(
   request: Request,
-  {cluster: {disk, powerLossOptional, testsFsync, testsDiskFaults} = {}}: Pick<Lab['about'], 'cluster'>,
+  {cluster: {disk, powerLossOptional, testsFsync, testsDiskFaults, tracesLogs} = {}}: Pick<Lab['about'], 'cluster'>,
   start: (isLossy: boolean) => Promise<Up>,
 ): Promise<Started<Up>> {
   if (request.powerLoss || (disk && !powerLossOptional)) return {up: await start(true), powerLoss: true}
@@ -33,7 +34,9 @@ export async function withDisks<Up>(
   let whyNot = when ? (request.whyNoPowerLoss ?? whyNoPowerLoss(request, when)) : undefined
   const testsPowerLoss = (disk || testsFsync) && whyNot === undefined
   // A simulated disk injects its own faults, and a named cluster has the disks that it was created with.
-  const needsInterception = testsDiskFaults && !request.cluster && contractOf(request).cannot.disk !== undefined
+  const {cannot, lacks} = contractOf(request)
+  const wantsInterception = testsDiskFaults || (tracesLogs && !unmetNeed(lacks, ['raft-state', 'disk-reader']))
+  const needsInterception = wantsInterception && !request.cluster && cannot.disk !== undefined
   const mustIntercept = needsInterception && testsDiskFaults === true
   if (testsPowerLoss || mustIntercept || (needsInterception && request.whyNoPowerLoss === undefined))
     try {

@@ -7,7 +7,7 @@ import {leaderElected} from '../../src/checks/definitions/live.ts'
 import {EvidenceBook} from '../../src/lab/evidence/evidence-book.ts'
 import {EvidenceRecorder} from '../../src/lab/evidence/evidence-recorder.ts'
 import {asJudged, countsOfKinds, readEvidence, type StoredEvidence} from '../../src/lab/evidence/stored-evidence.ts'
-import {Timeline} from '../../src/lab/rapid/timeline.ts'
+import {storyOfRequests} from '../../src/lab/rapid/story/of-requests.ts'
 import {timelineOf} from '../../src/report/html/timeline.ts'
 import {sideBySide} from '../../src/report/side-by-side.ts'
 import {now} from '../../src/run/hosting.ts'
@@ -67,11 +67,10 @@ describe('an election on a busy machine', () => {
 
   it('has one time in a failure, in the events and in the lanes of the report', () => {
     const {dir, stored} = run(13_000)
-    const rapid = new Timeline([{node: 2, term: 4, atMs: stored.evidence.changes[0].atMs}], now)
-    rapid.add('a fault')
+    const leaderships = [{node: 2, term: 4, atMs: stored.evidence.changes[0].atMs}]
     const {events, roles} = timelineOf(sample('pass'), dir, stored)
-    const [line] = rapid.linesFor({cites: []}, stored.evidence)
-    expect([1_000 * Number.parseFloat(line.text), events[0].at, roles.at(-1)?.from]).toEqual([13_000, 13_000, 13_000])
+    const {story} = storyOfRequests({cites: []}, {group: 'g', evidence: stored.evidence, leaderships})
+    expect([story.events[0].atMs, events[0].at, roles.at(-1)?.from]).toEqual([13_000, 13_000, 13_000])
   })
 
   it.each([

@@ -1,6 +1,6 @@
 // Rapid faults on a small Raft server, without a mistake and with each of its planted ones.
 import {expect, it} from 'vitest'
-import {findMistake, verify} from './rapid-faults.setup.ts'
+import {findMistake, home, verify} from './rapid-faults.setup.ts'
 
 it('a correct server passes, and its leader changes are counted without its state', async () => {
   const {code, report, failed} = await verify('raft', '-e', './stateless.ts', '--leader-changes', '10')
@@ -13,7 +13,18 @@ it('a stale read is found, with its write, and the leaders and faults around the
   expect(code).toBe(1)
   expect(failed).toMatchObject([{check: 'workload-kv', anomalies: [{kind: 'nonlinearizable'}]}])
   expect(failed[0].calls?.length).toBeGreaterThanOrEqual(2)
-  expect(failed[0].lines.map(({label}) => label)).toContain('faults')
+  const {broken, events = []} = failed[0].story ?? {}
+  expect(broken).toBeUndefined()
+  expect(events.map(({source}) => source)).toEqual(expect.arrayContaining(['client', 'state', 'fault']))
+})
+
+it('a finding begins with the broken rule, and `report check` finds it again', async () => {
+  const {code, failed} = await findMistake('vote-by-length')
+  expect(code).toBe(1)
+  expect(failed[0]).toMatchObject({check: 'raft-rules', story: {broken: {rule: 'vote-for-current-log'}}})
+  expect(failed[0].nodes).toEqual([failed[0].story?.broken?.node])
+  const again = await home.run(['report', 'check', 'latest', '--json'])
+  expect(JSON.parse(again.stdout).checks).toContainEqual(expect.objectContaining({check: 'raft-rules', now: 'fail'}))
 })
 
 it('a follower that exits by itself is the only failure', async () => {

@@ -1,6 +1,7 @@
 import {z} from 'zod'
 import {CRASH_FAULTS, HARMS} from '../../src/base/contracts/crash-search.ts'
 import {FILE_SYSTEM_MODELS} from '../../src/base/contracts/power-loss.ts'
+import {RAFT_RULES} from '../../src/base/contracts/raft-story.ts'
 import {RESTARTS} from '../../src/base/contracts/restart-case.ts'
 import {OPEN_REASONS} from '../../src/base/contracts/work.ts'
 import {crashSignatureSchema} from '../../src/search/crash/finding/signature-schema.ts'
@@ -16,6 +17,44 @@ const hardState = {term: count, vote: count.optional(), commit: count.optional()
 const place = {file: z.string(), at: count, bytes: count}
 
 const loss = z.strictObject({permitted: z.boolean(), summary: z.string()}).optional()
+
+const sourceLines = {
+  frames: z.array(
+    z.strictObject({
+      function: z.string(),
+      file: z.string().optional(),
+      line: count.optional(),
+      package: z.strictObject({name: z.string(), version: z.string().optional()}).optional(),
+    }),
+  ),
+  advice: z.string().optional(),
+}
+const excerpt = z.strictObject({file: z.string(), line: count, firstLine: count, lines: z.array(z.string())})
+
+const raftRule = z.enum(Object.keys(RAFT_RULES))
+const termRuns = z.array(z.strictObject({from: count, to: count, term: count}))
+const story = z.strictObject({
+  group: z.string(),
+  broken: z.strictObject({rule: raftRule, node: count, term: count, atMs: ms, stack: z.string().optional()}).optional(),
+  entry: z.strictObject({index: count, term: count}).optional(),
+  events: z.array(
+    z.strictObject({
+      atMs: ms,
+      source: z.enum(['disk', 'state', 'client', 'fault', 'output']),
+      node: count.optional(),
+      text: z.string(),
+      breaks: raftRule.optional(),
+    }),
+  ),
+  logs: z.array(
+    z.strictObject({
+      atMs: ms,
+      caption: z.string(),
+      replicas: z.array(z.strictObject({node: count, term: count, runs: termRuns})),
+    }),
+  ),
+  code: z.strictObject({...sourceLines, excerpts: z.array(excerpt)}).optional(),
+})
 
 const cite = z.discriminatedUnion('kind', [
   z.strictObject({
@@ -159,18 +198,8 @@ const check = z.strictObject({
           z.strictObject({
             role: z.enum(['guilty', 'lost', 'error', 'handler', 'recovery']),
             call: z.string(),
-            frames: z.array(
-              z.strictObject({
-                function: z.string(),
-                file: z.string().optional(),
-                line: count.optional(),
-                package: z.strictObject({name: z.string(), version: z.string().optional()}).optional(),
-              }),
-            ),
-            advice: z.string().optional(),
-            source: z
-              .strictObject({file: z.string(), line: count, firstLine: count, lines: z.array(z.string())})
-              .optional(),
+            ...sourceLines,
+            source: excerpt.optional(),
           }),
         )
         .optional(),
@@ -190,6 +219,7 @@ const check = z.strictObject({
       requests: count.optional(),
     })
     .optional(),
+  story: story.optional(),
   kills: z
     .array(
       z.strictObject({

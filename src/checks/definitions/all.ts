@@ -27,6 +27,7 @@ export {
 export {logsMatch, nothingWithoutQuorum, sameState} from './logs.ts'
 export {sameMembers} from './members.ts'
 export {faultHappened, noUnexpectedExit} from './process.ts'
+export {raftRules} from './raft-rules.ts'
 export {entriesRecovered, hardStateRecovered} from './recovered.ts'
 export {replicasAgree} from './replicas.ts'
 export {snapshotsValid} from './snapshots.ts'

@@ -53,7 +53,6 @@ const HIT_BYTES = 2_048
 const ONLY_BY_OPEN = 2 ** 31
 const HEAD = {
   recordsData: 4,
-  recordsStacks: 6,
   traceBytes: 8,
   unrecorded: 16,
   isLimited: 20,
@@ -63,6 +62,7 @@ const HEAD = {
   isCommand: 40,
   notices: 44,
   needsWholeTrace: 48,
+  records: 52,
   unrecordedPath: 56,
   run: 248,
   isPaused: 252,
@@ -112,8 +112,7 @@ export class TraceControl {
     this.#stacks.clear()
     const page = Buffer.alloc(RULE_BYTES * (RULES_MAX + 1))
     page.writeUInt32LE(VERSION, 0)
-    page.writeUInt16LE(Number(recordsData), HEAD.recordsData)
-    page.writeUInt16LE(Number(recordsData && process.env[STACKS] !== 'off'), HEAD.recordsStacks)
+    recordingFlags(recordsData).copy(page, HEAD.recordsData)
     page.writeUInt32LE(Number(isCommand), HEAD.isCommand)
     page.writeUInt32LE(Number(needsWholeTrace), HEAD.needsWholeTrace)
     // An idle reused process has the file mapped, so it is overwritten in place.
@@ -136,6 +135,16 @@ export class TraceControl {
     head.writeUInt16LE(Number(command?.tracesOutput === false), HEAD.ignoresOutput)
     // The tracer has the file mapped, so it is overwritten in place.
     writeAt(this.#path, 0, head)
+  }
+
+  /**
+   * Gives the further operations of a running node their data and stacks, or ends that. Writes through the mappings
+   * that it already has are not recorded.
+   */
+  setRecordsData(recordsData: boolean): void {
+    writeAt(this.#path, HEAD.unrecorded, u32(0))
+    writeAt(this.#path, HEAD.records, u32(0))
+    writeAt(this.#path, HEAD.recordsData, recordingFlags(recordsData))
   }
 
   /** The last reset was that of a reused process. */
@@ -269,6 +278,14 @@ export class TraceControl {
     const bytes = readAt(this.#path, at, length)
     return bytes.length < length ? 0 : bytes.readUIntLE(0, length)
   }
+}
+
+/** The fields `records_data` and `records_stacks`. */
+function recordingFlags(recordsData: boolean): Buffer {
+  const flags = Buffer.alloc(4)
+  flags.writeUInt16LE(Number(recordsData), 0)
+  flags.writeUInt16LE(Number(recordsData && process.env[STACKS] !== 'off'), 2)
+  return flags
 }
 
 function isOperation({error, isInjected}: FileOperation): boolean {

@@ -33,6 +33,7 @@ const KINDS = [
   'windows',
   'replicas',
   'calls',
+  'recordings',
 ] as const satisfies ReadonlyArray<Exclude<keyof EvidenceSet, 'history'>>
 type Kind = (typeof KINDS)[number]
 

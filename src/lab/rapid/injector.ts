@@ -72,7 +72,7 @@ export class RapidInjector {
     const powerLoss = this.#cluster.losesPower || undefined
     try {
       this.injected++
-      this.#timeline.add(`kill and restart n${node}`)
+      this.#timeline.add(`kill and restart n${node}`, node)
       const killed = await this.#cluster.act({do: 'kill', who, timeoutMs: 0, powerLoss})
       // A node that had exited by itself stays down, because that exit is a finding.
       if (killed.did[0].outcome === 'applied') await this.#cluster.act({do: 'start', who, timeoutMs: 0})

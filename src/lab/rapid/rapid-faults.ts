@@ -14,13 +14,14 @@ import {SeededRandom} from '../../base/random.ts'
 import {formatDuration} from '../../base/units.ts'
 import type {CheckName} from '../../checks/definitions/index.ts'
 import type {Evidence} from '../../checks/evidence.ts'
-import type {Verdict, VerdictLine} from '../../checks/verdict.ts'
+import type {Verdict} from '../../checks/verdict.ts'
 import {drawRound} from '../../cluster/faults/rapid/round.ts'
 import type {RapidSituation, RapidStep} from '../../cluster/faults/rapid/step.ts'
 import {after} from '../../workloads/after.ts'
 import type {Throttle} from '../../workloads/throttle.ts'
 import type {LabContext} from '../api.ts'
 import type {LabCluster} from '../cluster.ts'
+import type {FoundFailure} from '../found-failure.ts'
 import {ALWAYS_HOLD} from '../implied-checks.ts'
 import type {LabLoad} from '../load.ts'
 import type {RapidResult, RapidSpec} from './api.ts'
@@ -28,7 +29,10 @@ import {calibrate} from './election-time.ts'
 import {RapidInjector} from './injector.ts'
 import {type LeaderSource, LeaderWatch} from './leader-watch.ts'
 import {Pace} from './pace.ts'
+import {hintFor, recorderFor} from './recording/for-cluster.ts'
+import type {WriteRecorder} from './recording/write-recorder.ts'
 import {RapidRequests} from './requests.ts'
+import {type Explanation, explanationOf} from './story/explanation.ts'
 import {Timeline} from './timeline.ts'
 
 /** Paces the requests until an election has been timed. */
@@ -41,13 +45,21 @@ const ROUNDS_WITHOUT_CHANGE_MAX = 4
 const WRITES_AFTER_HEAL = 3
 /** In failover timeouts: what a round may take beside its steps. */
 const RECOVERY_FAILOVERS = 10
+/**
+ * The real time for reading the writes of a round. After one without a failure, it is a share of that round's time,
+ * because a `disk` function that reads its whole log gets slower with each entry.
+ */
+const READING = {share: 0.15, afterFailureMs: 45_000}
 
 /** These hold under any fault, and need no final read. */
 const SAFETY: readonly CheckName[] = [...ALWAYS_HOLD, 'same-state', 'one-record-per-offset']
 
 interface RunningLab extends Pick<LabContext, 'check' | 'note' | 'now' | 'seed' | 'signal'> {
-  /** Adds only those verdicts of these checks and of the workloads that fail. Returns whether the step has failed. */
-  reportFailures(checks: readonly CheckName[]): boolean
+  /** Runs these checks, and those of the workloads that have been read back. Each failure must be reported. */
+  findFailures(checks: readonly CheckName[]): FoundFailure[]
+  /** Returns whether the step has failed. */
+  reportFailures(failures: readonly FoundFailure[]): boolean
+  readonly verdicts: readonly Verdict[]
   outOfTime(detail: string): void
   /** The earlier executions. No other fault changes the draws, so that a regression test can repeat them. */
   rapidRuns: readonly unknown[]
@@ -60,10 +72,19 @@ export interface RapidContext {
   run: RunningLab
   evidence: Evidence
   rules: Pick<EngineRules, 'localReads'>
+  /** `--no-shortcuts`: the logs are read after every write, without a time limit. */
+  readsEveryWrite: boolean
   /** The time that is left for faults. */
   leftMs(): number
   /** Moves the lab's time limit, which cannot know how many rounds a program needs. */
   extendLimit(ms: number): void
+}
+
+/** The state of the cluster after a heal. */
+interface Recovery {
+  acceptsWrites: boolean
+  /** Adds the verdict. Absent: the cluster has recovered. */
+  reportProblem?(): Promise<unknown>
 }
 
 /** One execution of `rapidFaults`, within a step of a lab. */
@@ -74,6 +95,10 @@ export class RapidFaults {
   readonly #injector: RapidInjector
   readonly #random: SeededRandom
   readonly #requests: RapidRequests
+  readonly #group: GroupName
+  #recorder: WriteRecorder | undefined
+  #roundBeganMs = 0
+  #hasBrokenRule = false
   #pace: Pace
   #leaderChanges = 0
 
@@ -81,11 +106,12 @@ export class RapidFaults {
     const {cluster, evidence, load, run, throttle} = context
     const {group, source} = observableGroup(cluster, load)
     this.#context = context
+    this.#group = group
     this.#watch = new LeaderWatch(
       {group, snapshot: () => cluster.snapshot(), changes: evidence.changes, now: run.now},
       source,
     )
-    this.#timeline = new Timeline(this.#watch.leaderships, run.now)
+    this.#timeline = new Timeline(run.now)
     this.#injector = new RapidInjector(cluster, this.#timeline)
     this.#random = new SeededRandom(`${run.seed} rapid ${run.rapidRuns.length}`)
     this.#pace = new Pace(ASSUMED_ELECTION_MS, cluster.failoverTimeoutMs)
@@ -104,14 +130,32 @@ export class RapidFaults {
     return {faults: this.#injector.injected, leaderChanges, electionMs: this.#pace.electionMs}
   }
 
-  /** The leaders and faults that led to a failure. */
-  linesFor(verdict: Verdict): VerdictLine[] {
-    return this.#timeline.linesFor(verdict, this.#context.evidence)
+  /** The events that led to a failure. Once a broken rule has been told, further failures are its consequences. */
+  explain(verdict: Verdict): Explanation | undefined {
+    const {cluster, evidence, run} = this.#context
+    if (this.#hasBrokenRule && !verdict.story) return undefined
+    this.#hasBrokenRule = verdict.story?.broken !== undefined
+    const wallAtZeroMs = Date.now() - run.now()
+    return explanationOf(verdict, {
+      group: this.#group,
+      evidence,
+      leaderships: this.#watch.leaderships,
+      timeline: this.#timeline,
+      logFiles: new Map(cluster.snapshot().nodes.map(({id, logFile}) => [id, logFile])),
+      timeOf: wallMs => wallMs - wallAtZeroMs,
+      stackOf: id => this.#recorder?.stackOf(id),
+      hint: hintFor(cluster),
+    })
   }
 
   async run(spec: RapidSpec): Promise<RapidResult> {
-    const {run} = this.#context
-    const acceptsWrites = (await this.#calibrate()) && (await this.#rounds(spec))
+    const {cluster, evidence, readsEveryWrite, run} = this.#context
+    const {now, signal} = run
+    this.#recorder = await recorderFor(cluster, this.#group, {evidence, now, readsEveryWrite, signal})
+    this.#beginRecording()
+    const acceptsWrites = await this.#calibrate()
+      .then(isCalibrated => isCalibrated && this.#rounds(spec))
+      .finally(() => this.#recorder?.close())
     this.#requests.throwIfFailed()
     const {electionMs, faults, leaderChanges} = this.counts
     const changes = leaderChanges === undefined ? 'no leader is visible' : count(leaderChanges, 'leader change')
@@ -129,7 +173,7 @@ export class RapidFaults {
       return true
     }
     await this.#requests.settle()
-    if (run.reportFailures(SAFETY)) return false
+    if (await this.#checkSafety({hasProblem: true})) return false
     if (measured.problem === 'no effect') await run.check('fault-happened')
     else
       run.check.that('an isolated leader is replaced', undefined, {
@@ -150,24 +194,41 @@ export class RapidFaults {
       const before = rapidWorkOf(this.counts)
       await this.#requests.during(() => this.#injectRound(isOver))
       await this.#requests.settle()
-      const recovery = await this.#awaitRecovery()
-      const acceptsWrites = recovery === 'complete' || recovery === 'a node is behind'
+      const {acceptsWrites, reportProblem} = await this.#awaitRecovery()
       // A node that stays behind has often diverged, which says more than the timeout.
       if (acceptsWrites) await this.#readReplicas()
-      const hasFailed = run.reportFailures(SAFETY)
+      const hasFailed = await this.#checkSafety({hasProblem: reportProblem !== undefined})
       // This follows the checks of safety, because a report leads with its first failure.
-      if (recovery === 'no writes') await run.check('writes-resume')
-      if (hasFailed || recovery !== 'complete') return acceptsWrites
+      await reportProblem?.()
+      if (hasFailed || reportProblem) return acceptsWrites
+      this.#beginRecording()
       roundsWithoutChange = rapidWorkOf(this.counts) > before ? 0 : roundsWithoutChange + 1
       if (roundsWithoutChange > 0) this.#pace.slowDown()
     } while (!isOver() && roundsWithoutChange < ROUNDS_WITHOUT_CHANGE_MAX)
 
-    await run.check('writes-resume', ...SAFETY)
+    await run.check('writes-resume', 'raft-rules', ...SAFETY)
     const done = `${rapidWorkOf(this.counts)} of ${count(wanted, 'leader change')}`
     if (isComplete()) return true
     if (leftMs() <= 0) run.outOfTime(`stopped after ${done}`)
     else run.check.that('the faults change the leader', undefined, {expected: `${wanted} leader changes`, seen: done})
     return true
+  }
+
+  #beginRecording(): void {
+    this.#recorder?.begin()
+    this.#roundBeganMs = realMs()
+  }
+
+  /** Ends the recording, and reports the checks that fail. A broken rule comes first, because it explains the others. */
+  async #checkSafety({hasProblem}: {hasProblem: boolean}): Promise<boolean> {
+    const {extendLimit, run} = this.#context
+    const failures = run.findFailures(SAFETY)
+    const usualMs = READING.share * (realMs() - this.#roundBeganMs)
+    const withinMs = failures.length > 0 || hasProblem ? READING.afterFailureMs : usualMs
+    const beganMs = run.now()
+    await this.#recorder?.end(withinMs)
+    extendLimit(run.now() - beganMs)
+    return run.reportFailures([...run.findFailures(['raft-rules']), ...failures])
   }
 
   async #injectRound(isOver: () => boolean): Promise<void> {
@@ -223,11 +284,12 @@ export class RapidFaults {
     return this.#watch.hasTwoInOneTerm || this.#context.evidence.exits.some(exit => !exit.asked)
   }
 
-  /** Progress is required only now. A node that is down or behind gets a verdict here. */
-  async #awaitRecovery(): Promise<'complete' | 'a node is behind' | 'a node is down' | 'no writes'> {
+  /** Progress is required only now. */
+  async #awaitRecovery(): Promise<Recovery> {
     const {cluster, load, run} = this.#context
     const hasExited = (): boolean => cluster.snapshot().nodes.some(isDown)
-    if (hasExited()) return this.#reportExit()
+    const exit: Recovery = {acceptsWrites: false, reportProblem: () => this.#reportExit()}
+    if (hasExited()) return exit
     const within = {withinMs: 2 * cluster.failoverTimeoutMs}
     const beganMs = run.now()
     const acknowledged = await load.acknowledged(WRITES_AFTER_HEAL, {
@@ -235,25 +297,26 @@ export class RapidFaults {
       what: 'after healing',
       mayTimeOut: true,
     })
-    if (hasExited()) return this.#reportExit()
-    if (acknowledged < WRITES_AFTER_HEAL) return 'no writes'
+    if (hasExited()) return exit
+    if (acknowledged < WRITES_AFTER_HEAL) return {acceptsWrites: false, reportProblem: () => run.check('writes-resume')}
     const caughtUp = await Promise.all(cluster.nodes.map(node => cluster.seen(node.caughtUp, within)))
-    if (hasExited()) return this.#reportExit()
+    if (hasExited()) return exit
     const behind = cluster.nodes.filter((_, at) => !caughtUp[at]).map(({id}) => id)
-    if (behind.length === 0) return 'complete'
+    if (behind.length === 0) return {acceptsWrites: true}
     const busy = timeoutClock.describeBusySince(beganMs)
-    run.check.that('all nodes are caught up', busy === undefined ? false : undefined, {
-      expected: `every node catches up within ${formatDuration(within.withinMs)} of healing`,
-      seen: [`${nodeNames(behind)} did not catch up`, busy].filter(Boolean).join('; '),
-    })
-    return 'a node is behind'
+    const reportProblem = async (): Promise<Verdict> =>
+      run.check.that('all nodes are caught up', busy === undefined ? false : undefined, {
+        expected: `every node catches up within ${formatDuration(within.withinMs)} of healing`,
+        seen: [`${nodeNames(behind)} did not catch up`, busy].filter(Boolean).join('; '),
+      })
+    return {acceptsWrites: true, reportProblem}
   }
 
-  async #reportExit(): Promise<'a node is down'> {
+  /** The checks of safety have already reported an exit that was not requested. */
+  async #reportExit(): Promise<void> {
     const {run} = this.#context
-    const [exits] = await run.check('no-unexpected-exit')
-    if (exits.result === 'pass') run.check.that('all nodes run after healing', undefined, {seen: 'a node is down'})
-    return 'a node is down'
+    const hasVerdict = run.verdicts.some(({check, result}) => check === 'no-unexpected-exit' && result === 'fail')
+    if (!hasVerdict) run.check.that('all nodes run after healing', undefined, {seen: 'a node is down'})
   }
 
   /** A restart in the next round could rebuild a replica that differs now. */

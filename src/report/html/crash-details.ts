@@ -1,6 +1,7 @@
 // The files and the source code of a finding of the crash search. They come from report.json, which may be foreign.
 
-import type {CrashFinding, FileAtCrash, FileVersion, OperationCode} from '../../base/contracts/crash-search.ts'
+import type {CrashFinding, FileAtCrash, FileVersion} from '../../base/contracts/crash-search.ts'
+import type {SourceExcerpt} from '../../base/contracts/source-lines.ts'
 import {formatCount} from '../../base/units.ts'
 import {operationWords} from '../../search/crash/finding/code-words.ts'
 import {text} from './escape.ts'
@@ -46,16 +47,15 @@ function number(value: number): string {
 
 /** A few lines around each operation that the finding names. */
 export function sourceFigures({code = []}: CrashFinding): string {
-  return code.map(sourceFigure).join('')
+  return code.map(one => (one.source ? excerptFigure(`${operationWords(one)} at`, one.source) : '')).join('')
 }
 
-function sourceFigure(code: OperationCode): string {
-  if (!code.source) return ''
-  const {file, line, firstLine, lines} = code.source
+/** The file and the line follow the caption. */
+export function excerptFigure(caption: string, {file, line, firstLine, lines}: SourceExcerpt): string {
   const numbered = lines.map((source, nth) => {
     const indent = /^ */.exec(source)?.[0] ?? ''
     const shown = `<span class="at">${text(firstLine + nth).padStart(5)}</span>  ${indent}${text(source.trimStart())}`
     return firstLine + nth === line ? `<mark>${shown}</mark>` : shown
   })
-  return `<figure class="source"><figcaption>${text(operationWords(code))} at <code>${text(`${file}:${line}`)}</code></figcaption><pre tabindex="0">${numbered.join('\n')}</pre></figure>`
+  return `<figure class="source"><figcaption>${text(caption)} <code>${text(`${file}:${line}`)}</code></figcaption><pre tabindex="0">${numbered.join('\n')}</pre></figure>`
 }

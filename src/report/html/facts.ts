@@ -32,6 +32,7 @@ export class PageFacts {
   readonly run: string
   /** The finding of the search with which the page opens. */
   readonly headline: NumberedVerdict | undefined
+  readonly firstFailure: NumberedVerdict | undefined
   /** The first sentence of the page is that finding's harm. */
   readonly leadsWithHarm: boolean
   /** `report check` has something to read. */
@@ -48,9 +49,9 @@ export class PageFacts {
     this.#report = report
     this.#timeOf = axisOf(report, stored)
     const verdicts = verdictsOf(report)
+    this.firstFailure = verdicts.find(v => v.result === 'fail')
     const first =
-      verdicts.find(v => v.result === 'fail') ??
-      (report.result === 'pass' || report.partial ? verdicts.find(isViolation) : undefined)
+      this.firstFailure ?? (report.result === 'pass' || report.partial ? verdicts.find(isViolation) : undefined)
     const {history = [], calls = [], starts = []} = stored?.evidence ?? {}
     const wasUsed = history.length + calls.length + starts.length > 0 || verdicts.some(v => v.check !== 'lab-assertion')
     this.headline = (first?.crash ?? first?.restart) && first

@@ -13,6 +13,7 @@ import {text} from './escape.ts'
 import type {PageFacts} from './facts.ts'
 import {changeOfFailure} from './log-changes.ts'
 import {logFigures} from './log-figure.ts'
+import {storyFigures} from './raft-story.ts'
 import {figuresOf} from './restarts.ts'
 
 /** Characters. It suffices for the titles of all checks. */
@@ -27,7 +28,7 @@ type Row = [label: string, content: string | undefined]
 
 export function overview(report: Report, facts: PageFacts): string {
   const verdicts = verdictsOf(report)
-  const first = verdicts.find(v => v.result === 'fail')
+  const first = facts.firstFailure
   const failed = [...verdicts.filter(v => v.result === 'fail'), ...verdicts.filter(v => v.loss)]
   const captured = failed.find(v => facts.captures.some(({check}) => check === v.number))
   const change = captured && changeOfFailure(facts.captures, captured.number)
@@ -44,15 +45,17 @@ export function overview(report: Report, facts: PageFacts): string {
         .join('<br>'),
     ],
     ['coverage', report.coverage && `<a href="#sites">${text(coverageWords(report.coverage))}</a>`],
-    ['records', recordsOf(report)],
+    [facts.hasOffsets ? 'records' : 'values', recordsOf(report)],
     ...claimRows(report).map(([label, claim]): Row => [label, text(claim, CLAIMS_MAX)]),
     ['based on', report.basis && text(report.basis.summary)],
   ]
   const table = rows.map(([label, content]) =>
     content ? `<tr><th scope="row">${text(label)}</th><td>${content}</td></tr>` : '',
   )
-  return `<p class="lead">${headline && facts.leadsWithHarm ? leadOf(headline) : summary(report)}</p>
-${change && !headline?.crash ? logFigures(figuresOf(change)) : ''}
+  const finding = facts.leadsWithHarm ? headline : first?.story?.broken && first
+  const logs = change && !headline?.crash ? logFigures(figuresOf(change)) : ''
+  return `<p class="lead">${finding ? leadOf(finding) : summary(report)}</p>
+${first?.story ? storyFigures(first.story) : logs}
 <table class="overview"><tbody>${table.join('')}</tbody></table>`
 }
 
@@ -82,7 +85,9 @@ function findingRows(finding: NumberedVerdict, verdicts: readonly NumberedVerdic
   return [...rows, ['also found', others.map(harmOf).join('<br>')]]
 }
 
-function failureRows({expected, seen, because, lines}: NumberedVerdict): Row[] {
+function failureRows({expected, seen, because, lines, story}: NumberedVerdict): Row[] {
+  if (story?.broken)
+    return lines.filter(line => ['rule', 'harm'].includes(line.label)).map(line => [line.label, text(line.text)])
   const details = lines.filter(({label, context}) => !context && label !== 'cause' && label !== 'see')
   const found = details.length > 0 ? details.slice(0, LINES_MAX) : [{label: 'seen', text: seen}]
   const cause = lines.find(({label}) => label === 'cause')?.text ?? because

@@ -28,9 +28,10 @@ import {cspHash, jsonScript, text} from './escape.ts'
 import {PageFacts} from './facts.ts'
 import {openWorkSentence, overview} from './overview.ts'
 import {beforeAndAfter} from './restarts.ts'
+import {inSeconds} from './seconds.ts'
 import {sitesSection} from './sites.ts'
 import {timelineOf} from './timeline.ts'
-import {badge, CLASS, inSeconds, verdictArticle} from './verdict.ts'
+import {badge, CLASS, verdictArticle} from './verdict.ts'
 
 /** From this share of a run on, the time that it has waited for a CPU shows in the timeline. */
 const BUSY_SHARE = 0.05

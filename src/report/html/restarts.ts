@@ -8,7 +8,7 @@ import {text} from './escape.ts'
 import type {PageFacts} from './facts.ts'
 import {changesOfRestart, hasMarks, type LogChange} from './log-changes.ts'
 import {type LogFigure, logFigures} from './log-figure.ts'
-import {inSeconds} from './verdict.ts'
+import {inSeconds} from './seconds.ts'
 
 /** Empty if no node was restarted. */
 export function beforeAndAfter(report: Report, facts: PageFacts): string {

@@ -11,6 +11,8 @@ import {text} from './escape.ts'
 import type {PageFacts} from './facts.ts'
 import {fileLanes} from './file-lanes.ts'
 import {findingFiles, findingPicture} from './finding.ts'
+import {storyCode, storyFigures} from './raft-story.ts'
+import {inSeconds} from './seconds.ts'
 import type {LogLine} from './timeline.ts'
 
 export const CLASS = {
@@ -27,6 +29,8 @@ export const CLASS = {
 
 /** The lines of a finding that precede its picture. */
 const STORY_LABELS = ['first', 'calls', 'cause', 'fix']
+/** A longer list of what was done is folded. */
+const DONE_OPEN_MAX = 16
 const PLACES_MAX = 4
 const OPERATIONS_MAX = 12
 const LOG_BEFORE = 4
@@ -83,19 +87,27 @@ function labelledGroups(lines: NumberedVerdict['lines']): Array<[label: string, 
   return groups
 }
 
+function withoutLabel(omitted: string, lines: NumberedVerdict['lines']): NumberedVerdict['lines'] {
+  return labelledGroups(lines).flatMap(([label, texts]) => (label === omitted ? [] : labelled(label, texts)))
+}
+
 function commandsOf(v: NumberedVerdict, {run}: PageFacts): string {
   const commands = nextCommands(v, run)
   return commands.map(({purpose, command}) => `<p class="see">${purpose}: <code>${text(command)}</code></p>`).join('')
 }
 
 function checkBody(v: NumberedVerdict, step: StepReport, facts: PageFacts): string {
+  // The overview has drawn the story of the first failure.
+  const story = v.story && v !== facts.firstFailure ? storyFigures(v.story) : ''
   return `<dl class="story">
 <dt>What was done</dt><dd>${doneIn(step, facts)}</dd>
 <dt>Expected</dt><dd>${text(v.expected)}</dd>
 <dt>${v.result !== 'unknown' ? 'What happened' : 'What was seen'}</dt><dd>${text(v.seen)}</dd>
 ${causeOf(v)}
 </dl>
-${linesTable(v)}
+${story}
+${linesTable(v.story ? {...v, lines: withoutLabel('story', v.lines)} : v)}
+${v.story ? storyCode(v.story) : ''}
 ${commandsOf(v, facts)}
 ${kills(v)}
 ${places(v, facts)}
@@ -118,7 +130,9 @@ function doneIn(step: StepReport, facts: PageFacts): string {
   const list = done
     .map(d => `<li><span class="at">${inSeconds(d.at)}</span> <span>${text(d.text)}</span></li>`)
     .join('')
-  return `Step ${text(step.number)}: ${text(step.title)}${list ? `<ul class="done">${list}</ul>` : ''}`
+  const title = `Step ${text(step.number)}: ${text(step.title)}`
+  if (done.length <= DONE_OPEN_MAX) return `${title}${list ? `<ul class="done">${list}</ul>` : ''}`
+  return `<details><summary>${title}, with ${done.length} events</summary><ul class="done">${list}</ul></details>`
 }
 
 function linesTable(v: NumberedVerdict): string {
@@ -222,14 +236,14 @@ function summaryOf(v: NumberedVerdict): string {
     .join(' · ')}</p>`
 }
 
-/** The output of the verdict's nodes at their restart in this step, or else their last output before the check. */
+/** The output of the verdict's nodes during its story or at their restart in this step, or else their last output before the check. */
 function logLines(v: NumberedVerdict, step: StepReport, facts: PageFacts): string {
   const until = facts.judgedAt(v, step)
   return [...new Set(v.nodes)]
     .slice(0, 3)
     .map(node => {
       const lines = facts.logs.get(node)?.filter(({at = 0}) => at <= until) ?? []
-      const some = aroundStart(lines, facts.startOf(node, step))
+      const some = aroundStart(lines, v.story?.events[0]?.atMs ?? facts.startOf(node, step))
       if (some.length === 0) return ''
       const shown = some.map(timedLine).join('\n')
       return `<figure class="log"><figcaption>Log of n${text(node)} <code>nodes/n${text(node)}.log</code></figcaption><pre tabindex="0">${shown}</pre></figure>`
@@ -245,8 +259,4 @@ function aroundStart(lines: readonly LogLine[], startAt: number | undefined): Lo
   if (startAt === undefined) return lines.slice(-LOG_AFTER)
   const first = lines.findIndex(({at = 0}) => at >= startAt)
   return first < 0 ? lines.slice(-LOG_AFTER) : lines.slice(Math.max(0, first - LOG_BEFORE), first + LOG_AFTER)
-}
-
-export function inSeconds(ms: number): string {
-  return `${(ms / 1_000).toFixed(3)} s`
 }

@@ -288,6 +288,7 @@ export class LabParts {
       run: this.context,
       evidence: book.evidence,
       rules,
+      readsEveryWrite: this.run.request.noShortcuts === true,
       leftMs: () => this.#leftMs,
       extendLimit: ms => emit({say: 'extend', ms}),
     })

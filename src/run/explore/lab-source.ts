@@ -18,6 +18,7 @@ export function labOptions(name: string, {cluster, incidents}: TestCase): LabOpt
       ...cluster,
       settings,
       disk: losesPower({incidents}) ? 'lossy' : cluster.disk,
+      tracesLogs: steps.some(step => step.do === 'rapid') || undefined,
     },
     damages: steps.some(isDamage) || undefined,
     survivesOneNode: losesPower({incidents}) || steps.some(isDamage) || undefined,

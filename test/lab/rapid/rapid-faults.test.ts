@@ -6,7 +6,6 @@ import {RapidInjector} from '../../../src/lab/rapid/injector.ts'
 import {type LeaderSource, LeaderWatch} from '../../../src/lab/rapid/leader-watch.ts'
 import {Pace} from '../../../src/lab/rapid/pace.ts'
 import {RapidRequests} from '../../../src/lab/rapid/requests.ts'
-import {Timeline} from '../../../src/lab/rapid/timeline.ts'
 import type {EveryNode} from '../../../src/workloads/every-node/pace.ts'
 import {Throttle} from '../../../src/workloads/throttle.ts'
 
@@ -174,38 +173,5 @@ describe('the requests under rapid faults', () => {
     late.abort()
     await new Promise(setImmediate)
     expect(() => requests.throwIfFailed()).toThrow(RangeError)
-  })
-})
-
-describe('the timeline of a failure', () => {
-  /** Term N begins at N seconds, and a fault follows half a second later. */
-  function linesFor(verdict: object, requests = {}) {
-    const terms = Array.from({length: 30}, (_, at) => at + 1)
-    let nowMs = 0
-    const leaderships = terms.map(term => ({node: 1, term, atMs: 1_000 * term}))
-    const timeline = new Timeline(leaderships, () => nowMs)
-    for (const term of terms) {
-      nowMs = 1_000 * term + 500
-      timeline.add('partition 1')
-    }
-    const lines = timeline.linesFor({cites: [], ...verdict}, {calls: [], history: [], ...requests})
-    return lines.map(({text}) => Number.parseFloat(text))
-  }
-  const request = (number: number, invokedAtMs: number) => ({number, invokedAtMs, endedAtMs: invokedAtMs + 10})
-
-  it('reaches from the leader before a write to the one after the stale read', () => {
-    const calls = [request(1, 10_200), request(2, 10_700)]
-    expect(linesFor({calls}, {calls})).toEqual([9, 9.5, 10, 10.5, 11])
-  })
-
-  it('ends three leaders after a write that only the final read has missed', () => {
-    const history = [request(1, 10_200), request(2, 29_000)]
-    const cites = [1, 2].map(operation => ({kind: 'operation', operation}))
-    expect(linesFor({cites}, {history})).toEqual([9, 9.5, 10, 10.5, 11, 11.5, 12, 12.5, 13])
-  })
-
-  it('has the last events if no request is cited', () => {
-    const times = linesFor({})
-    expect([times.length, times.at(-1)]).toEqual([16, 30.5])
   })
 })

@@ -3,7 +3,8 @@ import {emptyEvidence} from '../../../src/checks/evidence.ts'
 import {RapidFaults} from '../../../src/lab/rapid/rapid-faults.ts'
 import {Throttle} from '../../../src/workloads/throttle.ts'
 
-it('an election storm does not complete the work of rapid faults with a single fault', async () => {
+/** Each action of this cluster is followed by ten elections. */
+function rapidFaults(checks = {}) {
   const evidence = emptyEvidence()
   const nodes = [1, 2, 3].map(id => ({id, state: 'up'}))
   const electMany = () => {
@@ -26,9 +27,29 @@ it('an election storm does not complete the work of rapid faults with a single f
   }
   const load = {sendToEveryNode: async () => undefined, acknowledged: async () => 3, readWorkloads() {}}
   const {signal} = new AbortController()
-  const run = {signal, rapidRuns: [], seed: '1', now: () => 0, check() {}, note() {}, reportFailures: () => false}
+  const run = {
+    signal,
+    seed: '1',
+    now: () => 0,
+    check() {},
+    note() {},
+    rapidRuns: [],
+    findFailures: () => [],
+    reportFailures: () => false,
+    ...checks,
+  }
   const context = {cluster, load, run, evidence, rules: {}, throttle: new Throttle()}
   electMany()
-  const rapid = new RapidFaults({...context, leftMs: () => Infinity, extendLimit() {}} as never)
-  expect(await rapid.run({leaderChanges: 3})).toMatchObject({faults: 3, leaderChanges: 3})
+  return new RapidFaults({...context, leftMs: () => Infinity, extendLimit() {}} as never)
+}
+
+it('an election storm does not complete the work of rapid faults with a single fault', async () => {
+  expect(await rapidFaults().run({leaderChanges: 3})).toMatchObject({faults: 3, leaderChanges: 3})
+})
+
+it("reports a workload's failure, although its check is handed out only once", async () => {
+  const [unchecked, reported] = [['a stale read'], [] as string[]]
+  const reportFailures = (failures: string[]) => reported.push(...failures) > 0
+  await rapidFaults({findFailures: () => unchecked.splice(0), reportFailures}).run({leaderChanges: 3})
+  expect(reported).toEqual(['a stale read'])
 })

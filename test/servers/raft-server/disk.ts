@@ -6,7 +6,7 @@ export function disk(dir: string): DiskState {
   // A node that has never run has no file yet. Latin-1 keeps one character for each byte.
   const text = existsSync(`${dir}/${file}`) ? readFileSync(`${dir}/${file}`, 'latin1') : ''
   const items: Array<DiskEntry | DiskMarker | DiskProblem> = []
-  let current: DiskEntry[] = []
+  const current: DiskEntry[] = []
   let hardState: DiskState['hardState']
 
   for (let at = 0; at < text.length; ) {
@@ -24,11 +24,10 @@ export function disk(dir: string): DiskState {
       items.push({...place, problem: 'corrupt', why: 'the line is not JSON'})
     } else if (record.entries) {
       // These entries replace all that follow the index `after`.
-      for (const old of current.filter(entry => entry.index > record.after)) old.overwritten = true
-      current = current.filter(entry => !entry.overwritten)
+      for (const old of current.splice(record.after)) old.overwritten = true
       for (const [i, {term, key, value}] of record.entries.entries()) {
         const summary = key === undefined ? 'no-op' : `put ${key} = ${value}`
-        const entry = {...place, index: record.after + 1 + i, term, summary, content: JSON.stringify([key, value])}
+        const entry = {index: record.after + 1 + i, term, summary, content: JSON.stringify([key, value]), ...place}
         items.push(entry)
         current.push(entry)
       }

@@ -314,7 +314,7 @@ export class Chart {
     for (const h of d.hardStates) {
       if (h.node !== node || h.at < this.#from || h.at > this.#to) continue
       const x = this.#x(h.at)
-      const title = `n${node} HardState: term ${h.term} vote ${h.vote}${h.commit === undefined ? '' : ` commit ${h.commit}`}${h.where ? `, ${h.where}` : ''}`
+      const title = `n${node} HardState: term ${h.term} vote ${h.vote || 'none'}${h.commit === undefined ? '' : ` commit ${h.commit}`}${h.where ? `, ${h.where}` : ''}`
       into.push(svg('path', {class: 'hard', d: `M${x} ${y + LANE - 3}l5 6l-5 6l-5 -6z`}, svg('title', {}, title)))
     }
   }

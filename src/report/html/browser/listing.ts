@@ -26,7 +26,7 @@ export class Listing {
         at: h.at,
         node: h.node,
         kind: 'HardState',
-        text: `term ${h.term} vote ${h.vote}${h.commit === undefined ? '' : ` commit ${h.commit}`}${h.where ? `   ${h.where}` : ''}`,
+        text: `term ${h.term} vote ${h.vote || 'none'}${h.commit === undefined ? '' : ` commit ${h.commit}`}${h.where ? `   ${h.where}` : ''}`,
       })),
       ...data.logs.flatMap(l => l.lines.map(([at, text]) => ({at, node: l.node, kind: 'log', text}))),
       ...data.marks.flatMap(m =>

@@ -3,6 +3,7 @@ import type {OperationCode} from '../../../base/contracts/crash-search.ts'
 import type {SourceFrame, SourceLines} from '../../../base/contracts/source-lines.ts'
 import type {Step} from '../../../disk/power-loss/states/step.ts'
 import {excerptOf} from '../../../disk/source-lines/excerpt.ts'
+import {frameText} from '../../../disk/source-lines/frame-text.ts'
 import {linesOf} from '../../../disk/source-lines/lookup.ts'
 import {siteOf} from '../../../disk/tracer/sites.ts'
 import {injectedStep} from '../diagnosis/error.ts'
@@ -10,8 +11,6 @@ import {operationWords} from './code-words.ts'
 import type {Finding} from './finding.ts'
 
 const FRAMES_MAX = 3
-/** File names that many packages have. A frame in such a file is shown with the name of its package. */
-const COMMON_FILE = /^((src|lib|dist)\/)?(index|lib|mod|main|utils?)\.\w+$/
 /** For each system call, the usual names of the functions that only wrap it, such as `write_all` for `write`. */
 const IO_NAMES: ReadonlyArray<[calls: RegExp, names: RegExp]> = [
   [/^write/, /^(posix\w*|p?(write|flush|append)_?(v|n|at|all|full\w*|string|bytes|buffer\w*|pending|direct)?)$/i],
@@ -72,12 +71,6 @@ export function codeLines(all: readonly OperationCode[]): string[] {
     return texts.length > 0 && frames.every(({file}) => file === undefined) ? texts.join(', ') : texts
   })
   return [...lines, ...new Set(all.flatMap(({advice}) => advice ?? []))]
-}
-
-function frameText({function: name, file, line, package: owner}: SourceFrame): string {
-  if (file === undefined) return name
-  const isOfAnyPackage = owner?.version !== undefined && COMMON_FILE.test(file)
-  return `${file}${line === undefined ? '' : `:${line}`} in ${name}${isOfAnyPackage ? ` (${owner.name})` : ''}`
 }
 
 function linesAt({stacks}: Located, step: Step): SourceLines | undefined {

@@ -1,0 +1,77 @@
+import {RAFT_RULES} from '../../base/contracts/raft-story.ts'
+import {count} from '../../base/plural.ts'
+import {defineCheck} from '../check.ts'
+import type {PushedChange} from '../evidence.ts'
+import {Permissions} from '../promise/permissions.ts'
+import {RaftHistory} from '../raft/history.ts'
+import type {LogRecording} from '../raft/recording.ts'
+import {commitsIn} from '../raft/rules/commits.ts'
+import {violationsIn} from '../raft/rules/index.ts'
+import {type Account, accountOf} from '../raft/story.ts'
+import {entryWords} from '../raft/violation.ts'
+import {fail, type Judgement, notApplicable, pass} from '../verdict.ts'
+
+/** Rapid faults repeat the check after each round. A recording never changes, so one that has passed is not read again. */
+const withoutViolation = new WeakSet<LogRecording>()
+
+export const raftRules = defineCheck({
+  name: 'raft-rules',
+  failureMeans: 'broken invariant',
+  title: "the votes, logs and commits follow Raft's rules",
+  description:
+    "Under rapid faults, each write to a node's disk is compared with [Raft's rules](debug-raft.md#the-rules). A failure names the first broken rule, and its node.",
+  source: 'disk contents',
+  needs: ['raft-state', 'disk-reader', 'disk-entries'],
+  evidence: [],
+  judge: (e, about) => {
+    if (e.recordings.length === 0) return notApplicable("the nodes' writes to their logs were not traced")
+    const permissions = new Permissions(e, about)
+    for (const recording of e.recordings) {
+      const failure = withoutViolation.has(recording) ? undefined : failureIn(recording, e.changes, permissions)
+      if (failure) return failure
+      withoutViolation.add(recording)
+    }
+    return pass({expected: 'no write breaks a rule', seen: coverageWords(e.recordings)})
+  },
+})
+
+function failureIn(
+  recording: LogRecording,
+  reports: readonly PushedChange[],
+  permissions: Permissions,
+): Judgement | undefined {
+  const history = new RaftHistory(recording, reports)
+  const commits = commitsIn(history)
+  const violations = violationsIn(history, commits, permissions)
+  if (violations.length === 0) return undefined
+  const account = accountOf(history, commits, violations)
+  const {entry, node, rule, term, text} = account.violation
+  const times = violations.filter(violation => violation.rule === rule).length
+  const where = `${entry ? `at index ${entry.index}, ` : ''}in term ${term}`
+  const others = times > 1 ? ` It was broken ${times} times in this round.` : ''
+  const judgement = fail({
+    expected: RAFT_RULES[rule],
+    seen: text,
+    because: harmWords(account),
+    nodes: [node],
+    lines: [
+      {label: 'rule', text: `n${node} breaks this rule ${where}: ${RAFT_RULES[rule]}.${others}`},
+      {label: 'harm', text: harmWords(account)},
+    ],
+  })
+  return {...judgement, story: account.story, signature: {check: 'raft-rules', anomalies: [rule]}}
+}
+
+function harmWords({lost}: Account): string {
+  if (!lost) return 'no committed entry has been lost yet'
+  const {acknowledgement, entry} = lost
+  return `the ${acknowledgement ? `acknowledged ${acknowledgement.request}` : `committed ${entryWords(entry)}`} is lost`
+}
+
+function coverageWords(recordings: readonly LogRecording[]): string {
+  const sum = (of: (recording: LogRecording) => number): number => recordings.reduce((all, one) => all + of(one), 0)
+  const readMs = sum(({fromMs, toMs}) => toMs - fromMs)
+  const share = Math.floor((100 * readMs) / (readMs + sum(({unreadMs}) => unreadMs)))
+  const writes = sum(recording => recording.writes.length)
+  return `${count(writes, 'write')} of terms, votes and entries, in ${share}% of the time of the faults`
+}

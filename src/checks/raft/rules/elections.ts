@@ -1,0 +1,106 @@
+// The rules for terms, votes and elections (Raft, sections 5.2 and 5.4.1).
+import {UNNAMED_VOTE} from '../../../base/contracts/disk-reading.ts'
+import type {NodeId, Term} from '../../../base/ids.ts'
+import type {Permissions} from '../../promise/permissions.ts'
+import {nodeWords} from '../../words.ts'
+import type {RaftHistory} from '../history.ts'
+import type {EntryId} from '../recording.ts'
+import type {Change} from '../replica-states.ts'
+import {isMoreUpToDate, lastEntryOf} from '../stored-log.ts'
+import {byWrite, entryWords, type Violation} from '../violation.ts'
+
+export type VotePermissions = Pick<Permissions, 'isPreVote' | 'mayClearVote'>
+
+export function* fallingTerms({changes}: RaftHistory): Generator<Violation> {
+  for (const change of changes) {
+    const {before, node, term} = change
+    if (term < before.term)
+      yield {
+        ...byWrite(change),
+        rule: 'term-never-decreases',
+        text: `n${node} stores term ${term} after term ${before.term}`,
+      }
+  }
+}
+
+export function* changedVotes(history: RaftHistory, permissions: VotePermissions): Generator<Violation> {
+  for (const {changes, node, states} of history.replicas) {
+    const isBinding = ({term, vote}: {term: Term; vote: NodeId}): boolean =>
+      vote > 0 && !permissions.isPreVote(node, vote, history.leaderOf(term) === node)
+    let cast = isBinding(states[0]) ? states[0] : undefined
+    for (const change of changes) {
+      const {before, term, vote} = change
+      const first = cast?.term === term ? cast.vote : undefined
+      const isReplaced = vote === 0 ? !permissions.mayClearVote(true) : isBinding(change)
+      if (first !== undefined && vote !== first && vote !== before.vote && isReplaced) {
+        const what = vote === 0 ? 'erases' : `votes for n${vote}, after`
+        yield {
+          ...byWrite(change),
+          rule: 'one-vote-per-term',
+          text: `n${node} ${what} its vote for n${first} in term ${term}`,
+        }
+      }
+      if (isBinding(change)) cast = change
+    }
+  }
+}
+
+export function* votesForOlderLogs(history: RaftHistory): Generator<Violation> {
+  for (const {term, votes} of history.elections)
+    for (const [at, vote] of votes.entries()) {
+      const {node, vote: candidate, write} = vote
+      const earlier = votes.slice(0, at).filter(other => other.vote === candidate)
+      // Some libraries store the leader as their vote once they hear from it, whatever its log was.
+      const isNeeded = earlier.length < history.majority && earlier.some(other => other.node === candidate)
+      const changesLog = write.adds || write.removesFrom !== undefined || write.replacesLog
+      if (candidate === node || !isNeeded || changesLog) continue
+      const [own, offered] = [lastEntryOf(vote), offeredEntry(history, candidate, term)]
+      if (!own || !offered || !isMoreUpToDate(own, offered)) continue
+      const logs = `whose log ends with ${entryWords(offered)}; its own ends with ${entryWords(own)}`
+      yield {
+        ...byWrite(vote),
+        rule: 'vote-for-current-log',
+        text: `n${node} votes in term ${term} for n${candidate}, ${logs}`,
+      }
+    }
+}
+
+/** The newest entry that a candidate may have named in its requests. It may store entries after it has sent them. */
+function offeredEntry(history: RaftHistory, candidate: NodeId, term: Term): EntryId | undefined {
+  const states = history.replica(candidate).states.filter(state => state.term === term)
+  const ends = states.map(({runs, snapshot}) => lastEntryOf({runs: runs.filter(run => run.term < term), snapshot}))
+  // A later snapshot may hide the end, but it cannot change it.
+  return ends[0] && ends.reduce((newest, end) => (newest && end && isMoreUpToDate(end, newest) ? end : newest))
+}
+
+export function* leadersWithoutMajority(history: RaftHistory): Generator<Violation> {
+  for (const {firstSign, term, votes} of history.elections) {
+    const candidates = votes.filter(({node, vote}) => vote === node).map(({node}) => node)
+    if (!firstSign || !candidates.includes(firstSign.node)) continue
+    const {atMs, change, node} = firstSign
+    const votersOf = (candidate: NodeId): NodeId[] => mayHaveVotedFor(history, {candidate, term, votes, atMs})
+    // A report names the leader. The first entry may have come from another candidate.
+    const suspects = history.leaderOf(term) === node ? [node] : history.replicas.map(replica => replica.node)
+    const mayHaveWon = (one: NodeId): boolean => votersOf(one).length >= history.majority
+    if (suspects.some(one => mayHaveWon(one) && votes.some(vote => vote.node === one && isFor(vote, one)))) continue
+    const text = `n${node} leads term ${term}, in which only ${nodeWords(votersOf(node))} had stored a vote for it`
+    yield {rule: 'majority-of-votes', node, term, atMs, source: change ? 'disk' : 'state', change, text}
+  }
+}
+
+function isFor({vote}: Change, candidate: NodeId): boolean {
+  return vote === candidate || vote === UNNAMED_VOTE
+}
+
+/** A node that stores several changes at once may respond with a vote that a later term has replaced on its disk. */
+function mayHaveVotedFor(
+  history: RaftHistory,
+  {candidate, term, votes, atMs}: {candidate: NodeId; term: Term; votes: readonly Change[]; atMs: number},
+): NodeId[] {
+  const mayHaveVoted = (node: NodeId): boolean => {
+    const own = votes.filter(vote => vote.node === node && vote.atMs <= atMs)
+    const hasCastAnother = own.some(({vote}) => vote !== node)
+    return own.some(vote => isFor(vote, candidate)) || (!hasCastAnother && history.stateAt(node, atMs).term > term)
+  }
+  return history.replicas.map(({node}) => node).filter(node => node === candidate || mayHaveVoted(node))
+}

@@ -1,0 +1,34 @@
+// Decides whether the writes of a cluster can be recorded.
+import {join} from 'node:path'
+import {offers} from '../../../base/contracts/capabilities.ts'
+import type {GroupName} from '../../../base/ids.ts'
+import {unsyncedDirOf} from '../../../cluster/supervisor/files/spec.ts'
+import {clusterReader} from '../../../engines/find-reader.ts'
+import {contractOf} from '../../../engines/index.ts'
+import type {LabCluster} from '../../cluster.ts'
+import {type RecorderOptions, WriteRecorder} from './write-recorder.ts'
+
+/** Undefined unless chronik traces the nodes of a temporary cluster, and can read this group on their disks. */
+export async function recorderFor(
+  cluster: LabCluster,
+  group: GroupName,
+  run: Pick<RecorderOptions, 'evidence' | 'now' | 'readsEveryWrite' | 'signal'>,
+): Promise<WriteRecorder | undefined> {
+  const snapshot = cluster.snapshot()
+  const isTraced = cluster.isTemporary && snapshot.disk === 'lossy' && !offers(contractOf(snapshot), 'simulated-disk')
+  const reader = isTraced && cluster.has('disk-entries') ? await clusterReader(snapshot) : undefined
+  const state = snapshot.nodes.flatMap(({live}) => live?.groups ?? []).find(one => one.group === group)
+  const voters = snapshot.nodes
+    .filter(({id}) => state?.voters.includes(id))
+    .map(({dataDir, id}) => ({node: id, dataDir, journalDir: unsyncedDirOf(snapshot.dir, id)}))
+  if (!reader || voters.length !== state?.voters.length) return undefined
+  return new WriteRecorder({...run, reader, group, voters, dir: join(snapshot.dir, 'mirrors')})
+}
+
+/** What an engine file lacks for a story from the disks. */
+export function hintFor(cluster: Pick<LabCluster, 'has'>): string | undefined {
+  if (!cluster.has('raft-state')) return 'with `state` and `disk` in its engine file, chronik can name the broken rule'
+  if (!cluster.has('disk-reader'))
+    return 'with `disk` in its engine file, chronik can name the broken rule and its node'
+  return cluster.has('disk-entries') ? undefined : 'if `disk` returns `entries`, chronik can name the broken rule'
+}

@@ -1,0 +1,99 @@
+// Reads the stored state of one replica, again and again, from a directory that changes.
+import {closeSync, openSync, readSync} from 'node:fs'
+import {dirname, relative} from 'node:path'
+import {UNNAMED_VOTE} from '../../../base/contracts/disk-reading.ts'
+import type {GroupName} from '../../../base/ids.ts'
+import {type TermRun, termAt} from '../../../base/term-runs.ts'
+import type {StoredState} from '../../../checks/raft/recording.ts'
+import {LogIndex} from '../../../cluster/replica-logs/read/log-index.ts'
+import {type EntryItem, type LogSource, sourceOf} from '../../../cluster/replica-logs/read/source.ts'
+import {hardStateFound} from '../../../engines/disk/hard-state-found.ts'
+import type {DiskReader, Position} from '../../../engines/disk/reader.ts'
+
+/** An entry, or a batch of them. Its file is relative to the directory. */
+export interface FoundEntry extends TermRun, Position {
+  content: Buffer
+}
+
+export interface StateReading {
+  state: StoredState
+  /** The entries that the previous reading did not have. */
+  newEntries: FoundEntry[]
+}
+
+export class StoredStateReader {
+  readonly #reader: DiskReader
+  readonly #dir: string
+  readonly #group: GroupName
+  readonly #index = new LogIndex()
+  /** The folders in which the log or its HardState has been found, relative to the directory. */
+  readonly #folders = new Set<string>()
+  #last: StoredState | undefined
+
+  constructor(reader: DiskReader, dir: string, group: GroupName) {
+    this.#reader = reader
+    this.#dir = dir
+    this.#group = group
+  }
+
+  /** Whether a change of this file can change the state. */
+  dependsOn(path: string): boolean {
+    return [...this.#folders].some(folder => `${path}/`.startsWith(`${folder}/`))
+  }
+
+  /**
+   * Undefined if the files have no valid log, or the reader throws. A program may pass through such a state between two
+   * operations.
+   */
+  read(): StateReading | undefined {
+    try {
+      const reading = this.#read()
+      this.#last = reading?.state ?? this.#last
+      return reading
+    } catch {
+      return undefined
+    }
+  }
+
+  #read(): StateReading | undefined {
+    const log = this.#reader.logsOfNode(this.#dir, this.#group).find(({group}) => group === this.#group)
+    if (!log) return undefined
+    const newEntries: FoundEntry[] = []
+    this.#index.update(this.#collecting(sourceOf(this.#dir, log), newEntries), {isRunning: true, untilMs: Infinity})
+    const hardState = log.hardState && hardStateFound(log.hardState)
+    for (const {file} of [...newEntries, ...(hardState ? [hardState] : [])]) this.#folders.add(dirname(file))
+    const {problem, runs, snapshot = 0} = this.#index.log()
+    // A program may empty the file of its HardState before it writes the next one.
+    const {term, vote = UNNAMED_VOTE} = hardState ?? this.#last ?? {}
+    return problem === undefined && term !== undefined ? {state: {term, vote, runs, snapshot}, newEntries} : undefined
+  }
+
+  #collecting(source: LogSource, newEntries: FoundEntry[]): LogSource {
+    const known = this.#last?.runs ?? []
+    const dir = this.#dir
+    return {
+      ...source,
+      *items(position) {
+        for (const item of source.items(position)) {
+          if (item.kind === 'entries' && termAt(known, item.from) !== item.term) {
+            const {at, bytes, file, from, term, to} = item
+            newEntries.push({from, to, term, file: relative(dir, file), at, bytes, content: contentOf(item)})
+          }
+          yield item
+        }
+      },
+    }
+  }
+}
+
+function contentOf({at, bytes, decoded, file}: EntryItem): Buffer {
+  const content = decoded?.kind === 'Entry' ? decoded.content : undefined
+  if (content !== undefined) return Buffer.from(content)
+  const fd = openSync(file, 'r')
+  try {
+    const stored = Buffer.alloc(bytes)
+    return stored.subarray(0, readSync(fd, stored, 0, bytes, at))
+  } finally {
+    closeSync(fd)
+  }
+}

@@ -1,0 +1,71 @@
+// Completes the story of a failure under rapid faults, and turns it into the lines of its verdict.
+import type {RaftStory, StoryEvent} from '../../../base/contracts/raft-story.ts'
+import type {CallStack} from '../../../base/contracts/source-lines.ts'
+import type {NodeId} from '../../../base/ids.ts'
+import {labelled, type Verdict, type VerdictLine} from '../../../checks/verdict.ts'
+import {excerptOf} from '../../../disk/source-lines/excerpt.ts'
+import {frameText} from '../../../disk/source-lines/frame-text.ts'
+import {linesOf} from '../../../disk/source-lines/lookup.ts'
+import type {Timeline} from '../timeline.ts'
+import {type Sources, storyOfRequests} from './of-requests.ts'
+import {outputFor} from './output.ts'
+
+const LINES_MAX = 10
+const FAULTS_MAX = 2
+/** The decision is often made some calls above the function that writes. */
+const FRAMES_MAX = 5
+
+export interface StorySources extends Sources {
+  timeline: Pick<Timeline, 'faultsFor'>
+  logFiles: ReadonlyMap<NodeId, string>
+  timeOf(wallMs: number): number
+  stackOf(id: string): CallStack | undefined
+  /** What the user can add to get more evidence. */
+  hint?: string
+}
+
+export type Explanation = Pick<Verdict, 'lines' | 'story'>
+
+export function explanationOf(verdict: Verdict, sources: StorySources): Explanation {
+  const {logsAreRight, story: told} = verdict.story ? {story: verdict.story} : storyOfRequests(verdict, sources)
+  const decisive = told.broken ?? told.events.at(-1)
+  if (!decisive) return {lines: verdict.lines}
+  const stack = told.broken?.stack === undefined ? undefined : sources.stackOf(told.broken.stack)
+  const story = {...told, events: withContext(told.events, decisive.atMs, sources), code: stack && codeOf(stack)}
+  // Many requests are refused under rapid faults, so the commonest error explains only a cluster that has stalled.
+  const isOfSafety = story.broken !== undefined || story.events.some(({source}) => source === 'client')
+  const own = verdict.lines.filter(({context, label}) => !(isOfSafety && context && label === 'error'))
+  const lines = [
+    ...labelled('story', story.events.map(eventLine)),
+    ...labelled('code', codeLines(story)),
+    ...labelled('hint', story.broken || sources.hint === undefined ? [] : [sources.hint]),
+  ]
+  const cause = labelled('cause', logsAreRight === undefined ? [] : [logsAreRight])
+  return {story, lines: [...cause, ...own, ...lines.map((line): VerdictLine => ({...line, context: true}))]}
+}
+
+/** Fills the lines that are left with faults, and then with the nodes' output. */
+function withContext(
+  events: readonly StoryEvent[],
+  decisiveMs: number,
+  {logFiles, timeline, timeOf}: StorySources,
+): StoryEvent[] {
+  const faults = timeline.faultsFor(events, decisiveMs).slice(0, FAULTS_MAX)
+  const all = [...events, ...faults, ...outputFor(events, decisiveMs, logFiles, timeOf)]
+  return all.slice(0, LINES_MAX).sort((a, b) => a.atMs - b.atMs)
+}
+
+function codeOf(stack: CallStack): RaftStory['code'] {
+  const {advice, frames: all} = linesOf(stack)
+  const frames = all.slice(0, FRAMES_MAX)
+  return {frames, advice, excerpts: frames.flatMap(frame => excerptOf(frame) ?? [])}
+}
+
+function eventLine({atMs, breaks, source, text}: StoryEvent): string {
+  return `${(atMs / 1_000).toFixed(3)} s  ${source === 'fault' ? 'fault: ' : ''}${text}${breaks ? '   <- breaks the rule' : ''}`
+}
+
+function codeLines({code}: RaftStory): string[] {
+  const frames = code?.frames.map((frame, at) => `${at === 0 ? 'written at' : 'from'} ${frameText(frame)}`) ?? []
+  return code?.advice === undefined ? frames : [...frames, code.advice]
+}
