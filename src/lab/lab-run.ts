@@ -544,6 +544,8 @@ export class LabRun extends StepRecorder implements LabContext {
   /** Several checks report the same loss, and only the first gets its kills. */
   #addKills(verdict: Verdict): void {
     const {loss, result} = verdict
+    // The disks have shown what became of the write, or which rule was broken.
+    if (verdict.story?.entry || this.verdicts.some(v => v.story?.broken)) return
     if (loss && this.verdicts.some(v => v.kills && v.result === result && v.loss?.summary === loss.summary)) return
     const kills = this.#killTraces?.before(verdict, this.#book.evidence) ?? []
     if (kills.length > 0) verdict.kills = kills
