@@ -348,7 +348,9 @@ export function detailLines({label, text}: NumberedVerdict['lines'][number], loo
   const head = `      ${oneLine(label).padEnd(5)} `
   const shown = oneLine(atRun(text, look.runPath))
   // A command stays whole, so that it can be copied.
-  return label === 'see' ? [`${head}${spelled(shown, look)}`] : hanging(head, shown, look.columns)
+  if (label === 'see') return [`${head}${spelled(shown, look)}`]
+  const [time] = /^[\d.]+ s {2}/.exec(shown) ?? ['']
+  return hanging(head + time, shown.slice(time.length), look.columns)
 }
 
 /** In a file or a pipe, too, the reason of a row goes below it if it does not fit into this width. */

@@ -22,6 +22,7 @@ export type LimitId =
   | 'votes'
   | 'last-index'
   | 'entry-contents'
+  | 'raft-rules'
   | 'missed-moment'
   | 'stale-reads'
   | 'late-requests'

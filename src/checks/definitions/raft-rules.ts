@@ -9,9 +9,9 @@ import {commitsIn} from '../raft/rules/commits.ts'
 import {violationsIn} from '../raft/rules/index.ts'
 import {type Account, accountOf} from '../raft/story.ts'
 import {entryWords} from '../raft/violation.ts'
-import {fail, type Judgement, notApplicable, pass} from '../verdict.ts'
+import {fail, type Judgement, notApplicable, notTested, pass} from '../verdict.ts'
 
-/** Rapid faults repeat the check after each round. A recording never changes, so one that has passed is not read again. */
+/** Rapid faults repeat the check after each round. A recording never changes, so it has to pass only once. */
 const withoutViolation = new WeakSet<LogRecording>()
 
 export const raftRules = defineCheck({
@@ -25,6 +25,12 @@ export const raftRules = defineCheck({
   evidence: [],
   judge: (e, about) => {
     if (e.recordings.length === 0) return notApplicable("the nodes' writes to their logs were not traced")
+    if (e.recordings.every(({writes}) => writes.length === 0))
+      return notTested({
+        id: 'raft-rules',
+        what: "Raft's rules on the disks",
+        why: 'The traced writes did not account for the terms and entries on the disks. A program may write them through a mapping, or a node may have lost power.',
+      })
     const permissions = new Permissions(e, about)
     for (const recording of e.recordings) {
       const failure = withoutViolation.has(recording) ? undefined : failureIn(recording, e.changes, permissions)

@@ -54,12 +54,12 @@ export interface LogRecording {
   group: GroupName
   fromMs: number
   toMs: number
-  /** The state of each voter at the beginning. */
+  /** The state of each voter at the beginning. Empty if the voters could not be followed; the period is then empty. */
   first: Array<StoredState & {node: NodeId}>
   /** In the order of their times. */
   writes: LogWrite[]
   /** Those that were sent and acknowledged within the period. */
   acknowledgements: Acknowledgement[]
-  /** The time after `toMs` that was traced, but not read. */
+  /** The time of the faults after `toMs`, whose writes were not read. */
   unreadMs: number
 }

@@ -29,7 +29,7 @@ import {calibrate} from './election-time.ts'
 import {RapidInjector} from './injector.ts'
 import {type LeaderSource, LeaderWatch} from './leader-watch.ts'
 import {Pace} from './pace.ts'
-import {hintFor, recorderFor} from './recording/for-cluster.ts'
+import {groupWithData, hintFor, recorderFor} from './recording/for-cluster.ts'
 import type {WriteRecorder} from './recording/write-recorder.ts'
 import {RapidRequests} from './requests.ts'
 import {type Explanation, explanationOf} from './story/explanation.ts'
@@ -95,6 +95,7 @@ export class RapidFaults {
   readonly #injector: RapidInjector
   readonly #random: SeededRandom
   readonly #requests: RapidRequests
+  /** The group whose writes are recorded, and about which a story tells. */
   readonly #group: GroupName
   #recorder: WriteRecorder | undefined
   #roundBeganMs = 0
@@ -106,7 +107,7 @@ export class RapidFaults {
     const {cluster, evidence, load, run, throttle} = context
     const {group, source} = observableGroup(cluster, load)
     this.#context = context
-    this.#group = group
+    this.#group = groupWithData(cluster, load.group(), group)
     this.#watch = new LeaderWatch(
       {group, snapshot: () => cluster.snapshot(), changes: evidence.changes, now: run.now},
       source,
@@ -219,7 +220,7 @@ export class RapidFaults {
     this.#roundBeganMs = realMs()
   }
 
-  /** Ends the recording, and reports the checks that fail. A broken rule comes first, because it explains the others. */
+  /** Ends the recording, and reports the checks that fail. A broken rule explains the others, so it is first. */
   async #checkSafety({hasProblem}: {hasProblem: boolean}): Promise<boolean> {
     const {extendLimit, run} = this.#context
     const failures = run.findFailures(SAFETY)

@@ -236,7 +236,7 @@ function summaryOf(v: NumberedVerdict): string {
     .join(' · ')}</p>`
 }
 
-/** The output of the verdict's nodes during its story or at their restart in this step, or else their last output before the check. */
+/** The output of the verdict's nodes during its story, at their restart in this step, or else before the check. */
 function logLines(v: NumberedVerdict, step: StepReport, facts: PageFacts): string {
   const until = facts.judgedAt(v, step)
   return [...new Set(v.nodes)]

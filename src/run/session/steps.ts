@@ -88,7 +88,7 @@ export class SessionSteps {
     else context.check.notApplicable(RESTARTS, restarts)
     const hasElection = hasLeaderChange(this.#evidence)
     await context.check(...ALWAYS_HOLD.filter(name => hasElection || name !== 'leader-has-committed'))
-    context.reportFailures(['same-state'])
+    context.reportFailures(context.findFailures(['same-state']))
     context.note(`${count(injected, 'fault')}, ${count(starts.length, 'restart')}`)
   }
 

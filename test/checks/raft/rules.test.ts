@@ -11,6 +11,10 @@ it('does not pass without a recording', () => {
   expect(runCheck(raftRules, evidence({}), about, '').result).toBe('not applicable')
 })
 
+it('names a limit of the run if no write could be read', () => {
+  expect(cluster().verdict()).toMatchObject({result: 'not applicable', limit: {id: 'raft-rules'}})
+})
+
 it('passes an election that overwrites an uncommitted entry', () => {
   const elected = cluster().store([1], [1, 1, 1]).elect([2, 3], 2).store([2, 3], [1, 1, 2]).reportsLeader(2, 3)
   expect(elected.writes(1, {term: 2, vote: 0}).store([1], [1, 1, 2]).outcome()).toBe('pass')

@@ -25,7 +25,12 @@ function rapidFaults(checks = {}) {
       return {did: [{node: 1, event: 1, outcome: 'applied'}]}
     },
   }
-  const load = {sendToEveryNode: async () => undefined, acknowledged: async () => 3, readWorkloads() {}}
+  const load = {
+    group: () => 'load/0',
+    sendToEveryNode: async () => undefined,
+    acknowledged: async () => 3,
+    readWorkloads() {},
+  }
   const {signal} = new AbortController()
   const run = {
     signal,

@@ -40,7 +40,7 @@ export function commitsIn(history: RaftHistory): Commit[] {
   return [...reported, ...acknowledged].sort((a, b) => a.atMs - b.atMs)
 }
 
-/** An entry is committed once a majority has acknowledged it, or one that follows it, to the leader that created that. */
+/** An entry is committed once a majority has acknowledged it, or a later one, to the leader that created that. */
 function mayBeCommitted(history: RaftHistory, entry: EntryId, atMs: number): boolean {
   const isOnMajority = (one: EntryId): boolean => history.acknowledgersOf(one, atMs).length >= history.majority
   if (entry.term < history.firstTerm || isOnMajority(entry)) return true

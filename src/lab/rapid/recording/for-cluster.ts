@@ -25,6 +25,12 @@ export async function recorderFor(
   return new WriteRecorder({...run, reader, group, voters, dir: join(snapshot.dir, 'mirrors')})
 }
 
+/** The Raft group with the load's data, if the nodes report one. Otherwise it is the group whose leader is watched. */
+export function groupWithData(cluster: Pick<LabCluster, 'snapshot'>, ofLoad: GroupName, watched: GroupName): GroupName {
+  const isReported = cluster.snapshot().nodes.some(({live}) => live?.groups.some(({group}) => group === ofLoad))
+  return isReported ? ofLoad : watched
+}
+
 /** What an engine file lacks for a story from the disks. */
 export function hintFor(cluster: Pick<LabCluster, 'has'>): string | undefined {
   if (!cluster.has('raft-state')) return 'with `state` and `disk` in its engine file, chronik can name the broken rule'

@@ -29,8 +29,9 @@ type OfReplica = TracedOperation & {replica: RecordedReplica}
 export class WriteRecorder {
   readonly #options: RecorderOptions
   readonly #replicas: RecordedReplica[]
-  /** Undefined: the current period is not recorded. */
-  #begun: Pick<LogRecording, 'first' | 'fromMs'> | undefined
+  /** It lacks the nodes that could not be followed. */
+  #first: LogRecording['first'] = []
+  #fromMs = 0
 
   constructor(options: RecorderOptions) {
     const {dir, voters} = options
@@ -40,34 +41,21 @@ export class WriteRecorder {
 
   /** Begins a recording, while no fault is in force. */
   begin(): void {
-    const states = this.#replicas.map(replica => ({node: replica.node, state: replica.begin()}))
-    const first = states.flatMap(({node, state}) =>
-      state ? {...state, node, runs: state.runs.slice(-FIRST_RUNS_MAX)} : [],
-    )
-    this.#begun = first.length === states.length ? {first, fromMs: this.#options.now()} : undefined
+    this.#first = this.#replicas.flatMap(replica => {
+      const state = replica.begin()
+      return state ? {...state, node: replica.node, runs: state.runs.slice(-FIRST_RUNS_MAX)} : []
+    })
+    this.#fromMs = this.#options.now()
   }
 
   /** Adds the recording to the evidence. It ends early if reading its writes takes more real time than `withinMs`. */
   async end(withinMs: number): Promise<void> {
-    const {evidence, group, now, readsEveryWrite} = this.#options
-    const begun = this.#begun
-    this.#begun = undefined
-    if (!begun) return this.#stopFollowing()
-    for (const replica of this.#replicas) replica.readNode()
-    const endMs = now()
-    const operations = this.#takeOperations()
-    const contents = new EntryContents()
-    const {isApplied, unreadFromMs, writes} = await this.#replay(
-      operations,
-      contents,
-      readsEveryWrite ? Infinity : realMs() + withinMs,
-    )
-    const isFollowed = isApplied && this.#replicas.every(replica => replica.hasFollowedNode())
-    if (!isFollowed || this.#replicas.some(({mirror}) => mirror.isTraceFull)) this.#stopFollowing()
-    if (!isFollowed) return
-    const period = {fromMs: begun.fromMs, toMs: Math.max(begun.fromMs, Math.min(endMs, unreadFromMs))}
-    const acknowledgements = contents.acknowledgementsIn(period.fromMs, period.toMs, evidence)
-    evidence.recordings.push({...begun, ...period, group, writes, acknowledgements, unreadMs: endMs - period.toMs})
+    const {evidence, group, now} = this.#options
+    const [fromMs, endMs] = [this.#fromMs, now()]
+    const read = this.#first.length === this.#replicas.length ? await this.#read(endMs, withinMs) : undefined
+    if (!read || this.#replicas.some(({mirror}) => mirror.isTraceFull)) this.#stopFollowing()
+    const period = read ?? {toMs: fromMs, first: [], writes: [], acknowledgements: []}
+    evidence.recordings.push({group, fromMs, ...period, unreadMs: endMs - period.toMs})
   }
 
   stackOf(id: string): CallStack | undefined {
@@ -77,6 +65,26 @@ export class WriteRecorder {
   close(): void {
     this.#stopFollowing()
     rmSync(this.#options.dir, {recursive: true, force: true})
+  }
+
+  /** Undefined if the operations do not account for the nodes' disks. */
+  async #read(
+    endMs: number,
+    withinMs: number,
+  ): Promise<Omit<LogRecording, 'group' | 'fromMs' | 'unreadMs'> | undefined> {
+    const {evidence, readsEveryWrite} = this.#options
+    for (const replica of this.#replicas) replica.readNode()
+    const contents = new EntryContents()
+    const untilMs = readsEveryWrite ? Infinity : realMs() + withinMs
+    const {isApplied, unreadFromMs, writes} = await this.#replay(this.#takeOperations(), contents, untilMs)
+    if (!isApplied || !this.#replicas.every(replica => replica.hasFollowedNode())) return undefined
+    const toMs = Math.max(this.#fromMs, Math.min(endMs, unreadFromMs))
+    return {
+      toMs,
+      first: this.#first,
+      writes,
+      acknowledgements: contents.acknowledgementsIn(this.#fromMs, toMs, evidence),
+    }
   }
 
   #stopFollowing(): void {

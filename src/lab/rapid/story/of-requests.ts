@@ -2,6 +2,7 @@
 import type {RaftStory, StoryEvent} from '../../../base/contracts/raft-story.ts'
 import {reportedIndexes} from '../../../base/contracts/reported-indexes.ts'
 import type {GroupName, NodeId} from '../../../base/ids.ts'
+import {groupedBy} from '../../../base/lists.ts'
 import type {Evidence, Operation, PushedChange} from '../../../checks/evidence.ts'
 import {RaftHistory} from '../../../checks/raft/history.ts'
 import type {EntryId} from '../../../checks/raft/recording.ts'
@@ -25,6 +26,7 @@ interface Request extends StoryEvent {
 export interface Sources {
   group: GroupName
   evidence: Evidence
+  /** They are used if the nodes do not report their roles. */
   leaderships: readonly Leadership[]
 }
 
@@ -40,7 +42,7 @@ export function storyOfRequests(verdict: Pick<Verdict, 'calls' | 'cites'>, sourc
   const reports = evidence.changes.filter(change => change.group === group)
   const requests = citedRequests(verdict, evidence)
   const last = requests.at(-1)
-  const leaders = leadersAround(leaderships, requests).map(leader => leaderEvent(leader, reports))
+  const leaders = leadersAround(reports.length > 0 ? reportedLeaders(reports) : leaderships.map(leaderEvent), requests)
   const told = requests.map(({atMs, node, source, text}) => ({atMs, node, source, text}))
   const events = [...leaders, ...told, ...(last ? beliefAt(last, reports) : [])].sort((a, b) => a.atMs - b.atMs)
   const {logsAreRight, ...stored} = (last && storedWrite(requests, last, evidence)) ?? {logs: []}
@@ -68,8 +70,7 @@ function requestOf({do: action, endedAtMs, invokedAtMs, node, number, result, va
 }
 
 /** Begins with the predecessor of the leader at the first request, because that may still believe that it leads. */
-function leadersAround(leaderships: readonly Leadership[], requests: readonly Request[]): Leadership[] {
-  const all = leaderships.toSorted((a, b) => a.atMs - b.atMs)
+function leadersAround(all: readonly StoryEvent[], requests: readonly Request[]): StoryEvent[] {
   if (requests.length === 0) return all.slice(-LEADERS_MAX)
   const from = Math.max(0, all.findLastIndex(({atMs}) => atMs <= requests[0].atMs) - 1)
   // A single request is a write that is missing, so what followed it matters.
@@ -80,10 +81,16 @@ function leadersAround(leaderships: readonly Leadership[], requests: readonly Re
   return seen.some(({atMs}) => atMs > requests[0].atMs) ? seen : leaders.slice(0, seen.length + 1)
 }
 
-function leaderEvent({atMs, node, term}: Leadership, reports: readonly PushedChange[]): StoryEvent {
-  const report = reports.find(one => one.node === node && one.term === term && one.role === 'leader')
-  const text = `n${node} leads${term === undefined ? '' : ` term ${term}`}${report ? indexWords(report) : ''}`
-  return {atMs, node, source: 'state', text}
+function reportedLeaders(reports: readonly PushedChange[]): StoryEvent[] {
+  const leading = reports.filter(({role}) => role === 'leader')
+  return [...groupedBy(leading, ({node, term}) => `${node} ${term}`).values()].map(([first]) => {
+    const event = leaderEvent(first)
+    return {...event, text: event.text + indexWords(first)}
+  })
+}
+
+function leaderEvent({atMs, node, term}: Leadership): StoryEvent {
+  return {atMs, node, source: 'state', text: `n${node} leads${term === undefined ? '' : ` term ${term}`}`}
 }
 
 /** The node's last report before it responded. */
