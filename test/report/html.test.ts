@@ -8,6 +8,7 @@ import {jsonScript, text} from '../../src/report/html/escape.ts'
 import {htmlReport, htmlSummary} from '../../src/report/html/page.ts'
 import {writeReports} from '../../src/report/json.ts'
 import type {Report} from '../../src/report/report.ts'
+import {clockWords} from '../../src/report/text.ts'
 import {about, Book} from '../checks/evidence.ts'
 import {tempDir} from '../helpers/temp-dir.ts'
 import {sample} from './sample-report.ts'
@@ -199,4 +200,9 @@ describe('report.html', () => {
         expect(what.test(dom), String(what)).toBe(there)
     },
   )
+})
+
+it("gives the whole time on the cluster's clock", () => {
+  const report = {...sample('pass'), skippedMs: 30_000}
+  expect(htmlReport(report, dir)).toContain(text(clockWords(report) as string))
 })

@@ -50,7 +50,10 @@ const story = z.strictObject({
     z.strictObject({
       atMs: ms,
       caption: z.string(),
-      replicas: z.array(z.strictObject({node: count, term: count, runs: termRuns})),
+      from: count,
+      replicas: z.array(
+        z.strictObject({node: count, term: count, isLeader: z.boolean(), runs: termRuns, snapshot: count.optional()}),
+      ),
     }),
   ),
   code: z.strictObject({...sourceLines, excerpts: z.array(excerpt)}).optional(),

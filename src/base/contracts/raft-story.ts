@@ -37,7 +37,9 @@ export interface StoryEvent {
 export interface StoryLogs {
   atMs: number
   caption: string
-  replicas: Array<{node: NodeId; term: Term; runs: TermRun[]}>
+  /** The first index that is shown. */
+  from: Index
+  replicas: Array<{node: NodeId; term: Term; isLeader: boolean; runs: TermRun[]; snapshot?: Index}>
 }
 
 export interface RaftStory {

@@ -58,7 +58,6 @@ function failureIn(
   const judgement = fail({
     expected: RAFT_RULES[rule],
     seen: text,
-    because: harmWords(account),
     nodes: [node],
     lines: [
       {label: 'rule', text: `n${node} breaks this rule ${where}: ${RAFT_RULES[rule]}.${others}`},

@@ -34,7 +34,9 @@ export function accountOf(history: RaftHistory, commits: readonly Commit[], viol
   const [first] = violations
   const ofRule = violations.filter(({rule}) => rule === first.rule)
   const losses = lostCommits(history, commits)
-  for (const lost of [...losses.filter(commit => commit.acknowledgement), ...losses]) {
+  // A write to a key says the most to a reader.
+  const rank = ({acknowledgement}: Commit): number => (acknowledgement?.call ? 0 : acknowledgement ? 1 : 2)
+  for (const lost of losses.toSorted((a, b) => rank(a) - rank(b))) {
     const violation = ofRule.find(one => isCauseOf(history, one, lost.entry))
     if (violation) return {violation, lost, story: storyOf(history, commits, violation, lost.entry)}
   }
@@ -93,11 +95,14 @@ function shortened(events: readonly RankedEvent[], violationMs: number): StoryEv
     .map(({isEssential: _, ...event}) => event)
 }
 
-export function logsAt(history: RaftHistory, moment: Omit<StoryLogs, 'replicas'>, index: Index): StoryLogs {
-  const replicas = history.replicas.map(({node}) => {
-    const {runs, term} = history.stateAt(node, moment.atMs)
-    return {node, term, runs}
+export function logsAt(history: RaftHistory, moment: Pick<StoryLogs, 'atMs' | 'caption'>, index: Index): StoryLogs {
+  const states = history.replicas.map(({node}) => history.stateAt(node, moment.atMs))
+  const from = Math.max(1, Math.min(index, ...states.map(({runs}) => runs.at(-1)?.to ?? index)) - ENTRIES_BEFORE)
+  const replicas = states.map(({node, runs, snapshot, term}) => {
+    const [elected] = leaderEvent(history, term)
+    const isLeader = history.leaderOf(term) === node && (elected?.atMs ?? 0) <= moment.atMs
+    const isCompacted = snapshot >= from && (runs[0]?.from ?? Infinity) > from
+    return {node, term, isLeader, runs: clipped(runs, from, Infinity), ...(isCompacted && {snapshot})}
   })
-  const from = Math.min(index, ...replicas.map(({runs}) => runs.at(-1)?.to ?? index)) - ENTRIES_BEFORE
-  return {...moment, replicas: replicas.map(replica => ({...replica, runs: clipped(replica.runs, from, Infinity)}))}
+  return {...moment, from, replicas}
 }

@@ -41,6 +41,8 @@ export interface GroupLogs {
   group: GroupName
   kind: LogKind
   replicas: ReplicaLog[]
+  /** The entries before this index are left out. */
+  from?: Index
 }
 
 /** `file` is relative to the node's data directory, and `at` is the byte that `wal dump` shows. */
@@ -62,6 +64,6 @@ export function lastIndexOf({runs, snapshot = -1}: StoredLog): Index {
   return Math.max(runs.at(-1)?.to ?? -1, snapshot)
 }
 
-export function firstIndexOf({kind, replicas}: GroupLogs): Index {
-  return Math.min(VOCABULARY[kind].firstIndex, ...replicas.flatMap(({runs}) => runs[0]?.from ?? []))
+export function firstIndexOf({from, kind, replicas}: GroupLogs): Index {
+  return from ?? Math.min(VOCABULARY[kind].firstIndex, ...replicas.flatMap(({runs}) => runs[0]?.from ?? []))
 }

@@ -130,7 +130,7 @@ function factsOf(report: Report): string[] {
     ...(report.powerLoss ? ['power loss on every kill'] : []),
     ...(cluster?.directories || cluster?.command ? [] : [`seed <code>${text(report.seed)}</code>`]),
     `${text(report.startedAt)}, ${seconds(report.tookMs)}`,
-    ...[clockWords(report) ?? []].flat().map(text),
+    ...[clockWords(report) ?? []].flat().map(words => text(words)),
     text(machineWords(report)),
   ]
 }

@@ -16,9 +16,14 @@ const SOURCES: Partial<Record<StoryEvent['source'], string>> = {
 
 /** The events with a column for each node, and the logs at the entry in question. */
 export function storyFigures(story: RaftStory): string {
-  const figures = story.logs.map(({atMs, caption, replicas}) => ({
+  const figures = story.logs.map(({atMs, caption, from, replicas}) => ({
     caption: `${caption}, at ${inSeconds(atMs)}`,
-    logs: {group: story.group, kind: 'raft' as const, replicas: replicas.map(replica => replicaOf(replica, story))},
+    logs: {
+      group: story.group,
+      kind: 'raft' as const,
+      from,
+      replicas: replicas.map(replica => replicaOf(replica, story)),
+    },
   }))
   return `${eventTable(story)}${figures.length > 0 ? logFigures(figures) : ''}`
 }
@@ -45,10 +50,14 @@ function cellsOf({breaks, node, source, text: words}: StoryEvent, nodes: readonl
   return nodes.map(one => (one === node ? cell : '<td></td>')).join('')
 }
 
-function replicaOf({node, runs, term}: StoryLogs['replicas'][number], {entry}: RaftStory): ReplicaLog {
+function replicaOf(
+  {isLeader, node, runs, snapshot, term}: StoryLogs['replicas'][number],
+  {entry}: RaftStory,
+): ReplicaLog {
   const hasEntry = entry !== undefined && termAt(runs, entry.index) === entry.term
   const marks: Mark[] = hasEntry
     ? [{from: entry.index, to: entry.index, note: `has entry ${entry.index} of term ${entry.term}`}]
     : []
-  return {name: `n${node}`, status: `term ${term}`, runs, marks}
+  const status = `${isLeader ? 'leads ' : ''}term ${term}`
+  return {name: `n${node}`, status, leaderTerm: isLeader ? term : undefined, runs, snapshot, marks}
 }
