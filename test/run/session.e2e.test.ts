@@ -40,6 +40,7 @@ it('judges a session without changing it, and passes only once its faults have e
   await home.ok('start')
   const report = await json<Report>('verify', 'session')
   expect(report).toMatchObject({result: 'pass', exitCode: 0, table: [{match: {result: 'same'}}]})
+  expect(report.steps[0].atMs).toBe(0)
   const passed = verdictsOf(report).flatMap(({check, result}) => (result === 'pass' ? check : []))
   expect(passed).toEqual(expect.arrayContaining(['no-lost-write', 'replicas-agree', 'leader-has-committed']))
   await home.ok('report', 'check')

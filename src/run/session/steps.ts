@@ -52,7 +52,9 @@ export class SessionSteps {
     const {context} = this.#parts
     const step = (id: string, title: string, run: () => Promise<void>): Promise<void> =>
       context.step({id, title, needsLeader: false}, run)
-    await step('faults', 'faults and restarts so far', () => this.#judgeFaults())
+    const {clock, start} = this.#session
+    // The first step begins with the session, so that the report lists the faults in it.
+    await clock.at(start.atMs, () => step('faults', 'faults and restarts so far', () => this.#judgeFaults()))
     await step('writes', 'every acknowledged write', () => this.#judgeWrites())
     if (this.#hasCaughtUp && !this.#wasDisturbed) await context.finishWithReplicas()
     if (this.#wasDisturbed)
