@@ -464,9 +464,8 @@ export function interruptedLine(report: Report, look: Look): string {
       ? ' The test process was killed; its temporary cluster stops automatically (the doctor command lists leftovers).'
       : ` Temporary cluster removed, ${report.stopped} processes stopped.`
   const early = report.stopped === undefined ? scratch : ' Startup was cancelled; nothing was left running.'
-  const left = report.error
-    ? ` ${oneLine(report.error.message)}`
-    : ' The cluster is still running; all faults are healed.'
+  const faults = report.request?.suite === 'session' ? 'nothing was changed' : 'all faults are healed'
+  const left = report.error ? ` ${oneLine(report.error.message)}` : ` The cluster is still running; ${faults}.`
   const cluster = report.cluster?.scratch ? scratch : left
   const text = `Interrupted${step}.${report.cluster ? cluster : early} Report (interrupted): ${look.runPath}/report.html`
   const next = report.error?.next
