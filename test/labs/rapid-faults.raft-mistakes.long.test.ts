@@ -4,21 +4,24 @@ import {expect, it} from 'vitest'
 import type {SummaryReport} from '../../src/report/report.ts'
 import {findMistake, home, verify} from './rapid-faults.setup.ts'
 
-const PROTOCOL_MISTAKES = [
-  'vote-by-length',
-  'acknowledge-by-index',
-  'match-own-last-index',
-  'no-previous-term-check',
-  'commit-earlier-term',
-  'count-stale-vote',
-  'truncate-always',
-  'commit-beyond-request',
-  'read-before-commit',
-]
+/** The rules that each finding may begin with. Undefined: the logs can be right, so that only a client sees the harm. */
+const PROTOCOL_MISTAKES = {
+  'vote-by-length': ['vote-for-current-log'],
+  'acknowledge-by-index': ['acknowledge-own-entry'],
+  'match-own-last-index': ['commit-on-majority'],
+  'no-previous-term-check': ['log-matching'],
+  'commit-earlier-term': ['commit-in-own-term'],
+  'count-stale-vote': ['majority-of-votes'],
+  'truncate-always': ['truncate-at-conflict'],
+  'commit-beyond-request': ['state-machine-safety', undefined],
+  'read-before-commit': [undefined],
+}
 
-for (const mistake of PROTOCOL_MISTAKES)
-  it(`the mistake ${mistake} is found`, {timeout: 900_000}, async () => {
-    expect((await findMistake(mistake)).code).toBe(1)
+for (const [mistake, rules] of Object.entries(PROTOCOL_MISTAKES))
+  it(`the mistake ${mistake} is found, with its rule`, {timeout: 900_000}, async () => {
+    const {code, failed} = await findMistake(mistake)
+    expect(code).toBe(1)
+    expect(rules).toContain(failed[0].story?.broken?.rule)
   })
 
 it.for(['3', '5'])('the same server passes without a mistake on %s nodes', {timeout: 900_000}, async nodes => {

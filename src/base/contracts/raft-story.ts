@@ -5,6 +5,7 @@ import type {SourceExcerpt, SourceLines} from './source-lines.ts'
 
 /** The rules of Raft that the nodes' disks can show, each as a sentence. */
 export const RAFT_RULES = {
+  'recover-term-and-vote': 'a node restarts with the term and the vote that it has stored',
   'term-never-decreases': 'the stored term never decreases',
   'one-vote-per-term': 'a node keeps one vote for the whole term',
   'vote-for-current-log': 'a node votes only for a log that is at least as up to date as its own',

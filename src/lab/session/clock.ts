@@ -1,4 +1,5 @@
-import {monotonicMs, type SessionStart} from '../../cluster/supervisor/session/files.ts'
+import type {SessionStart} from '../../cluster/supervisor/session/files.ts'
+import {monotonicMs} from '../../disk/tracer/records.ts'
 
 /** The time axis of a run that judges a session. It begins with the session, and not with the run's process. */
 export class SessionClock {

@@ -56,9 +56,10 @@ export class RecordedCluster {
     return this.reportsState(node, 'leader', commit)
   }
 
-  reportsState(node: number, role: string, commit: number): this {
-    const {log, term} = this.#stored.get(node) as Stored
-    this.reports.push({group: 'g', node, role, term, commit, lastIndex: log.length, atMs: ++this.nowMs} as PushedChange)
+  reportsState(node: number, role: string, commit: number, more = {}): this {
+    const {log, term, vote} = this.#stored.get(node) as Stored
+    const report = {group: 'g', node, role, term, vote, commit, lastIndex: log.length, atMs: ++this.nowMs, ...more}
+    this.reports.push(report as PushedChange)
     return this
   }
 

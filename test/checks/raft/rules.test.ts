@@ -49,6 +49,19 @@ describe('terms and votes', () => {
     expect(cluster().elect([2], 3).writes(2, {term: 2, vote: 0}).outcome()).toBe('n2 term-never-decreases')
   })
 
+  it('fails a restart with a lower term or without the vote, once they were stored', () => {
+    const restarted = (stored: RecordedCluster, state: object) =>
+      stored
+        .reportsState(3, 'follower', 0, {term: 2, vote: 2})
+        .reportsState(3, 'follower', 0, {incarnation: 'second', ...state})
+        .outcome()
+    const stored = () => cluster().elect([2, 3], 2).store([2, 3], [1, 1, 2])
+    expect(restarted(stored(), {term: 1})).toBe('n3 recover-term-and-vote')
+    expect(restarted(stored(), {vote: 0})).toBe('n3 recover-term-and-vote')
+    expect(restarted(stored(), {})).toBe('pass')
+    expect(restarted(cluster().elect([2], 2), {term: 1})).toBe('pass')
+  })
+
   const voted = () => cluster().elect([2], 2).elect([1], 2).writes(3, {term: 2, vote: 2})
 
   it('fails a second vote in a term, and an erased one', () => {

@@ -41,9 +41,10 @@ describe('a story without a broken rule', () => {
     expect(leaderTimes({})).toEqual([27, 28, 29, 30])
   })
 
-  function afterStaleRead(storedBy: number[]) {
+  function afterStaleRead(storedBy: number[], then?: (cluster: RecordedCluster) => unknown) {
     const cluster = new RecordedCluster().elect([2, 3], 2).store(storedBy, [1, 1, 2]).acknowledges(2, 3, 2)
     const calls = [request(1, cluster.nowMs - 1, 2), request(2, 100, 1)]
+    then?.(cluster)
     const evidence = {...cluster.evidence, calls} as never
     return storyOfRequests({cites: [], calls}, {group: 'g', evidence, leaderships: []})
   }
@@ -54,6 +55,11 @@ describe('a story without a broken rule', () => {
       {node: 1, source: 'state', atMs: 101},
       {index: 3, term: 2},
     ])
+  })
+
+  it('names a snapshot that the node has installed in place of the entry', () => {
+    const installed = afterStaleRead([2, 3], cluster => cluster.writes(1, {term: 2, vote: 0, log: [], snapshot: 77}))
+    expect(installed.logsAreRight).toContain('77')
   })
 
   it('says that the logs are right only if a majority has the write', () => {

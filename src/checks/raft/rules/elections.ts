@@ -1,15 +1,34 @@
 // The rules for terms, votes and elections (Raft, sections 5.2 and 5.4.1).
 import {UNNAMED_VOTE} from '../../../base/contracts/disk-reading.ts'
 import type {NodeId, Term} from '../../../base/ids.ts'
+import type {PushedChange} from '../../evidence.ts'
+import {withoutLateReports} from '../../lost-state.ts'
 import type {Permissions} from '../../promise/permissions.ts'
-import {nodeWords} from '../../words.ts'
+import {hardStateWords, nodeWords} from '../../words.ts'
 import type {RaftHistory} from '../history.ts'
 import type {EntryId} from '../recording.ts'
 import type {Change} from '../replica-states.ts'
 import {isMoreUpToDate, lastEntryOf} from '../stored-log.ts'
 import {byWrite, entryWords, type Violation} from '../violation.ts'
 
-export type VotePermissions = Pick<Permissions, 'isPreVote' | 'mayClearVote'>
+export type VotePermissions = Pick<Permissions, 'isPreVote' | 'mayClearVote' | 'mayRestartWithVote'>
+
+/** It compares the first report of a process with what the previous one had both reported and stored. */
+export function* forgetfulRestarts(history: RaftHistory, permissions: VotePermissions): Generator<Violation> {
+  const lastReports = new Map<NodeId, PushedChange>()
+  for (const report of withoutLateReports(history.reports)) {
+    const {atMs, incarnation, node, term, vote} = report
+    const last = lastReports.get(node)
+    lastReports.set(node, report)
+    if (!last || last.incarnation === incarnation) continue
+    const stored = history.stateAt(node, last.atMs)
+    const hasOtherVote = term === stored.term && stored.vote > 0 && vote !== undefined && vote !== stored.vote
+    const forgetsVote = hasOtherVote && last.vote === stored.vote && !permissions.mayRestartWithVote(node, vote)
+    if (term >= Math.min(stored.term, last.term) && !forgetsVote) continue
+    const text = `n${node} restarts with ${hardStateWords({term, vote})}, although its disk has ${hardStateWords(stored)}`
+    yield {rule: 'recover-term-and-vote', node, term: stored.term, atMs, source: 'state', text}
+  }
+}
 
 export function* fallingTerms({changes}: RaftHistory): Generator<Violation> {
   for (const change of changes) {

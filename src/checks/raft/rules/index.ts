@@ -4,6 +4,7 @@ import {type Commit, earlyCommits, incompleteLeaders, wrongEntriesCommitted} fro
 import {
   changedVotes,
   fallingTerms,
+  forgetfulRestarts,
   leadersWithoutMajority,
   type VotePermissions,
   votesForOlderLogs,
@@ -17,6 +18,7 @@ export function violationsIn(
   permissions: VotePermissions,
 ): Violation[] {
   return [
+    ...forgetfulRestarts(history, permissions),
     ...fallingTerms(history),
     ...changedVotes(history, permissions),
     ...votesForOlderLogs(history),

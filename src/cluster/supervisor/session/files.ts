@@ -1,5 +1,5 @@
 // The folder `session` of a cluster: what has happened since its supervisor started, for `verify session`. Each start
-// empties it, so only the release that has written these files reads them.
+// empties it, so only the release that has written these files reads them. Their times are those of `monotonicMs`.
 import {existsSync} from 'node:fs'
 import {join} from 'node:path'
 import type {ActionOutcome} from '../../../base/contracts/fact.ts'
@@ -36,11 +36,6 @@ export interface EndedAction {
 export type Observed = {change: NodeChange} | {snapshot: ClusterSnapshot} | {began: Action} | {ended: EndedAction}
 
 export type Observation = Observed & {atMs: number}
-
-/** The time of every line. All processes of a machine share this clock. */
-export function monotonicMs(): number {
-  return Number(process.hrtime.bigint()) / 1e6
-}
 
 export function sessionDirOf(clusterDir: string): string {
   return join(clusterDir, SESSION_DIR)

@@ -2,7 +2,8 @@
 import {appendFileSync, existsSync, renameSync} from 'node:fs'
 import {join} from 'node:path'
 import type {CompletedOperation} from '../../../workloads/continuous/counted-load.ts'
-import {monotonicMs, sessionDirOf} from './files.ts'
+import {monotonicMs} from '../../../disk/tracer/records.ts'
+import {sessionDirOf} from './files.ts'
 
 /** The checks hold a whole history in memory, and a load may run for days. */
 export const RECORDED_WRITES_MAX = 250_000

@@ -4,9 +4,9 @@ import type {ClusterSnapshot} from '../../../base/contracts/supervisor-protocol.
 import {ChronikError, messageOf} from '../../../base/errors.ts'
 import type {Action} from '../../faults/catalogue.ts'
 import type {NodeHandle} from '../processes/node-handle.ts'
+import {monotonicMs} from '../../../disk/tracer/records.ts'
 import {
   type EndedAction,
-  monotonicMs,
   type NodeChange,
   type Observation,
   type Observed,

@@ -6,6 +6,7 @@ import {groupedBy} from '../../../base/lists.ts'
 import type {Evidence, Operation, PushedChange} from '../../../checks/evidence.ts'
 import {RaftHistory} from '../../../checks/raft/history.ts'
 import type {EntryId} from '../../../checks/raft/recording.ts'
+import type {Replica} from '../../../checks/raft/replica-states.ts'
 import {entryAt, holds} from '../../../checks/raft/stored-log.ts'
 import {logsAt} from '../../../checks/raft/story.ts'
 import {entryWords} from '../../../checks/raft/violation.ts'
@@ -134,10 +135,16 @@ function whyLogsAreRight(history: RaftHistory, entry: EntryId, {atMs, node}: Req
   const stored = `the logs are right: the write is ${entryWords(entry)}, on ${nodeWords(holders)}`
   if (node === undefined) return `${stored}. The response was wrong`
   if (!holders.includes(node)) return `${stored}. n${node} responded before it had that entry`
-  const replaced = history
-    .replica(node)
-    .states.map(state => entryAt(state, entry.index))
-    .find(other => other && other.term !== entry.term)
-  if (!replaced) return `${stored}. n${node} had it in its log, and responded without it`
-  return `${stored}. n${node} has had ${entryWords(replaced)} before, and may have applied that one without a commit`
+  return `${stored}. n${node} ${whyWithout(history.replica(node), entry)}`
+}
+
+/** What may keep a write out of the state of a node that has its entry. */
+function whyWithout({changes, states}: Replica, entry: EntryId): string {
+  const replaced = states.map(state => entryAt(state, entry.index)).find(other => other && other.term !== entry.term)
+  if (replaced) return `has had ${entryWords(replaced)} before, and may have applied that one without a commit`
+  const loaded = changes.find(
+    ({before, snapshot, write}) => snapshot >= entry.index && (write.isAfterStart || holds(before, entry) === false),
+  )
+  if (loaded) return `has loaded a snapshot up to index ${loaded.snapshot} since, which may lack the write`
+  return 'had it in its log, and responded without it'
 }
