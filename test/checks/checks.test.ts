@@ -20,6 +20,7 @@ import {
   topics,
   window,
 } from './evidence.ts'
+import {RecordedCluster} from './raft/recorded-cluster.ts'
 
 interface Trial {
   accepts: Record<string, Partial<EvidenceSet>>
@@ -1715,6 +1716,16 @@ const SCENARIOS: Record<string, Trial> = {
         disks: [disk(2, {groups: [broken]})],
         starts: [start(2)],
         readings: [reading(2, {groups: []})],
+      },
+    },
+  },
+  'raft-rules': {
+    accepts: {'an election': new RecordedCluster().elect([2, 3], 2).store([2, 3], [1, 1, 2]).evidence},
+    rejects: {
+      'a leader without a vote': {
+        evidence: new RecordedCluster().elect([2], 2).store([2], [1, 1, 2]).evidence,
+        seen: /n2 .* term 2/,
+        nodes: [2],
       },
     },
   },

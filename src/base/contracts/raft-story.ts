@@ -8,7 +8,8 @@ export const RAFT_RULES = {
   'recover-term-and-vote': 'a node restarts with the term and the vote that it has stored',
   'term-never-decreases': 'the stored term never decreases',
   'one-vote-per-term': 'a node keeps one vote for the whole term',
-  'vote-for-current-log': 'a node votes only for a log that is at least as up to date as its own',
+  'vote-for-current-log':
+    'a node votes only for a log that is as up to date as its own, by last term and then by index',
   'majority-of-votes': 'a node leads only with the votes of a majority in its own term',
   'leader-append-only': 'a leader never removes an entry from its log',
   'truncate-at-conflict': 'a follower truncates its log only at a conflict with its leader',

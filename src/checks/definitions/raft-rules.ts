@@ -5,11 +5,11 @@ import type {PushedChange} from '../evidence.ts'
 import {Permissions} from '../promise/permissions.ts'
 import {RaftHistory} from '../raft/history.ts'
 import type {LogRecording} from '../raft/recording.ts'
-import {commitsIn} from '../raft/rules/commits.ts'
+import {type Commit, commitsIn} from '../raft/rules/commits.ts'
 import {violationsIn} from '../raft/rules/index.ts'
-import {type Account, accountOf} from '../raft/story.ts'
+import {accountOf} from '../raft/story.ts'
 import {entryWords} from '../raft/violation.ts'
-import {fail, type Judgement, notApplicable, notTested, pass} from '../verdict.ts'
+import {fail, type Judgement, labelled, notApplicable, notTested, pass} from '../verdict.ts'
 
 /** Rapid faults repeat the check after each round. A recording never changes, so it has to pass only once. */
 const withoutViolation = new WeakSet<LogRecording>()
@@ -54,22 +54,20 @@ function failureIn(
   const {entry, node, rule, term, text} = account.violation
   const times = violations.filter(violation => violation.rule === rule).length
   const where = `${entry ? `at index ${entry.index}, ` : ''}in term ${term}`
-  const others = times > 1 ? ` It was broken ${times} times in this round.` : ''
+  const others = times > 1 ? ` It was broken ${times} times.` : ''
   const judgement = fail({
     expected: RAFT_RULES[rule],
     seen: text,
     nodes: [node],
     lines: [
       {label: 'rule', text: `n${node} breaks this rule ${where}: ${RAFT_RULES[rule]}.${others}`},
-      {label: 'harm', text: harmWords(account)},
+      ...labelled('harm', account.lost ? [lossWords(account.lost)] : []),
     ],
   })
   return {...judgement, story: account.story, signature: {check: 'raft-rules', anomalies: [rule]}}
 }
 
-function harmWords({lost}: Account): string {
-  if (!lost) return 'no committed entry has been lost yet'
-  const {acknowledgement, entry} = lost
+function lossWords({acknowledgement, entry}: Commit): string {
   return `the ${acknowledgement ? `acknowledged ${acknowledgement.request}` : `committed ${entryWords(entry)}`} is lost`
 }
 

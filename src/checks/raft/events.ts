@@ -44,7 +44,7 @@ function changeWords(change: Change, entry: EntryId): string | undefined {
 
 function commitEvent({acknowledgement, atMs, entry, node}: Commit): StoryEvent {
   if (acknowledgement)
-    return {atMs, node, source: 'client', text: `n${node} acknowledges it: ${acknowledgement.request}`}
+    return {atMs, node, source: 'client', text: `n${node} acknowledges it to a client: ${acknowledgement.request}`}
   return {atMs, node, source: 'state', text: `n${node} reports the commit index ${entry.index}`}
 }
 

@@ -21,7 +21,7 @@ const EVENTS_MAX = 7
 const ENTRIES_BEFORE = 6
 const JUST_BEFORE_MS = 0.001
 
-export interface Account {
+interface Account {
   /** The violation that the story is about. It is of the rule that was broken first. */
   violation: Violation
   /** The commit that it has undone. Absent: no harm shows in the recording. */

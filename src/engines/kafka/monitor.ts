@@ -149,11 +149,14 @@ export class KafkaMonitor implements NodeMonitor {
       const own = replicaOf(seen, this.#node.number)
       const leads = seen.leader === this.#node.number
       // The leader may still have the position of the previous incarnation.
-      if (own && (leads || own.lastFetchMs >= this.#startedWallMs)) this.#end = own.logEndOffset - 1
+      const isCurrent = own !== undefined && (leads || own.lastFetchMs >= this.#startedWallMs)
+      if (isCurrent) this.#end = own.logEndOffset - 1
       // A new leader does not know the high watermark until a quorum has its first entries. A decrease within one epoch
       // is reported as it is.
       const known = seen.highWatermark - 1
-      if (known >= 0 && (leads || known <= this.#end)) this.#commit = fell ? known : Math.max(this.#commit, known)
+      // Until a follower has fetched from this leader, its log may have other entries up to that offset.
+      const hasCommitted = leads || (isCurrent && known <= this.#end)
+      if (known >= 0 && hasCommitted) this.#commit = fell ? known : Math.max(this.#commit, known)
     } catch {
       connection.close()
     }

@@ -83,9 +83,10 @@ describe('the story of a broken rule', () => {
     return explanationOf(cluster.verdict(), {...sources, logFiles: new Map([[2, log]]), timeOf: () => 3.5})
   }
 
-  it('has ten lines, with the output of its nodes', () => {
-    const sources = explained('truncating').story?.events.map(({source}) => source)
-    expect([sources?.length, sources?.includes('output')]).toEqual([10, true])
+  it('has at most ten lines, with some output of its nodes', () => {
+    const sources = explained('truncating').story?.events.map(({source}) => source) ?? []
+    expect(sources.length).toBeLessThanOrEqual(10)
+    expect(sources.filter(source => source === 'output')).toHaveLength(3)
   })
 
   it('leaves out the kill of a node that has no part in it', () => {

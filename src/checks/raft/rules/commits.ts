@@ -65,7 +65,11 @@ export function* earlyCommits(history: RaftHistory, commits: readonly Commit[]):
     if (acknowledgement && wasReplaced(history, commit))
       yield {...found, rule: 'acknowledge-own-entry', text: `${says}, although another entry has taken that index`}
     else if (holders.length < history.majority)
-      yield {...found, rule: 'commit-on-majority', text: `${says}, although only ${nodeWords(holders)} had stored it`}
+      yield {
+        ...found,
+        rule: 'commit-on-majority',
+        text: `${says}, although only ${nodeWords(holders)} had stored it${logEndsWords(history, holders, atMs)}`,
+      }
     else
       yield {
         ...found,
@@ -73,6 +77,15 @@ export function* earlyCommits(history: RaftHistory, commits: readonly Commit[]):
         text: `${says}, although no entry of its term ${term} is on a majority`,
       }
   }
+}
+
+/** Where the logs of the other nodes end. */
+function logEndsWords(history: RaftHistory, holders: readonly NodeId[], atMs: number): string {
+  const ends = history.replicas.flatMap(({node}) => {
+    const end = holders.includes(node) ? undefined : lastEntryOf(history.stateAt(node, atMs))
+    return end ? `; the log of n${node} ends with ${entryWords(end)}` : []
+  })
+  return ends.join('')
 }
 
 function wasReplaced(history: RaftHistory, {atMs, entry, node}: Commit): boolean {

@@ -21,7 +21,10 @@ export class AppendedEntries {
     next: FileOperation | undefined,
     {lastIndex, term}: {lastIndex: Index; term: Term},
   ): FoundEntry[] {
-    const entries = this.#within(write, lastIndex + 1, term)
+    // A B-tree writes whole pages, with older entries too, and they count only once its root refers to them.
+    const previous = this.#byIndex.get(lastIndex)
+    const isInOrder = previous?.file === write.path && previous.at < write.at && next?.at === write.at + write.length
+    const entries = isInOrder ? this.#within(write, lastIndex + 1, term) : []
     const last = entries.at(-1)
     return last && next && this.#within(next, last.to + 1, term).length > 0 ? entries : []
   }

@@ -45,14 +45,16 @@ export class RecordedReplica {
   #appended = new AppendedEntries([])
   /** The last write was taken for an append, and the log was not read after it. */
   #isInferred = false
-  /** Such a write may have changed the term or the vote too, so the time of that change is not known. */
+  /** The next reading has shown that such a write did something else, so the states in between are not known. */
   #isAmbiguous = false
+  #infersAppends: boolean
   #wasStarted = false
 
   constructor({dataDir, journalDir, node}: TracedNode, mirrorDir: string, options: ReplicaOptions) {
     this.node = node
     this.mirror = new Mirror(dataDir, new TraceControl(journalDir), mirrorDir)
     this.#options = options
+    this.#infersAppends = !options.readsEveryWrite
     this.#ofNode = this.#readerOf(dataDir)
     this.#ofMirror = this.#readerOf(mirrorDir)
   }
@@ -74,7 +76,7 @@ export class RecordedReplica {
   readNode(): void {
     const {newEntries = [], state} = this.#ofNode.read() ?? {}
     this.#onNode = state
-    this.#appended = new AppendedEntries(this.#options.readsEveryWrite ? [] : newEntries)
+    this.#appended = new AppendedEntries(this.#infersAppends ? newEntries : [])
   }
 
   /** `offsetMs` converts the times of the trace. */
@@ -132,11 +134,20 @@ export class RecordedReplica {
     this.#isInferred = adds.length > 0
     if (this.#isInferred) return {state: {...before, runs: runsAfter(before.runs, {adds})}, newEntries: adds}
     const reading = this.#ofMirror.read()
-    this.#isAmbiguous ||= followsInferred && (reading?.state.term !== before.term || reading.state.vote !== before.vote)
+    if (followsInferred && !onlyAppends(before, reading?.state)) {
+      this.#isAmbiguous = true
+      this.#infersAppends = false
+    }
     return reading
   }
 
   #readerOf(dir: string): StoredStateReader {
     return new StoredStateReader(this.#options.reader, dir, this.#options.group)
   }
+}
+
+function onlyAppends(before: StoredState, after: StoredState | undefined): boolean {
+  if (after?.term !== before.term || after.vote !== before.vote) return false
+  const {adds, removesFrom, replacesLog} = changeBetween(before.runs, after.runs)
+  return adds !== undefined && removesFrom === undefined && !replacesLog
 }

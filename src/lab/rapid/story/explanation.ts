@@ -12,6 +12,7 @@ import {outputFor} from './output.ts'
 
 const LINES_MAX = 10
 const FAULTS_MAX = 2
+const OUTPUT_LINES_MAX = 3
 /** The decision is often made some calls above the function that writes. */
 const FRAMES_MAX = 5
 
@@ -51,7 +52,7 @@ function withContext(
   {logFiles, timeline, timeOf}: StorySources,
 ): StoryEvent[] {
   const faults = timeline.faultsFor(events, decisiveMs).slice(0, FAULTS_MAX)
-  const all = [...events, ...faults, ...outputFor(events, decisiveMs, logFiles, timeOf)]
+  const all = [...events, ...faults, ...outputFor(events, decisiveMs, logFiles, timeOf).slice(0, OUTPUT_LINES_MAX)]
   return all.slice(0, LINES_MAX).sort((a, b) => a.atMs - b.atMs)
 }
 

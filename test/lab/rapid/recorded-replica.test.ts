@@ -1,0 +1,67 @@
+import {appendFileSync, mkdirSync, readFileSync, writeFileSync} from 'node:fs'
+import {join} from 'node:path'
+import {expect, it} from 'vitest'
+import {TraceControl} from '../../../src/disk/tracer/control.ts'
+import {decodedWith} from '../../../src/engines/disk/decoded.ts'
+import {RecordedReplica} from '../../../src/lab/rapid/recording/recorded-replica.ts'
+import {tempDir} from '../../helpers/temp-dir.ts'
+import {disk} from '../../servers/raft-server/disk.ts'
+
+const entry = (after: number, term: number) => ({after, entries: [{term}]})
+
+/** Appends each record to a node's log, and returns what the replica makes of those writes. */
+function recorded(records: object[], {readsEveryWrite = false, read = disk} = {}) {
+  const root = tempDir()
+  const [dataDir, journalDir, path] = [join(root, 'node'), join(root, 'journal'), 'data/log']
+  mkdirSync(join(dataDir, 'data'), {recursive: true})
+  writeFileSync(join(dataDir, path), `{"term":1,"vote":1}\n${JSON.stringify(entry(0, 1))}\n`)
+  new TraceControl(journalDir).reset()
+  let reads = 0
+  const reader = decodedWith(dir => {
+    reads++
+    return read(dir)
+  })({metadataGroup: 'g', nodeOf: Number})
+  const options = {reader, group: 'g', readsEveryWrite}
+  const replica = new RecordedReplica({node: 1, dataDir, journalDir}, join(root, 'mirror'), options)
+  replica.begin()
+  const operations = records.map(record => {
+    const [at, data] = [readFileSync(join(dataDir, path)).length, Buffer.from(`${JSON.stringify(record)}\n`)]
+    appendFileSync(join(dataDir, path), data)
+    return {kind: 'write', path, to: '', at, length: data.length, data} as never
+  })
+  replica.readNode()
+  const writes = operations.flatMap((operation, atMs) => {
+    replica.mirror.apply(operation)
+    return replica.read({operation, atMs, next: operations[atMs + 1]})?.write ?? []
+  })
+  return {writes, isFollowed: replica.hasFollowedNode(), reads, replica, log: join(dataDir, path)}
+}
+
+const APPENDS = [1, 2, 3, 4, 5].map(after => entry(after, 1))
+
+it('gives the same writes with fewer readings if it infers the appends', () => {
+  const twoEntries = {after: 6, entries: [{term: 1}, {term: 1}]}
+  const records = [...APPENDS, twoEntries, {after: 7, entries: []}, {term: 2, vote: 3}, entry(7, 2), entry(8, 2)]
+  const [inferred, plain] = [false, true].map(readsEveryWrite => recorded(records, {readsEveryWrite}))
+  expect([inferred.writes, inferred.isFollowed]).toEqual([plain.writes, true])
+  expect(plain.writes.map(({removesFrom}) => removesFrom).filter(Boolean)).toEqual([8])
+  expect(inferred.reads).toBeLessThan(plain.reads - 3)
+})
+
+it('gives up a recording if the inferred entries counted only after a later write', () => {
+  const afterCommit: typeof disk = dir => {
+    const state = disk(dir)
+    const isCommitted = readFileSync(join(dir, 'log'), 'latin1').includes('"commit"')
+    return isCommitted ? state : {...state, entries: [...(state.entries ?? [])].slice(0, 2)}
+  }
+  const records = [...APPENDS, {term: 1, vote: 1, commit: true}]
+  expect(recorded(records, {read: afterCommit}).isFollowed).toBe(false)
+  expect(recorded(records, {read: afterCommit, readsEveryWrite: true}).isFollowed).toBe(true)
+})
+
+it('notices an entry that the node has written without a system call', () => {
+  const {log, replica} = recorded(APPENDS)
+  appendFileSync(log, `${JSON.stringify(entry(6, 1))}\n`)
+  replica.readNode()
+  expect(replica.hasFollowedNode()).toBe(false)
+})
