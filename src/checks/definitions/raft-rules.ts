@@ -9,7 +9,7 @@ import {type Commit, commitsIn} from '../raft/rules/commits.ts'
 import {violationsIn} from '../raft/rules/index.ts'
 import {accountOf} from '../raft/story.ts'
 import {entryWords} from '../raft/violation.ts'
-import {fail, type Judgement, labelled, notApplicable, notTested, pass} from '../verdict.ts'
+import {fail, type Judgement, labelled, notTested, pass} from '../verdict.ts'
 
 /** Rapid faults repeat the check after each round. A recording never changes, so it has to pass only once. */
 const withoutViolation = new WeakSet<LogRecording>()
@@ -21,22 +21,21 @@ export const raftRules = defineCheck({
   description:
     "Under rapid faults, each write to a node's disk is compared with [Raft's rules](debug-raft.md#the-rules). A failure names the first broken rule, and its node.",
   source: 'disk contents',
-  needs: ['raft-state', 'disk-reader', 'disk-entries'],
-  evidence: [],
+  needs: ['traced-logs'],
+  evidence: ['recordings'],
   judge: (e, about) => {
-    if (e.recordings.length === 0) return notApplicable("the nodes' writes to their logs were not traced")
-    if (e.recordings.every(({writes}) => writes.length === 0))
-      return notTested({
-        id: 'raft-rules',
-        what: "Raft's rules on the disks",
-        why: 'The traced writes did not account for the terms and entries on the disks. A program may write them through a mapping, or a node may have lost power.',
-      })
     const permissions = new Permissions(e, about)
     for (const recording of e.recordings) {
       const failure = withoutViolation.has(recording) ? undefined : failureIn(recording, e.changes, permissions)
       if (failure) return failure
       withoutViolation.add(recording)
     }
+    if (!e.recordings.some(({writes}) => writes.some(({adds}) => adds)))
+      return notTested({
+        id: 'raft-rules',
+        what: "Raft's rules on the disks",
+        why: 'No traced write has added an entry. The `disk` function may return none, the program may write its log through a mapping, or the nodes may have lost power.',
+      })
     return pass({expected: 'no write breaks a rule', seen: coverageWords(e.recordings)})
   },
 })

@@ -95,6 +95,7 @@ export async function openCluster(
   })
   const clients = await labClients(cluster)
   cluster.addLacks({...clients.unsupported, ...lacksOfSettings(inForce, rules), 'power-loss': started.whyNot})
+  if (!tracesKills || run.cluster) cluster.addLacks({'traced-logs': "chronik does not trace this cluster's writes"})
   return {
     client,
     snapshot,

@@ -1,18 +1,11 @@
 import {describe, expect, it} from 'vitest'
-import {runCheck} from '../../../src/checks/check.ts'
-import {raftRules} from '../../../src/checks/definitions/raft-rules.ts'
 import {changeBetween, runsAfter} from '../../../src/checks/raft/stored-log.ts'
-import {about, evidence} from '../evidence.ts'
 import {RecordedCluster, runsOf} from './recorded-cluster.ts'
 
 const cluster = (nodes?: number) => new RecordedCluster(nodes)
 
-it('does not pass without a recording', () => {
-  expect(runCheck(raftRules, evidence({}), about, '').result).toBe('not applicable')
-})
-
-it('names a limit of the run if no write could be read', () => {
-  expect(cluster().verdict()).toMatchObject({result: 'not applicable', limit: {id: 'raft-rules'}})
+it('names a limit of the run if no write of an entry could be read', () => {
+  expect(cluster().elect([2, 3], 2).verdict()).toMatchObject({result: 'not applicable', limit: {id: 'raft-rules'}})
 })
 
 it('passes an election that overwrites an uncommitted entry', () => {

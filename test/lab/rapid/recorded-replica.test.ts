@@ -48,6 +48,13 @@ it('gives the same writes with fewer readings if it infers the appends', () => {
   expect(inferred.reads).toBeLessThan(plain.reads - 3)
 })
 
+it('does not take a write that also overwrites entries for an append', () => {
+  const overwriting = {after: 2, entries: [{term: 2}, {term: 3}, {term: 3}]}
+  const records = [entry(1, 1), entry(2, 1), {term: 3, vote: 2}, overwriting, entry(5, 3), entry(6, 3)]
+  const [inferred, plain] = [false, true].map(readsEveryWrite => recorded(records, {readsEveryWrite}))
+  expect([inferred.writes, inferred.isFollowed]).toEqual([plain.writes, true])
+})
+
 it('gives up a recording if the inferred entries counted only after a later write', () => {
   const afterCommit: typeof disk = dir => {
     const state = disk(dir)

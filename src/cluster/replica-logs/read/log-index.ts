@@ -115,9 +115,9 @@ export class LogIndex {
   #add(item: LogItem): void {
     // The index outlives the reader's buffers, which a decoded item may refer to.
     if (item.kind === 'entries') item.decoded = undefined
-    if (item.kind === 'commit') {
+    if (item.kind === 'HardState') {
       const extent = this.#parts.findLast(part => part.kind === 'entries')
-      if (extent) extent.commit = item.commit
+      if (extent) extent.commit = item.hardState.commit ?? extent.commit
       return
     }
     if (!this.#stats.has(item.file)) this.#stats.set(item.file, statOf(item.file))

@@ -3,7 +3,7 @@ import {relative, resolve} from 'node:path'
 import type {Index, Term} from '../../../base/ids.ts'
 import type {TermRun} from '../../../base/term-runs.ts'
 import {describeAt} from '../../../engines/disk/items.ts'
-import type {DecodedItem, DecodedLog} from '../../../engines/disk/reader.ts'
+import type {DecodedHardState, DecodedItem, DecodedLog} from '../../../engines/disk/reader.ts'
 import type {LogKind, StoredLog} from '../model.ts'
 
 /** `file` is absolute. */
@@ -23,7 +23,7 @@ export interface EntryItem extends Position, TermRun {
 
 export type LogItem =
   | EntryItem
-  | {kind: 'commit'; commit: Index}
+  | {kind: 'HardState'; hardState: DecodedHardState}
   /** `isInstalled`: it came from a leader, and replaces the whole log. */
   | {kind: 'snapshot'; file: string; index: Index; term: Term; isInstalled?: boolean}
   /** An incomplete last write is not a problem: it may be in progress. */
@@ -77,7 +77,7 @@ function itemOf(item: DecodedItem, file: string): LogItem | undefined {
     case 'SnapshotMarker':
       return {kind: 'snapshot', file, index: item.index, term: item.term, isInstalled: item.isInstalled}
     case 'HardState':
-      return item.commit === undefined ? undefined : {kind: 'commit', commit: item.commit}
+      return {kind: 'HardState', hardState: item}
     case 'Problem':
       return item.problem === 'torn' || item.problem === 'warning' ? undefined : {kind: 'problem', file, why: item.why}
     default:

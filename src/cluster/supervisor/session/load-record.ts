@@ -1,8 +1,8 @@
 // Each `chronik load` adds a file to the session, with the operations that it has completed.
 import {appendFileSync, existsSync, renameSync} from 'node:fs'
 import {join} from 'node:path'
-import type {CompletedOperation} from '../../../workloads/continuous/counted-load.ts'
 import {monotonicMs} from '../../../disk/tracer/records.ts'
+import type {CompletedOperation} from '../../../workloads/continuous/counted-load.ts'
 import {sessionDirOf} from './files.ts'
 
 /** The checks hold a whole history in memory, and a load may run for days. */

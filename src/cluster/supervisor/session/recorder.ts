@@ -2,9 +2,9 @@ import {appendFileSync, mkdirSync, rmSync} from 'node:fs'
 import type {ActionOutcome} from '../../../base/contracts/fact.ts'
 import type {ClusterSnapshot} from '../../../base/contracts/supervisor-protocol.ts'
 import {ChronikError, messageOf} from '../../../base/errors.ts'
+import {monotonicMs} from '../../../disk/tracer/records.ts'
 import type {Action} from '../../faults/catalogue.ts'
 import type {NodeHandle} from '../processes/node-handle.ts'
-import {monotonicMs} from '../../../disk/tracer/records.ts'
 import {
   type EndedAction,
   type NodeChange,

@@ -1,10 +1,8 @@
 // Decides whether the writes of a cluster can be recorded.
 import {join} from 'node:path'
-import {offers} from '../../../base/contracts/capabilities.ts'
 import type {GroupName} from '../../../base/ids.ts'
 import {unsyncedDirOf} from '../../../cluster/supervisor/files/spec.ts'
 import {clusterReader} from '../../../engines/find-reader.ts'
-import {contractOf} from '../../../engines/index.ts'
 import type {LabCluster} from '../../cluster.ts'
 import {type RecorderOptions, WriteRecorder} from './write-recorder.ts'
 
@@ -15,14 +13,16 @@ export async function recorderFor(
   run: Pick<RecorderOptions, 'evidence' | 'now' | 'readsEveryWrite' | 'signal'>,
 ): Promise<WriteRecorder | undefined> {
   const snapshot = cluster.snapshot()
-  const isTraced = cluster.isTemporary && snapshot.disk === 'lossy' && !offers(contractOf(snapshot), 'simulated-disk')
-  const reader = isTraced && cluster.has('disk-entries') ? await clusterReader(snapshot) : undefined
+  const reader = cluster.has('traced-logs') ? await clusterReader(snapshot) : undefined
+  if (!reader) return undefined
   const state = snapshot.nodes.flatMap(({live}) => live?.groups ?? []).find(one => one.group === group)
   const voters = snapshot.nodes
     .filter(({id}) => state?.voters.includes(id))
     .map(({dataDir, id}) => ({node: id, dataDir, journalDir: unsyncedDirOf(snapshot.dir, id)}))
-  if (!reader || voters.length !== state?.voters.length) return undefined
-  return new WriteRecorder({...run, reader, group, voters, dir: join(snapshot.dir, 'mirrors')})
+  if (voters.length === state?.voters.length)
+    return new WriteRecorder({...run, reader, group, voters, dir: join(snapshot.dir, 'mirrors')})
+  cluster.addLacks({'traced-logs': `the nodes do not report the voters of ${group}`})
+  return undefined
 }
 
 /** The Raft group with the load's data, if the nodes report one. Otherwise it is the group whose leader is watched. */

@@ -1,14 +1,14 @@
 // Reads the stored state of one replica, again and again, from a directory that changes.
 import {closeSync, openSync, readSync} from 'node:fs'
 import {dirname, relative} from 'node:path'
-import {UNNAMED_VOTE} from '../../../base/contracts/disk-reading.ts'
-import type {GroupName} from '../../../base/ids.ts'
+import {type HardStateFound, UNNAMED_VOTE} from '../../../base/contracts/disk-reading.ts'
+import type {GroupName, NodeId} from '../../../base/ids.ts'
 import {type TermRun, termAt} from '../../../base/term-runs.ts'
 import type {StoredState} from '../../../checks/raft/recording.ts'
 import {LogIndex} from '../../../cluster/replica-logs/read/log-index.ts'
 import {type EntryItem, type LogSource, sourceOf} from '../../../cluster/replica-logs/read/source.ts'
 import {hardStateFound} from '../../../engines/disk/hard-state-found.ts'
-import type {DiskReader, Position} from '../../../engines/disk/reader.ts'
+import type {DecodedHardState, DecodedLog, DiskReader, Position} from '../../../engines/disk/reader.ts'
 
 /** An entry, or a batch of them. Its file is relative to the directory. */
 export interface FoundEntry extends TermRun, Position {
@@ -28,6 +28,9 @@ export class StoredStateReader {
   readonly #index = new LogIndex()
   /** The folders in which the log or its HardState has been found, relative to the directory. */
   readonly #folders = new Set<string>()
+  readonly #nodesById = new Map<string, NodeId>()
+  /** The newest HardState among the entries. */
+  #marker: DecodedHardState | undefined
   #last: StoredState | undefined
 
   constructor(reader: DiskReader, dir: string, group: GroupName) {
@@ -60,7 +63,7 @@ export class StoredStateReader {
     if (!log) return undefined
     const newEntries: FoundEntry[] = []
     this.#index.update(this.#collecting(sourceOf(this.#dir, log), newEntries), {isRunning: true, untilMs: Infinity})
-    const hardState = log.hardState && hardStateFound(log.hardState)
+    const hardState = this.#hardStateOf(log)
     for (const {file} of [...newEntries, ...(hardState ? [hardState] : [])]) this.#folders.add(dirname(file))
     const {problem, runs, snapshot = 0} = this.#index.log()
     // A program may empty the file of its HardState before it writes the next one.
@@ -68,13 +71,32 @@ export class StoredStateReader {
     return problem === undefined && term !== undefined ? {state: {term, vote, runs, snapshot}, newEntries} : undefined
   }
 
+  /**
+   * `log.hardState` may read the whole log, so the last one among the entries takes its place. There, a vote may be an
+   * id that only the whole log maps to its node.
+   */
+  #hardStateOf(log: DecodedLog): HardStateFound | undefined {
+    const marker = log.entriesFrom && this.#marker && hardStateFound(this.#marker)
+    const vote = marker?.voteId === undefined ? marker?.vote : this.#nodesById.get(marker.voteId)
+    if (marker && vote !== undefined) return {...marker, vote}
+    const hardState = log.hardState && hardStateFound(log.hardState)
+    // A running node may have written another one meanwhile.
+    const isSame = hardState?.file === marker?.file && hardState?.at === marker?.at
+    if (hardState && marker?.voteId !== undefined && isSame) this.#nodesById.set(marker.voteId, hardState.vote)
+    return hardState
+  }
+
   #collecting(source: LogSource, newEntries: FoundEntry[]): LogSource {
     const known = this.#last?.runs ?? []
     const dir = this.#dir
+    const found = (marker: DecodedHardState): void => {
+      this.#marker = marker
+    }
     return {
       ...source,
       *items(position) {
         for (const item of source.items(position)) {
+          if (item.kind === 'HardState') found(item.hardState)
           if (item.kind === 'entries' && termAt(known, item.from) !== item.term) {
             const {at, bytes, file, from, term, to} = item
             newEntries.push({from, to, term, file: relative(dir, file), at, bytes, content: contentOf(item)})
