@@ -55,6 +55,24 @@ it('does not take a write that also overwrites entries for an append', () => {
   expect([inferred.writes, inferred.isFollowed]).toEqual([plain.writes, true])
 })
 
+it('gives the same writes if the reader begins at the end of its log', () => {
+  let entriesRead = 0
+  const inParts: typeof disk = dir => {
+    const state = disk(dir)
+    const items = [...(state.entries ?? [])]
+    function* fromEnd() {
+      for (const item of items.toReversed()) {
+        entriesRead++
+        yield [item]
+      }
+    }
+    return {...state, entries: Object.assign([...items], {fromEnd})}
+  }
+  const records = [...APPENDS, {after: 4, entries: []}, {term: 2, vote: 3}, entry(2, 2), entry(3, 2), entry(0, 2)]
+  const [fromEnd, plain] = [inParts, disk].map(read => recorded(records, {read, readsEveryWrite: true}))
+  expect([fromEnd.writes, entriesRead > 0]).toEqual([plain.writes, true])
+})
+
 it('gives up a recording if the inferred entries counted only after a later write', () => {
   const afterCommit: typeof disk = dir => {
     const state = disk(dir)

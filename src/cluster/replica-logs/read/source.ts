@@ -42,10 +42,10 @@ export interface LogSource {
   describe(item: EntryItem, index: Index): Promise<string>
 }
 
-/** Without `entriesFrom`, its items can be iterated once. */
-export function sourceOf(nodeDir: string, log: DecodedLog): LogSource {
+/** Without `entriesFrom`, its items can be iterated once. `part` then takes the place of all items. */
+export function sourceOf(nodeDir: string, log: DecodedLog, part?: Iterable<DecodedItem>): LogSource {
   const decodedFrom = (from?: Position): Iterable<DecodedItem> =>
-    log.entriesFrom?.(from && {file: relative(nodeDir, from.file), at: from.at}) ?? log.items
+    log.entriesFrom?.(from && {file: relative(nodeDir, from.file), at: from.at}) ?? part ?? log.items
   // `entriesFrom` gives the commit indexes of the HardStates among its items.
   const stored = log.entriesFrom ? log.checkpoint : {commit: log.hardState?.commit}
   const paths = new Map<string, string>()

@@ -103,6 +103,11 @@ export class Mirror {
     return succeeds(() => REPLAYS[kind]?.(operation, {path: join(this.dir, path), to: join(this.dir, to)}))
   }
 
+  /** Whether the operation that was applied last has written the end of its file. */
+  endsFile({at, kind, length, path}: FileOperation): boolean {
+    return kind === 'write' && fs.statSync(join(this.dir, path)).size === at + length
+  }
+
   /** The trace no longer holds data. The copy stays until the next `begin`. */
   end(): void {
     this.#control.setRecordsData(false)

@@ -129,7 +129,8 @@ export class RecordedReplica {
 
   #after({next, operation}: TracedOperation, before: StoredState): StateReading | undefined {
     const last = lastEntryOf(before)
-    const adds = last ? this.#appended.of(operation, next, {lastIndex: last.index, term: before.term}) : []
+    const mayAppend = last !== undefined && this.mirror.endsFile(operation)
+    const adds = mayAppend ? this.#appended.of(operation, next, {lastIndex: last.index, term: before.term}) : []
     const followsInferred = this.#isInferred
     this.#isInferred = adds.length > 0
     if (this.#isInferred) return {state: {...before, runs: runsAfter(before.runs, {adds})}, newEntries: adds}

@@ -5,10 +5,11 @@ import {type HardStateFound, UNNAMED_VOTE} from '../../../base/contracts/disk-re
 import type {GroupName, NodeId} from '../../../base/ids.ts'
 import {type TermRun, termAt} from '../../../base/term-runs.ts'
 import type {StoredState} from '../../../checks/raft/recording.ts'
+import {runsAfter} from '../../../checks/raft/stored-log.ts'
 import {LogIndex} from '../../../cluster/replica-logs/read/log-index.ts'
 import {type EntryItem, type LogSource, sourceOf} from '../../../cluster/replica-logs/read/source.ts'
 import {hardStateFound} from '../../../engines/disk/hard-state-found.ts'
-import type {DecodedHardState, DecodedLog, DiskReader, Position} from '../../../engines/disk/reader.ts'
+import type {DecodedHardState, DecodedItem, DecodedLog, DiskReader, Position} from '../../../engines/disk/reader.ts'
 
 /** An entry, or a batch of them. Its file is relative to the directory. */
 export interface FoundEntry extends TermRun, Position {
@@ -62,13 +63,29 @@ export class StoredStateReader {
     const log = this.#reader.logsOfNode(this.#dir, this.#group).find(({group}) => group === this.#group)
     if (!log) return undefined
     const newEntries: FoundEntry[] = []
-    this.#index.update(this.#collecting(sourceOf(this.#dir, log), newEntries), {isRunning: true, untilMs: Infinity})
+    const end = this.#changedEndOf(log)
+    const source = sourceOf(this.#dir, log, end && [...(log.snapshots ?? []), ...end])
+    this.#index.update(this.#collecting(source, newEntries), {isRunning: true, untilMs: Infinity})
     const hardState = this.#hardStateOf(log)
     for (const {file} of [...newEntries, ...(hardState ? [hardState] : [])]) this.#folders.add(dirname(file))
-    const {problem, runs, snapshot = 0} = this.#index.log()
+    const {problem, runs: read, snapshot = 0} = this.#index.log()
+    const runs = end && read.length > 0 ? runsAfter(this.#last?.runs ?? [], {adds: read}) : read
     // A program may empty the file of its HardState before it writes the next one.
     const {term, vote = UNNAMED_VOTE} = hardState ?? this.#last ?? {}
     return problem === undefined && term !== undefined ? {state: {term, vote, runs, snapshot}, newEntries} : undefined
+  }
+
+  /** The items from an unchanged entry on. Undefined if the reader cannot begin at the end, or no entry is unchanged. */
+  #changedEndOf({entries, entriesFrom}: DecodedLog): DecodedItem[] | undefined {
+    const known = this.#last?.runs ?? []
+    if (entriesFrom || known.length === 0) return undefined
+    let items: DecodedItem[] = []
+    for (const part of entries?.fromEnd?.() ?? []) {
+      items = [...part, ...items]
+      const first = items.find(item => item.kind === 'Entry' && !item.overwritten)
+      if (first?.kind === 'Entry' && termAt(known, first.index) === first.term) return items
+    }
+    return undefined
   }
 
   /**
