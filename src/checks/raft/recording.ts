@@ -56,7 +56,7 @@ export interface LogRecording {
   toMs: number
   /** The state of each voter at the beginning. Empty if the voters could not be followed; the period is then empty. */
   first: Array<StoredState & {node: NodeId}>
-  /** In the order of their times. */
+  /** Those of each node are in the order of their times. */
   writes: LogWrite[]
   /** Those that were sent and acknowledged within the period. */
   acknowledgements: Acknowledgement[]

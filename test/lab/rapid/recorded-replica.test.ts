@@ -1,4 +1,4 @@
-import {appendFileSync, mkdirSync, readFileSync, writeFileSync} from 'node:fs'
+import {appendFileSync, existsSync, mkdirSync, readFileSync, writeFileSync} from 'node:fs'
 import {join} from 'node:path'
 import {expect, it} from 'vitest'
 import {TraceControl} from '../../../src/disk/tracer/control.ts'
@@ -82,6 +82,34 @@ it('gives up a recording if the inferred entries counted only after a later writ
   const records = [...APPENDS, {term: 1, vote: 1, commit: true}]
   expect(recorded(records, {read: afterCommit}).isFollowed).toBe(false)
   expect(recorded(records, {read: afterCommit, readsEveryWrite: true}).isFollowed).toBe(true)
+})
+
+it('dates a change by the first operation after which the log could not be read', () => {
+  const strict: typeof disk = dir => {
+    if (readFileSync(join(dir, 'log'), 'latin1').endsWith('"half":true}\n')) throw new Error('incomplete')
+    return disk(dir)
+  }
+  const {writes} = recorded([{...entry(1, 1), half: true}, entry(2, 1)], {read: strict, readsEveryWrite: true})
+  expect(writes).toMatchObject([{atMs: 0, adds: [{from: 2, to: 3}]}])
+})
+
+it('gives up a recording if entries turn up in a file whose writes it has ignored', () => {
+  const inOtherFolder: typeof disk = dir => {
+    const state = disk(dir)
+    const other = {file: '../other/segment', index: 2, term: 1, content: ''}
+    return existsSync(join(dir, other.file)) ? {...state, entries: [...(state.entries ?? []), other]} : state
+  }
+  const {replica} = recorded([], {read: inOtherFolder})
+  const operations = [
+    {kind: 'mkdir', path: 'other', to: ''},
+    {kind: 'create', path: 'other/segment', to: ''},
+    {kind: 'create', path: 'data/lock', to: ''},
+  ] as never[]
+  for (const operation of operations) {
+    replica.mirror.apply(operation)
+    replica.read({operation, atMs: 0})
+  }
+  expect(replica.hasFollowedNode()).toBe(false)
 })
 
 it('notices an entry that the node has written without a system call', () => {

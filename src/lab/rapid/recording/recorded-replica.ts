@@ -10,6 +10,9 @@ import {AppendedEntries} from './appended-entries.ts'
 import {changesFiles, Mirror} from './mirror.ts'
 import {type FoundEntry, type StateReading, StoredStateReader} from './stored-state-reader.ts'
 
+/** A program may need several operations to get from one valid state to the next. */
+const UNREADABLE_MAX = 32
+
 export interface TracedNode {
   node: NodeId
   dataDir: string
@@ -45,8 +48,12 @@ export class RecordedReplica {
   #appended = new AppendedEntries([])
   /** The last write was taken for an append, and the log was not read after it. */
   #isInferred = false
-  /** The next reading has shown that such a write did something else, so the states in between are not known. */
+  /** A reading has shown that a change was missed, so its time is not known. */
   #isAmbiguous = false
+  /** The files that have changed without a reading, because they did not seem to belong to the log. */
+  readonly #ignoredFiles = new Set<string>()
+  /** The times of the operations since the last state that could be read. */
+  #pendingMs: number[] = []
   #infersAppends: boolean
   #wasStarted = false
 
@@ -68,6 +75,8 @@ export class RecordedReplica {
     }
     this.#isInferred = false
     this.#isAmbiguous = false
+    this.#ignoredFiles.clear()
+    this.#pendingMs = []
     if (!this.#state) this.mirror.end()
     return this.#state
   }
@@ -100,9 +109,17 @@ export class RecordedReplica {
     this.#wasStarted ||= kind === 'start'
     const before = this.#state
     if (!before || !changesFiles(traced.operation)) return undefined
-    if (![path, to].some(file => this.#ofMirror.dependsOn(file))) return undefined
+    if (![path, to].some(file => this.#ofMirror.dependsOn(file))) {
+      this.#ignoredFiles.add(path)
+      return undefined
+    }
     const {newEntries = [], state} = this.#after(traced, before) ?? {}
+    this.#pendingMs.push(traced.atMs)
+    this.#isAmbiguous ||= this.#pendingMs.length > UNREADABLE_MAX
+    this.#isAmbiguous ||= newEntries.some(({file}) => this.#ignoredFiles.has(file))
     if (!state) return undefined
+    // The change may have been made by any operation since the last state that could be read.
+    const [atMs] = this.#pendingMs.splice(0)
     this.#state = state
     const {snapshot, term, vote} = state
     const change = changeBetween(before.runs, state.runs)
@@ -111,7 +128,7 @@ export class RecordedReplica {
     if (stack) this.stacks.set(stack.id, stack)
     const isAfterStart = this.#wasStarted || undefined
     this.#wasStarted = false
-    const write = {node: this.node, atMs: traced.atMs, term, vote, snapshot, ...change, isAfterStart, stack: stack?.id}
+    const write = {node: this.node, atMs, term, vote, snapshot, ...change, isAfterStart, stack: stack?.id}
     return {write, newEntries}
   }
 

@@ -42,7 +42,7 @@ export class StoredStateReader {
 
   /** Whether a change of this file can change the state. */
   dependsOn(path: string): boolean {
-    return [...this.#folders].some(folder => `${path}/`.startsWith(`${folder}/`))
+    return [...this.#folders].some(folder => folder === '.' || `${path}/`.startsWith(`${folder}/`))
   }
 
   /**
@@ -75,7 +75,7 @@ export class StoredStateReader {
     return problem === undefined && term !== undefined ? {state: {term, vote, runs, snapshot}, newEntries} : undefined
   }
 
-  /** The items from an unchanged entry on. Undefined if the reader cannot begin at the end, or no entry is unchanged. */
+  /** The items from an unchanged entry on. Undefined if there is none, or the reader cannot begin at the end. */
   #changedEndOf({entries, entriesFrom}: DecodedLog): DecodedItem[] | undefined {
     const known = this.#last?.runs ?? []
     if (entriesFrom || known.length === 0) return undefined
