@@ -1,3 +1,4 @@
+// It runs every timer, so it needs a worker of its own: kafkajs keeps retrying for a while after other files' tests.
 import {expect, it, vi} from 'vitest'
 import {LEFT_OPEN_MS} from '../../src/checks/transactions.ts'
 import {WaitLimits} from '../../src/lab/wait-limits.ts'
