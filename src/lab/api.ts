@@ -362,6 +362,11 @@ export interface LoadSpec {
   background?: boolean
   /** Further workloads, each with its own topics and check: built-in ones by name, and those of `defineWorkload`. */
   workloads?: 'all' | ReadonlyArray<WorkloadName | AnyWorkload>
+  /**
+   * The features that these workloads use, with their weights, such as `{'watch.compact': 4}`. A feature that is not
+   * listed is left out. Default: each workload makes its usual calls.
+   */
+  mix?: Readonly<Record<string, number>>
 }
 
 /** Every client operation, including the final read. */

@@ -266,6 +266,7 @@ const load: Rules<Load> = {
         replicas: some.optional(),
         background: flag.optional(),
         workloads: workloads.optional(),
+        mix: z.record(text, some).optional(),
       })
       .optional(),
   },

@@ -236,6 +236,7 @@ export class LabLoad implements Load {
       ...this.#context,
       history: calls,
       rate: this.#unsupported.offsets ? (this.#context.rate ?? this.spec?.rate) : undefined,
+      mix: this.spec?.mix,
       replicas: this.replicas,
       brokers: () => clients.brokers().map(broker => broker.id),
       isUp: clients.isUp,

@@ -13,6 +13,8 @@ export interface BuiltInWorkload<Client extends WorkloadClient> extends Workload
   required: ReadonlyArray<keyof Client & string>
   /** The methods that change the broker's state every few seconds. `explore` injects faults right after them. */
   updates: ReadonlyArray<keyof Client & string>
+  /** The names that it understands in `mix`. One that is also in `updates` is the name of that method. */
+  features?: readonly string[]
   /** Its client for every broker that supports these APIs of Kafka's protocol. */
   kafka?: {apis: KafkaApis; client(cluster: KafkaCluster): Client}
 }

@@ -32,6 +32,8 @@ export interface WorkloadEnvironment
   seed: number
   /** Aborted when the run is interrupted. */
   signal: AbortSignal
+  /** `LoadSpec.mix`, which has the features of all workloads. */
+  mix?: Readonly<Record<string, number>>
   /** Applies to `run`. */
   throttle?: Throttle
   isHealed(): boolean
@@ -141,6 +143,7 @@ export class DefinedWorkload implements Workload {
       prefix: `${definition.name}-${tag}`,
       replicas,
       rate: this.#environment.rate,
+      mix: this.#ownMix(),
       failoverTimeoutMs,
       signal,
       random: this.#random,
@@ -156,6 +159,13 @@ export class DefinedWorkload implements Workload {
         return calls()
       },
     }
+  }
+
+  #ownMix(): Context['mix'] {
+    const {mix} = this.#environment
+    const prefix = `${this.definition.name}.`
+    const own = Object.entries(mix ?? {}).filter(([name]) => name.startsWith(prefix))
+    return mix && Object.fromEntries(own.map(([name, weight]) => [name.slice(prefix.length), weight]))
   }
 
   /** Only in the final read of a healed cluster does every replica have to be able to lead. */

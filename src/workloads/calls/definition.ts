@@ -60,6 +60,8 @@ export interface WorkloadContext<Client> {
   readonly failoverTimeoutMs: number
   /** The writes per second that the lab or `--rate` asks of a broker without a log. */
   readonly rate?: number
+  /** The weights of this workload's features in `LoadSpec.mix`, without its name. Undefined: the lab has no mix. */
+  readonly mix?: Readonly<Record<string, number>>
   /** The calls that have completed. In `finalRead`, that is all of them. */
   readonly calls: ReadonlyArray<CallOf<Client>>
   /** Aborted when the current phase has to end. */
