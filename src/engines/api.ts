@@ -109,6 +109,8 @@ export interface EngineNode<Port extends string = never> extends Member<Port> {
   readonly members: ReadonlyArray<Member<Port>>
   /** Its disk comes from `cluster add` or `replace`, so it joins a cluster that exists. */
   readonly isAdded: boolean
+  /** Its cluster is removed at the end of a run. */
+  readonly isTemporary?: boolean
   /** 32 hex digits. */
   readonly clusterId: string
   /** 64 hex digits that all nodes share, for example to authenticate each other. */
@@ -232,14 +234,24 @@ export interface Membership<Port extends string = never> {
 export interface Reconfiguration<Port extends string = never> {
   /** Tells a running node that `node.peers` has changed. */
   updatePeers(node: EngineNode<Port>, options: {signal: AbortSignal}): Awaitable<unknown>
-  /** Makes a node that is about to leave transfer all its leaderships. */
-  transferLeadership(node: EngineNode<Port>, options: {signal: AbortSignal}): Awaitable<unknown>
   /** Adds a node with its `directoryId`. The broker must refuse that node on any other disk. */
   admit(node: Member<Port>, call: MembershipCall<Port>): Awaitable<unknown>
   /** Takes a node out of all groups. With `returns`, it gets its replicas back when it is admitted again. */
   retire(node: Member<Port>, call: MembershipCall<Port> & {returns: boolean}): Awaitable<unknown>
   /** Prepares the empty disk of a replaced node, so that each replica votes only once it has been rebuilt. */
   prepareRebuild(node: EngineNode<Port>, replicas: readonly Rebuild[]): void
+}
+
+/**
+ * A request to a leader. `to` and `group` are absent only with `reconfiguration`, for a node that is about to leave. That
+ * node must transfer all its leaderships before the call returns.
+ */
+export interface Transfer<Port extends string = never> {
+  /** The successor. A program that chooses one itself may ignore it. */
+  to?: Member<Port>
+  /** The metadata group or a partition, as `topic/partition`. */
+  group?: string
+  signal: AbortSignal
 }
 
 /** Places in the program's code at which it kills itself with SIGKILL, if that place is armed. */
@@ -331,6 +343,11 @@ export interface EngineDefinition<Port extends string = never> {
   membership?: Membership<NoInfer<Port>>
   /** In place of `membership`, for a broker that moves replicas by itself. */
   reconfiguration?: Reconfiguration<NoInfer<Port>>
+  /**
+   * Enables the fault `transfer`. It asks a running node to give up its leadership, and returns once the node has
+   * accepted that, without waiting for the election. It throws the node's reason for a refusal.
+   */
+  transferLeadership?(node: EngineNode<Port>, transfer: Transfer<NoInfer<Port>>): Awaitable<unknown>
   /** The broker's own id for node 1, 2, …, as it appears in votes and in Kafka's Metadata. */
   nodeId?(number: number): BrokerId
   /** The names of further ports, such as `['http']`. */
@@ -399,6 +416,11 @@ export interface EngineDefinition<Port extends string = never> {
    * `verify crash-points` uses them, unless `--set` gives others.
    */
   maintenanceSettings?: Readonly<Record<string, string>>
+  /**
+   * For each name in `options.properties`, the values that make rare work frequent. With any combination of them, the
+   * cluster must keep serving and keep its promise. `explore` draws from them. Default: `maintenanceSettings`.
+   */
+  variedSettings?(options: EngineOptions): Awaitable<Readonly<Record<string, readonly string[]>>>
   /** A client for a log with a protocol other than Kafka's. */
   client?: EngineClientFactory<LogClient, NoInfer<Port>>
   /**

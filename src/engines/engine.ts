@@ -53,7 +53,11 @@ export interface Engine {
   membership?(cluster: EngineCluster): EngineMembership
   reconfiguration?(cluster: EngineCluster): EngineReconfiguration
   repair?(cluster: EngineCluster): EngineRepair
+  transfer?(cluster: EngineCluster): EngineTransfer
 }
+
+/** `transferLeadership` of api.ts, with node numbers and a time limit. */
+export type EngineTransfer = (from: NodeConfig, transfer: {to: NodeId; group: GroupName}) => Promise<unknown>
 
 /** `Repair` of api.ts, for a node's configuration. */
 export interface EngineRepair {
@@ -73,6 +77,7 @@ export interface Measured {
 /** `Reconfiguration` of api.ts, with node numbers and time limits. */
 export interface EngineReconfiguration {
   updatePeers(node: NodeConfig): Promise<unknown>
+  /** Of every group that the node leads. */
   transferLeadership(node: NodeConfig): Promise<unknown>
   admit(via: NodeConfig, node: NodeId): Promise<unknown>
   retire(via: NodeConfig, node: NodeId, options: {returns: boolean}): Promise<unknown>

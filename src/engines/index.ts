@@ -10,6 +10,7 @@ import {shellWord} from '../base/shell-word.ts'
 import {attachedContract} from './attached/contract.ts'
 import {ENGINES, embedded} from './built-in.ts'
 import type {Availability, Engine} from './engine.ts'
+import {withoutSettings} from './setting-names.ts'
 
 export {ENGINES}
 export const ENGINE_NAMES: readonly EngineName[] = ENGINES.map(e => e.name)
@@ -112,6 +113,17 @@ export async function releaseOf(ref: EngineRef): Promise<string | undefined> {
   if (ref.engine === ATTACHED) return undefined
   const options = ref.engineOptions ?? {}
   return (await (await engineOf(ref)).definition.release?.(options)) ?? options.release
+}
+
+/** The values that a search may give to each broker setting. The user's own settings are left out. */
+export async function variedSettingsOf(ref: EngineRef): Promise<Record<string, readonly string[]>> {
+  if (ref.engine === ATTACHED) return {}
+  const engine = await engineOf(ref)
+  if (!accepts(engine, 'properties')) return {}
+  const options = ref.engineOptions ?? {}
+  const {maintenanceSettings = {}, variedSettings} = engine.definition
+  const single = Object.entries(maintenanceSettings).map(([name, value]) => [name, [value]] as const)
+  return withoutSettings((await variedSettings?.(options)) ?? Object.fromEntries(single), options.properties)
 }
 
 /** The engine for `NAME[@VERSION]` or an engine file, with the options to store. It need not be installed. */

@@ -111,6 +111,7 @@ export const LAB_OPTIONS = z.strictObject({
       controllers: count.optional(),
       nodesMin: some.optional(),
       settings: z.partialRecord(z.enum(Object.keys(DEFAULT_SETTINGS)), z.unknown()).optional(),
+      brokerSettings: z.record(z.string(), z.string('must be a string')).optional(),
       testsFsync: flag.optional(),
       tracesLogs: flag.optional(),
       testsDiskFaults: flag.or(z.literal('if-possible')).optional(),

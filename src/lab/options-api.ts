@@ -43,6 +43,8 @@ export interface LabOptions {
     /** The minimum number of brokers. On a smaller cluster the lab does not run. */
     nodesMin?: number
     settings?: Partial<NodeSettings>
+    /** The broker's own settings, as for `--set`. */
+    brokerSettings?: Record<string, string>
     /** Makes every kill a simulated power loss, like `--power-loss`. */
     disk?: 'lossy'
     /** Run without `power-loss` if it is unsupported. `true`: also if the broker may lose whole topics by it. */

@@ -5,6 +5,7 @@ import {ChronikError, EXIT, UsageError} from '../base/errors.ts'
 import {scratch} from '../cluster/supervisor/up.ts'
 import type {Engine} from '../engines/engine.ts'
 import {engineOf, maxNodesOf, releaseOf} from '../engines/index.ts'
+import {withoutSettings} from '../engines/setting-names.ts'
 import {splitSettings} from '../engines/settings.ts'
 import type {Lab} from '../lab/api.ts'
 import type {EngineCalls, Server, Servers} from '../search/restart/server.ts'
@@ -81,7 +82,9 @@ export class RestartServers implements Servers {
     const isLossy = plan.restarts.includes('power loss')
     if (isLossy && this.whyNoPowerLoss !== undefined)
       throw new ChronikError('CHRONIK_LAB', EXIT.usage, `The case has a power loss, but ${this.whyNoPowerLoss}.`)
-    const settings = isLossy ? {...without(plan.settings, this.#syncSetting), ...this.#syncSetting} : plan.settings
+    const settings = isLossy
+      ? {...withoutSettings(plan.settings, this.#syncSetting), ...this.#syncSetting}
+      : plan.settings
     // A cluster's monitors, and the record of unsynced writes, would remember the earlier use.
     const key = plan.nodes === 1 && !isLossy ? JSON.stringify(settings) : undefined
     const at = this.#idle.findIndex(idle => idle.key === key)
@@ -102,7 +105,7 @@ export class RestartServers implements Servers {
     signal: AbortSignal,
   ): Promise<TemporaryServer> {
     const run = this.#run
-    const drawn = splitSettings(this.#engine, without(settings, run.engineOptions?.properties ?? {}))
+    const drawn = splitSettings(this.#engine, withoutSettings(settings, run.engineOptions?.properties ?? {}))
     const request = scratchRequest(run, this.#lab, isLossy, drawn.properties)
     const size = {nodes, controllers: 0, standalone: this.calls.standalone}
     const cluster = await scratch(
@@ -129,12 +132,4 @@ export class RestartServers implements Servers {
   async #remove(server: TemporaryServer): Promise<void> {
     if (this.#all.delete(server)) await server.remove()
   }
-}
-
-/** A broker may accept a setting with and without the name of its block. */
-function without(settings: Settings, others: Settings): Settings {
-  const isSame = (a: string, b: string): boolean => `.${a}`.endsWith(`.${b}`) || `.${b}`.endsWith(`.${a}`)
-  return Object.fromEntries(
-    Object.entries(settings).filter(([name]) => !Object.keys(others).some(other => isSame(name, other))),
-  )
 }

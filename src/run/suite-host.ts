@@ -12,6 +12,7 @@ import {loadLab} from './load-lab.ts'
 import {type HostedRun, withSeed} from './resolved-run.ts'
 import {onOwnServers} from './restart-host.ts'
 import {onSession, openSession} from './session/host.ts'
+import {withBrokerSettings} from './temporary-cluster.ts'
 
 const TIMES_REPORT_MS = 1_000
 
@@ -37,7 +38,7 @@ async function runLabFile(run: HostedRun, signal: AbortSignal, times: Record<str
   const seed = run.isSeedDrawn ? lab.about.seed : undefined
   emit({say: 'lab', ...lab.about, seed})
   requireSuitableFlags(run, lab)
-  return onSuitableHost(withSeed(run, seed), lab, signal, times)
+  return onSuitableHost(await withBrokerSettings(withSeed(run, seed), lab), lab, signal, times)
 }
 
 function reportTimes(): void {

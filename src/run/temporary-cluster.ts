@@ -2,12 +2,14 @@
 import {mkdirSync} from 'node:fs'
 import {dirname} from 'node:path'
 import type {NodeSettings} from '../base/contracts/node-config.ts'
-import {ChronikError, EXIT, systemCode} from '../base/errors.ts'
+import {ChronikError, EXIT, systemCode, UsageError} from '../base/errors.ts'
 import {makeFolder} from '../base/io/node/make-folder.ts'
 import type {ClusterPlace} from '../cluster/supervisor/registry.ts'
 import {startLimitMs} from '../cluster/supervisor/start-limit.ts'
 import {scratch, type UpRequest} from '../cluster/supervisor/up.ts'
-import {contractOf} from '../engines/index.ts'
+import {accepts, contractOf, engineOf} from '../engines/index.ts'
+import {withoutSettings} from '../engines/setting-names.ts'
+import {splitSettings} from '../engines/settings.ts'
 import type {Lab} from '../lab/api.ts'
 import type {NewCluster} from '../lab/new-cluster.ts'
 import type {ClusterVariant} from '../search/crash/subjects/cluster/routed-subject.ts'
@@ -18,6 +20,22 @@ import {scratchSize} from './suites.ts'
 const TRACED_SETTINGS: Partial<NodeSettings> = {
   'segment.bytes': 65_536,
   'snapshot.interval.entries': 8,
+}
+
+/** The run as if the lab's `brokerSettings` had been given with `--set`, before the user's own. */
+export async function withBrokerSettings(run: HostedRun, lab: Lab): Promise<HostedRun> {
+  const {brokerSettings = {}} = lab.about.cluster ?? {}
+  if (run.cluster || Object.keys(brokerSettings).length === 0) return run
+  const engine = await engineOf(run)
+  const given = run.engineOptions?.properties
+  const {properties, settings} = splitSettings(engine, withoutSettings(brokerSettings, given))
+  const [first] = Object.keys(properties)
+  if (first !== undefined && !accepts(engine, 'properties'))
+    throw new UsageError(`cluster.brokerSettings: the engine ${engine.name} has no setting ${first}.`)
+  const engineOptions = {...run.engineOptions, properties: {...properties, ...given}}
+  // This throws for a setting that the engine refuses.
+  await engine.availability(engineOptions)
+  return {...run, engineOptions, settings: {...settings, ...run.settings}}
 }
 
 /** `properties`: broker settings that the user's override. */

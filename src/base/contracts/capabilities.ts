@@ -66,6 +66,7 @@ export const NEEDS: Readonly<Record<Need, {absent: string; requires?: readonly N
   plants: {absent: 'no planted bugs'},
   members: {absent: 'no membership changes'},
   repair: {absent: 'no repair'},
+  transfer: {absent: 'no leadership transfers'},
   queue: {absent: 'no queues', requires: ['acks-all']},
   removal: {absent: 'no removal of records', requires: ['acks-all']},
   'record-removal': {absent: 'no compaction or removal of records', anyOf: ['removal', 'compaction']},

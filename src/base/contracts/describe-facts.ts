@@ -129,7 +129,7 @@ function ofMembers(f: MembersFact): string[] {
     case 'leader leaves':
       return [`${n} leads ${f.group}: a new leader will be elected`]
     case 'hands over':
-      return [`${n} transfers leadership of ${someOf(f.groups)}`]
+      return [`${n} transfers leadership of ${someOf(f.groups)}${f.to ? ` to n${f.to}` : ''}`]
     case 'not handed over':
       return [`${n}: ${f.why}`]
     case 'replicas moved':

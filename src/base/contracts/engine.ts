@@ -20,6 +20,7 @@ export type EngineFault =
   | 'plants'
   | 'members'
   | 'repair'
+  | 'transfer'
 
 /** What an engine or a cluster may offer besides faults. */
 export type Capability =
@@ -211,6 +212,11 @@ export interface BrokerRules {
    * when it compares the replicas.
    */
   localReads?: boolean
+  /**
+   * The leader brings a follower up to date that starts on an empty directory under its old id. Raft does not promise
+   * that.
+   */
+  rejoinsAfterWipe?: boolean
   /** Recovery may truncate the log at a damaged entry, and fetch the rest from the leader. */
   cutsAndFetchesAgain: boolean
   /**

@@ -72,7 +72,7 @@ export type RepairFact =
 export type MembersFact =
   | {fact: 'member started'; node: NodeId; kafka: string; raft?: string; pid?: number}
   | {fact: 'leader leaves'; node: NodeId; group: GroupName}
-  | {fact: 'hands over'; node: NodeId; groups: GroupName[]}
+  | {fact: 'hands over'; node: NodeId; groups: GroupName[]; to?: NodeId}
   | {fact: 'not handed over'; node: NodeId; why: string}
   | {fact: 'replicas moved'; node: NodeId; groups: GroupName[]}
   | {fact: 'replicas received'; node: NodeId; groups: GroupName[]}

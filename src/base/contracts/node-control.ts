@@ -25,7 +25,8 @@ export type NodeRequest = {id: number} & (
  *   has applied the command. The groups change their configurations afterwards.
  */
 export type MembersRequest =
-  | {call: 'hand-over'}
+  /** Without `group` and `to`, the node transfers all its leaderships, and responds when that is done. */
+  | {call: 'hand-over'; group?: string; to?: NodeId}
   | {call: 'peers'; peers: NodeConfig['peers']}
   | {call: 'admit'; node: NodeId; directoryId: string}
   | {call: 'retire'; node: NodeId; returns: boolean; directoryId: string}

@@ -421,7 +421,12 @@ async function changeMembers(
     return {}
   }
   if (request.call === 'hand-over') {
-    await groups.handOver()
+    const {group, to} = request
+    if (group === undefined || to === undefined) await groups.handOver()
+    else if (!groups.get(group)?.handOverTo(to)) {
+      const why = groups.get(group)?.raft.role === 'leader' ? `n${to} cannot take over` : 'not the leader'
+      throw new ChronikError('CHRONIK_MEMBERS', EXIT.labState, why)
+    }
     return {}
   }
   const command: NewCommand =

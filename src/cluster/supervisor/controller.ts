@@ -21,6 +21,7 @@ import type {
   EngineMembership,
   EngineReconfiguration,
   EngineRepair,
+  EngineTransfer,
 } from '../../engines/engine.ts'
 import {contractOf, lossyClusterCommand} from '../../engines/index.ts'
 import type {Action} from '../faults/catalogue.ts'
@@ -77,6 +78,7 @@ export class Controller implements Cluster {
   readonly #cannot: Lacks
   readonly membership: EngineMembership | undefined
   readonly repair: EngineRepair | undefined
+  readonly transfer: EngineTransfer | undefined
   readonly reconfiguration: EngineReconfiguration | undefined
   readonly #waits = new Waits()
   readonly metadataGroup: GroupName
@@ -125,6 +127,7 @@ export class Controller implements Cluster {
     this.#cannot = withDisksOf({...spec, attached: spec.engineOptions?.attached}, cannot)
     const managed = 'launch' in engine.engine ? engine.engine : undefined
     this.membership = managed?.membership?.(engine.cluster)
+    this.transfer = managed?.transfer?.(engine.cluster)
     this.repair = managed?.repair?.(engine.cluster)
     this.reconfiguration = managed?.reconfiguration?.(engine.cluster)
     this.#links = links
@@ -379,6 +382,12 @@ export class Controller implements Cluster {
     return this.nodes.filter(n => !isObserver(this.spec, n.config.node))
   }
 
+  votersOf(group: GroupName): NodeId[] {
+    return group === this.metadataGroup
+      ? this.voters.map(n => n.config.node)
+      : replicasByMetadata(this.spec, this.nodes, group)
+  }
+
   get quorum(): number {
     // Attached brokers with separate controllers need no majority among themselves.
     return this.spec.engineOptions?.attached?.separateControllers ? 0 : majorityOf(this.voters.length)
@@ -415,10 +424,7 @@ export class Controller implements Cluster {
       nodes: this.nodes.map(n => n.config.node),
       controllers: this.spec.controllers,
       addedBrokers: this.spec.addedBrokers,
-      voters:
-        group === this.metadataGroup
-          ? this.voters.map(n => n.config.node)
-          : replicasByMetadata(this.spec, this.nodes, group),
+      voters: this.votersOf(group),
       running: new Set(this.nodes.filter(n => n.running || includesDown).map(n => n.config.node)),
       leader: this.#selectedLeader(group) ?? 0,
       group,

@@ -30,6 +30,7 @@ export function attachedContract(runs: EngineName | undefined): EngineContract {
       plants: NOT_MANAGED,
       members: NOT_MANAGED,
       repair: NOT_MANAGED,
+      transfer: NOT_MANAGED,
     },
   }
 }

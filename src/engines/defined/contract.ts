@@ -58,7 +58,8 @@ function sharedClockOf({intercept}: Definition): true | {whyNot: string} {
 }
 
 function unsupportedFaults(definition: Definition): EngineContract['cannot'] {
-  const {crashPoints, membership, plants, reconfiguration, repair, setClock, simulatedDisk} = definition
+  const {crashPoints, membership, plants, reconfiguration, repair, setClock, simulatedDisk, transferLeadership} =
+    definition
   const clock = sharedClockOf(definition)
   return {
     ...(!simulatedDisk && {disk: 'the file operations of this broker are intercepted only with --disk lossy'}),
@@ -67,6 +68,7 @@ function unsupportedFaults(definition: Definition): EngineContract['cannot'] {
     ...(!plants && {plants: 'the engine has no `plants`'}),
     ...(!repair && {repair: 'the engine has no `repair`'}),
     ...(!membership && !reconfiguration && {members: NO_MEMBERSHIP}),
+    ...(!transferLeadership && {transfer: 'the engine has no `transferLeadership`'}),
   }
 }
 

@@ -13,7 +13,7 @@ import type {Definition} from './definition.ts'
 import {injectionOf} from './injection.ts'
 import {withInterception} from './interception.ts'
 import {LeaderReports} from './leader-reports.ts'
-import {membershipOf, reconfigurationOf} from './membership.ts'
+import {membershipOf, reconfigurationOf, transferOf} from './membership.ts'
 import {MonitoredProcess} from './monitored-process.ts'
 import {dataFolderOf, nodeOf, portsFrom, portsOf, tracksOwnWrites, workingDirectoryOf} from './node.ts'
 
@@ -63,6 +63,7 @@ export function engineFrom<Port extends string>(name: string, typed: Definition<
       ((config, options, cluster) => simulatedDisk.losePower(nodeOf(definition, config, cluster), options)),
     membership: membership && (cluster => membershipOf(definition, membership, cluster)),
     reconfiguration: reconfiguration && (cluster => reconfigurationOf(definition, reconfiguration, cluster)),
+    transfer: definition.transferLeadership && (cluster => transferOf(definition, cluster)),
     repair: repair && (cluster => repairOf(definition, repair, cluster)),
   }
 }

@@ -1,14 +1,16 @@
-// Implements the supervisor's interfaces for the `membership` and the `reconfiguration` of a definition.
+// Implements the supervisor's interfaces for a definition's `membership`, `reconfiguration` and `transferLeadership`.
 
 import type {NodeConfig} from '../../base/contracts/node-config.ts'
 import {type NodeId, splitGroupName} from '../../base/ids.ts'
 import type {Member, Membership, MembershipCall, Reconfiguration} from '../api.ts'
-import type {EngineCluster, EngineMembership, EngineReconfiguration} from '../engine.ts'
+import type {EngineCluster, EngineMembership, EngineReconfiguration, EngineTransfer} from '../engine.ts'
 import type {Definition} from './definition.ts'
 import {nodeOf, numberOf} from './node.ts'
 import {request} from './request.ts'
 
 const REQUEST_MS = 15_000
+/** An isolated leader may not respond at all, and the next fault must not wait for it. */
+const TRANSFER_MS = 1_000
 
 type Caller = <T>(via: NodeConfig, send: (call: MembershipCall<string>) => T | Promise<T>) => Promise<T>
 
@@ -18,6 +20,13 @@ function callerOf(definition: Definition, cluster: EngineCluster): Caller {
 
 function member({via}: MembershipCall<string>, node: NodeId): Member<string> {
   return via.members.find(({number}) => number === node) as Member<string>
+}
+
+export function transferOf(definition: Definition, cluster: EngineCluster): EngineTransfer {
+  return (from, {to, group}) =>
+    request({definition, cluster, withinMs: TRANSFER_MS}, from, (via, {signal}) =>
+      definition.transferLeadership?.(via, {to: member({via, signal}, to), group, signal}),
+    )
 }
 
 export function membershipOf(
@@ -40,13 +49,13 @@ export function membershipOf(
 
 export function reconfigurationOf(
   definition: Definition,
-  {admit, prepareRebuild, retire, transferLeadership, updatePeers}: Reconfiguration<string>,
+  {admit, prepareRebuild, retire, updatePeers}: Reconfiguration<string>,
   cluster: EngineCluster,
 ): EngineReconfiguration {
   const send = callerOf(definition, cluster)
   return {
     updatePeers: node => send(node, ({via, signal}) => updatePeers(via, {signal})),
-    transferLeadership: node => send(node, ({via, signal}) => transferLeadership(via, {signal})),
+    transferLeadership: node => send(node, ({via, signal}) => definition.transferLeadership?.(via, {signal})),
     admit: (via, node) => send(via, call => admit(member(call, node), call)),
     retire: (via, node, {returns}) => send(via, call => retire(member(call, node), {...call, returns})),
     prepareRebuild: (node, replicas) => prepareRebuild(nodeOf(definition, node, cluster), replicas),

@@ -111,6 +111,7 @@ export function nodeOf(definition: Definition, config: Configured, cluster: Engi
       return known.members
     },
     isAdded: config.isAdded === true,
+    isTemporary: cluster.temporary !== undefined,
     clusterId: config.clusterId,
     directoryId: directoryIdIn(config.dataDir),
     settings: config.settings,

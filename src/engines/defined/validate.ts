@@ -85,6 +85,7 @@ const RULES = {
   localReads: flag,
   logStartMayFall: flag,
   recordOverheadBytes: count.check(z.refine(bytes => bytes <= 4_096, 'at most 4,096')),
+  rejoinsAfterWipe: flag,
   sendsSnapshots: flag,
   servesStaleMetadata: flag,
   sessionTimeoutMs: count,
@@ -116,11 +117,11 @@ const DEFINITION = object({command: func}, {
   membership: object({list: func, remove: func}, {staticQuorum: flag, add: func, move: func}),
   reconfiguration: object({
     updatePeers: func,
-    transferLeadership: func,
     admit: func,
     retire: func,
     prepareRebuild: func,
   }),
+  transferLeadership: func,
   crashPoints: object({points: CRASH_POINTS, arm: func}),
   simulatedDisk: object({setFaults: func, losePower: func}),
   setClock: func,
@@ -149,6 +150,7 @@ const DEFINITION = object({command: func}, {
   workloads: object({}, Object.fromEntries(WORKLOAD_NAMES.map(name => [name, func]))),
   unsupported: object({}, Object.fromEntries(KAFKA_FEATURES.map(feature => [feature, text]))),
   maintenanceSettings: z.record(text, text),
+  variedSettings: func,
   generatedCalls: func,
   accepts: list(oneOf('binary', 'kafkaHome', 'properties', 'release', 'security', 'settings')),
   latestRelease: text,
@@ -236,7 +238,6 @@ const METHOD_RESULTS = {
   membership: {list: list(id), add: ignored, remove: ignored, move: ignored},
   reconfiguration: {
     updatePeers: ignored,
-    transferLeadership: ignored,
     admit: ignored,
     retire: ignored,
     prepareRebuild: ignored,
@@ -274,6 +275,7 @@ const MAY_BE_ASYNC: ReadonlySet<string> = new Set([
   'setFaults',
   'setClock',
   'plants',
+  'variedSettings',
 ])
 
 function resultsOf(definition: Definition): Partial<Record<keyof Definition, z.ZodMiniType>> {
@@ -316,6 +318,8 @@ function resultsOf(definition: Definition): Partial<Record<keyof Definition, z.Z
     config: text,
     files: z.record(fileName, text, 'an object whose keys are file names without a slash'),
     format: z.unknown(),
+    transferLeadership: ignored,
+    variedSettings: z.record(text, list(text).check(z.minLength(1, 'at least one value')), 'an object'),
     ready: flag,
     isLeader: flag,
     recovered: z.optional(object({term: count}, {vote: node, commit: count, lastIndex: count})),
@@ -408,6 +412,8 @@ function checkCombinations(definition: Definition, file: string): void {
     throw mistakeIn(file, 'reconfiguration', 'use either membership or reconfiguration.')
   if (reconfiguration && !(reports.includes('partition-raft') && reports.includes('raft-members')))
     throw mistakeIn(file, 'reconfiguration', "reconfiguration needs reports: ['partition-raft', 'raft-members'].")
+  if (definition.variedSettings && !definition.accepts?.includes('properties'))
+    throw mistakeIn(file, 'variedSettings', "variedSettings needs accepts: ['properties'].")
   if (definition.repair && !reports.includes('raft-members'))
     throw mistakeIn(file, 'repair', "repair needs reports: ['raft-members'].")
   if (maxNodes > ALL_VOTE_MAX && !reconfiguration)

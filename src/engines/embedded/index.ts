@@ -48,9 +48,10 @@ export const embeddedDefinition = defineEngine({
     losePower: ({dir, unsyncedDir}, {seed, all}) => cutPower(dir, unsyncedDir as string, new SeededRandom(seed), {all}),
   },
   setClock: (node, byMs, options) => control(node, {call: 'clock', byMs}, options),
+  transferLeadership: (node, {to, group, signal}) =>
+    control(node, {call: 'hand-over', group, to: to?.number}, {signal}),
   reconfiguration: {
     updatePeers: (node, options) => control(node, {call: 'peers', peers: peersOf(node)}, options),
-    transferLeadership: (node, options) => control(node, {call: 'hand-over'}, options),
     admit: ({number, directoryId}, call) => control(call.via, {call: 'admit', node: number, directoryId}, call),
     retire: ({number, directoryId}, call) =>
       control(call.via, {call: 'retire', node: number, directoryId, returns: call.returns}, call),

@@ -50,6 +50,8 @@ export function flagsOf(node: EngineNode): string[] {
     // etcd checks the ratio of the two timers, so both keep its defaults if the user sets one.
     ...('election-timeout' in given || 'heartbeat-interval' in given ? {} : timersOf(node)),
     ...('auto-compaction-mode' in given ? {} : compactionOf(node)),
+    // The default takes 60 ms of CPU for each password, during which the node applies no other entry.
+    ...(node.isTemporary && {'bcrypt-cost': 4}),
     ...given,
   }
   return Object.entries(flags).map(([name, value]) => `--${name}=${value}`)

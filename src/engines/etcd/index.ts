@@ -5,14 +5,16 @@ import {checkSettings, flagsOf, hasSerializableReads, variablesOf} from './flags
 import {membership} from './membership.ts'
 import {ETCD} from './program.ts'
 import {raftState, recoveredIn} from './state.ts'
+import {METADATA_GROUP, transferLeadership} from './transfer.ts'
 
 /** etcd: a key-value store in one Raft group. */
 export const etcdDefinition: Definition<never> = {
   durability: {acknowledged: 'fsynced'},
   rules: {leaderWithinMs: 20_000, leadsWithoutQuorum: false, linearizableReads: true, localReads: true},
-  metadataGroup: 'etcd/0',
+  metadataGroup: METADATA_GROUP,
   lightweight: true,
   membership,
+  transferLeadership,
   nodeId: number => `n${number}`,
   portLayout: {first: 12_379, step: 10, offsets: {peer: 1}, listenOffset: 2},
   exclusiveClientPort: true,
@@ -32,6 +34,7 @@ export const etcdDefinition: Definition<never> = {
   disk: 'etcd-wal',
   alone,
   maintenanceSettings: {'auto-compaction-retention': '1s', 'max-wals': '1'},
+  variedSettings: async options => (await import('./varied-settings.ts')).variedSettings(options),
   damage: ['member/wal/*.wal', 'member/snap/*.snap', 'member/snap/db'],
   generatedCalls: async options => (await import('./calls/index.ts')).etcdCalls(options),
   workloads: {

@@ -6,6 +6,7 @@ import {findKafka, installedReleases, KAFKA_VERSION, kafkaDefaults} from './find
 import {format} from './format.ts'
 import {javaArgs, javaEnv, javaFolder, warmJavaArgs} from './jvm.ts'
 import {LOGGING_FILES} from './logging.ts'
+import {MAINTENANCE_SETTINGS, VARIED_SETTINGS} from './maintenance.ts'
 import {membership} from './membership.ts'
 import {KafkaMonitor} from './monitor.ts'
 import {serverProperties} from './properties.ts'
@@ -55,15 +56,8 @@ export const kafkaDefinition: Definition<never> = {
   monitor: (node, process) => new KafkaMonitor(node, process),
   loneRunner: async node => (await import('./lone/runner.ts')).loneRunner(node),
   generatedCalls: async options => (await import('./calls/index.ts')).kafkaCalls(options),
-  maintenanceSettings: {
-    'log.roll.ms': '1500',
-    'log.initial.task.delay.ms': '500',
-    'log.retention.check.interval.ms': '500',
-    'log.cleaner.backoff.ms': '500',
-    'log.segment.delete.delay.ms': '500',
-    'log.flush.offset.checkpoint.interval.ms': '2000',
-    'log.flush.start.offset.checkpoint.interval.ms': '2000',
-  },
+  maintenanceSettings: MAINTENANCE_SETTINGS,
+  variedSettings: () => VARIED_SETTINGS,
   // Partition logs, the metadata log, and its snapshots.
   damage: ['[!_]*/*.log', '__cluster_metadata-0/*.log', '__cluster_metadata-0/*.checkpoint'],
 }

@@ -4,7 +4,7 @@ import {DEFAULT_SETTINGS, type EngineNode} from '../api.ts'
 
 /** The one setting that is chronik's own. It replaces a duration in `sync_interval`. */
 export const COMPACTION_INTERVAL = 'compaction_interval'
-const SYNC_INTERVAL = 'jetstream.sync_interval'
+export const SYNC_INTERVAL = 'jetstream.sync_interval'
 const ALWAYS = '"always"'
 
 /** Replaces chronik's setting with options of NATS. Names and values are those of `settingsOf`. */

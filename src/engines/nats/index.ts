@@ -1,7 +1,7 @@
 import type {Definition} from '../defined/definition.ts'
 import {describeProgram, findProgram, installProgram, releaseOfProgram} from '../go-program.ts'
 import {readAlone} from './alone.ts'
-import {COMPACTION_INTERVAL} from './compaction.ts'
+import {COMPACTION_INTERVAL, SYNC_INTERVAL} from './compaction.ts'
 import {serverConfig, settingsOf} from './config.ts'
 import {membership} from './membership.ts'
 import {META_GROUP, peerId, serverName} from './names.ts'
@@ -37,6 +37,7 @@ export const natsDefinition: Definition<'http'> = {
   // A single server runs JetStream without Raft.
   minNodes: 2,
   membership,
+  transferLeadership: async (node, transfer) => (await import('./transfer.ts')).transferLeadership(node, transfer),
   nodeId: number => peerId(serverName(number)),
   ports: ['http'],
   portLayout: {first: 14_222, step: 10, offsets: {peer: 1, http: HTTP_OFFSET}, listenOffset: 3, direct: ['http']},
@@ -60,6 +61,12 @@ export const natsDefinition: Definition<'http'> = {
     read: readAlone,
   },
   maintenanceSettings: {[COMPACTION_INTERVAL]: '1s'},
+  variedSettings: ({properties}) => ({
+    // It would replace the user's `sync_interval`.
+    ...(!settingsOf(properties).has(SYNC_INTERVAL) && {[COMPACTION_INTERVAL]: ['200ms', '1s']}),
+    // A follower then fetches the messages of a snapshot in many small batches.
+    max_outstanding_catchup: ['4KB', '64KB'],
+  }),
   damage: ['jetstream/*/streams/*/msgs/*.blk', 'jetstream/*/_js_/*/msgs/*.blk', 'jetstream/*/_js_/*/snapshots/snap.*'],
   client: async brokers => (await import('./client.ts')).connectStreams(brokers),
   generatedCalls: async () => (await import('./calls-client.ts')).natsCalls,

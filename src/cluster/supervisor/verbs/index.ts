@@ -12,6 +12,7 @@ import {restart} from './restart.ts'
 import {resume} from './resume.ts'
 import {start} from './start.ts'
 import {stop} from './stop.ts'
+import {transfer} from './transfer.ts'
 import type {Verb} from './verb.ts'
 
 /** The injection of every action. The compiler reports a missing one. */
@@ -28,6 +29,7 @@ const VERBS: {readonly [D in Action['do']]: Verb<D>} = {
   heal,
   repair,
   ...members,
+  transfer,
   mark,
 }
 

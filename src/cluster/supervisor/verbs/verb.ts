@@ -5,7 +5,7 @@ import type {ReadyLine} from '../../../base/contracts/node-config.ts'
 import type {ClusterSnapshot} from '../../../base/contracts/supervisor-protocol.ts'
 import type {GroupName, NodeId} from '../../../base/ids.ts'
 import type {Random} from '../../../base/random.ts'
-import type {EngineMembership, EngineReconfiguration, EngineRepair} from '../../../engines/engine.ts'
+import type {EngineMembership, EngineReconfiguration, EngineRepair, EngineTransfer} from '../../../engines/engine.ts'
 import type {Action} from '../../faults/catalogue.ts'
 import type {InsideFaults} from '../faults/inside.ts'
 import type {FaultList} from '../faults/list.ts'
@@ -55,6 +55,7 @@ export interface Cluster {
   readonly membership: EngineMembership | undefined
   readonly reconfiguration: EngineReconfiguration | undefined
   readonly repair: EngineRepair | undefined
+  readonly transfer: EngineTransfer | undefined
   /** The group that holds topics and brokers: its leader is the cluster's. */
   readonly metadataGroup: GroupName
   /** The voters of the metadata group, and the size of their quorum. */
@@ -66,6 +67,8 @@ export interface Cluster {
   require(needs: readonly Need[]): void
   snapshot(): ClusterSnapshot
   node(id: NodeId): NodeHandle
+  /** The voters of the metadata group, or the replicas of a partition. */
+  votersOf(group: GroupName): NodeId[]
   /** Resolves a selector. One that refers to the leader waits for a running election. */
   chosen(who: Selector): Promise<NodeHandle[]>
   /** The selected nodes or, without a selector, those that match the predicate. */

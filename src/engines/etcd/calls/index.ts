@@ -1,10 +1,10 @@
 // etcd's part of `verify restart`.
 import {readFile} from 'node:fs/promises'
 import http from 'node:http'
-import {execa} from 'execa'
 import {sourceOfModule} from '../../../base/module-source.ts'
 import {type EngineNode, type EngineOptions, type GeneratedCalls, SCOPE, type Scope} from '../../api.ts'
 import {findProgram} from '../../go-program.ts'
+import {helpOf} from '../help.ts'
 import {ETCD} from '../program.ts'
 import {KEYS, leasesOf, ROLES} from './arguments.ts'
 import {apiOf} from './descriptor.ts'
@@ -36,7 +36,6 @@ const member = index => etcd.memberId(session, index)`
 
 export async function etcdCalls(options: EngineOptions): Promise<GeneratedCalls<Client, EngineNode>> {
   const program = findProgram(ETCD, options)
-  const {all: help} = await execa(program, ['--help'], {all: true, stdin: 'ignore', reject: false})
   return {
     async connect(node, {signal}) {
       const {host, port} = node.listen.client
@@ -52,7 +51,7 @@ export async function etcdCalls(options: EngineOptions): Promise<GeneratedCalls<
     state: (client, scope, {signal}) => gateway.readState(client, namesOf(scope), revisionsOf(scope), signal),
     ignored: IGNORED,
     replay: REPLAY,
-    settings: settingsOf(help),
+    settings: settingsOf(await helpOf(options)),
     // A lease lasts at least 1.5 election timeouts, and etcd looks for expired ones every 500 ms.
     expiryMs: 3000,
     // A request for the alarms is a Raft entry that changes nothing.

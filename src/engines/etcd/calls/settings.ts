@@ -1,5 +1,6 @@
 // The settings with which `verify restart` starts etcd.
 import type {EngineOptions} from '../../api.ts'
+import {knownFlag} from '../help.ts'
 
 type Settings = Record<string, string>
 
@@ -8,11 +9,7 @@ const GATES_LEFT_OUT = /^(All(Alpha|Beta)|StopGRPCServiceOnDefrag)$/
 
 /** `help` is the output of `etcd --help`, which names the flags and feature gates of the release. */
 export function settingsOf(help: string): Settings[][] {
-  // Many flags began with a prefix.
-  const flag = (name: string, value: string): Settings => {
-    const known = [name, `experimental-${name}`].find(one => new RegExp(`^\\s*--${one}(\\s|$)`, 'm').test(help))
-    return known ? {[known]: value} : {}
-  }
+  const flag = (name: string, value: string): Settings => knownFlag(help, name, value)
   return [
     // The default takes 60 ms of CPU for each password.
     [{'bcrypt-cost': '4'}],

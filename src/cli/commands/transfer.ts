@@ -1,0 +1,22 @@
+import {Flags, type Interfaces} from '@oclif/core'
+import {type ExitCode, UsageError} from '../../base/errors.ts'
+import {FaultCommand} from '../fault.ts'
+import {nodeFlags, requiredSelector} from '../nodes.ts'
+
+export default class Transfer extends FaultCommand {
+  static override summary = 'Ask a leader to transfer its leadership.'
+  static override usage = 'NODES [--to NODE]'
+  static override examples = ['chronik transfer --leader', 'chronik transfer --leader -t orders --to 2']
+  static override flags = {
+    ...nodeFlags,
+    to: Flags.string({helpValue: 'NODE', summary: 'the successor (default: another running voter)'}),
+  }
+
+  protected async execute(flags: Interfaces.InferredFlags<typeof Transfer.flags>): Promise<ExitCode> {
+    const who = requiredSelector(this.words, flags, 'transfer')
+    if (flags.to === undefined) return this.perform({do: 'transfer', who})
+    const to = /^n?([1-9]\d*)$/.exec(flags.to)?.[1]
+    if (!to) throw new UsageError('--to takes one node, such as 2.', 'chronik transfer --leader --to 2')
+    return this.perform({do: 'transfer', who, to: Number(to)})
+  }
+}
