@@ -1,6 +1,6 @@
 // Random faults from the seed, one after another, under a steady load. The history must have no anomaly, and the
 // cluster must recover soon after the last fault.
-import {type ClusterState, DISK_CHECKS, HISTORY_CHECKS, lab} from 'chronik/lab'
+import {DISK_CHECKS, HISTORY_CHECKS, lab} from 'chronik/lab'
 
 const FAULTS = ['kill', 'stop', 'pause', 'restart', 'partition', 'link', 'clock', 'disk', 'crash-point'] as const
 const FAULTS_DRAWN = 15
@@ -10,10 +10,6 @@ const PACE = 0.4
 const SINGLE_NODE_EVERY_MS = 4_000
 /** With fewer faults that took effect, the run proves nothing. */
 const APPLIED_MIN = 5
-
-function oneServes(s: ClusterState): boolean {
-  return s.readings.some(r => s.of(r.node, s.snapshot.group)?.serving === true)
-}
 
 export default lab(
   {
@@ -25,7 +21,7 @@ export default lab(
     proves:
       'Random faults under load cause no lost, duplicated, reordered or phantom records, and the cluster recovers soon after the last one.',
   },
-  async ({cluster, load, check, step, note, time, now, fitting}) => {
+  async ({cluster, load, check, step, note, time, now, fitting, incident}) => {
     /**
      * After healing, how long it may take until every node has everything committed, and writes are acknowledged on
      * every partition.
@@ -54,29 +50,10 @@ export default lab(
           seen: `${applied.length} of ${faults.length}: ${faults.map(f => `${f.command.replace('chronik ', '')}${f.applied ? '' : ' (not seen)'}`).join(', ')}`,
         })
       const healedMs = now()
-      // Where the metadata leader cannot be observed, catching up shows that every partition has a leader.
-      const leaderless = cluster.has('raft-state') && !(await cluster.seen(oneServes, within))
-      const whole = await Promise.all(cluster.nodes.map(n => cluster.seen(n.caughtUp, within)))
-      await load.acknowledged(60, {...within, what: 'after healing'})
-      const state = cluster.has('replica-state') ? 'caught up' : 'ready'
-      check.that(`recovered within ${within.withinMs / 1_000} s of healing`, !leaderless && whole.every(Boolean), {
-        expected: `a leader, and every node ${state}`,
-        seen: `${leaderless ? 'no leader; ' : ''}${state}: ${
-          cluster.nodes
-            .filter((_, i) => whole[i])
-            .map(n => `n${n.id}`)
-            .join(' ') || 'none'
-        }`,
-      })
+      const {acceptsWrites} = await incident([])
+      if (acceptsWrites) await load.acknowledged(60, {...within, what: 'after healing'})
       await cluster.topics()
-      await check(
-        'writes-resume',
-        'one-leader-per-term',
-        'term-monotonic',
-        'commit-monotonic',
-        'same-topics',
-        'no-unexpected-exit',
-      )
+      await check('same-topics')
       note(
         `${applied.length} faults of ${kinds.size} kinds, recovered ${((now() - healedMs) / 1_000).toFixed(1)} s after healing`,
       )

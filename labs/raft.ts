@@ -157,7 +157,7 @@ export default lab(
 
     let acceptsWrites = true
     await step({id: 'rapid-faults', title: 'rapid faults', needs: ['links']}, async () => {
-      const result = await rapidFaults(isOnlyRapid ? {leaderChanges} : RAPID_FAULTS)
+      const result = await rapidFaults({...(isOnlyRapid ? {leaderChanges} : RAPID_FAULTS), patterns: 'all'})
       acceptsWrites = result.acceptsWrites
     })
     if (!acceptsWrites) return

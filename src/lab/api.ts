@@ -31,6 +31,7 @@ import type {RapidResult, RapidSpec} from './rapid/api.ts'
 import type {LateRequests} from './requests-api.ts'
 import type {Restarts} from './restart/api.ts'
 import type {Impact} from './results.ts'
+import type {Incident, IncidentListener, IncidentResult} from './schedule/model.ts'
 import type {Writer} from './writer-api.ts'
 
 export type {
@@ -562,6 +563,12 @@ export interface LabContext {
         },
     run: () => Promise<unknown>,
   ): Promise<void>
+  /**
+   * Injects the steps of one incident, heals all faults and starts all nodes. Then every node must catch up without
+   * further writes, every partition must accept writes, and Raft's rules must have held. Without steps, it is only that
+   * wait for a recovery. Call it in a step, after `load.start`.
+   */
+  incident(steps: Incident, listener?: IncidentListener): Promise<IncidentResult>
   /**
    * Injects quick, overlapping faults, while writes and reads go to every node that may lead. After each round it heals
    * the cluster, and checks safety and progress. Call it in a step, after `load.start`. It needs `links` and

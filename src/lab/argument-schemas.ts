@@ -3,6 +3,7 @@ import {SELECTOR_ROLES} from '../base/contracts/action.ts'
 import {NEED_NAMES} from '../base/contracts/capabilities.ts'
 import {DEFAULT_SETTINGS} from '../base/contracts/node-config.ts'
 import {RESTARTS} from '../base/contracts/restart-case.ts'
+import {RAPID_PATTERNS} from '../base/contracts/rapid-faults.ts'
 import {SHARED_WORKLOAD_NAMES, WORKLOAD_NAMES} from '../base/contracts/workload-names.ts'
 import {NEMESIS_FAULTS} from '../cluster/faults/nemesis.ts'
 import {OPERATION_TYPES} from '../workloads/background/operation-types.ts'
@@ -248,6 +249,11 @@ const workloads = z.unknown().superRefine((list, context) => {
       context.addIssue({code: 'custom', message, path: [at, ...path]})
 })
 
+const patterns = z.union(
+  [z.literal('all'), z.array(z.enum(RAPID_PATTERNS)).min(1)],
+  `must be "all", or some of ${RAPID_PATTERNS.join(' ')}`,
+)
+
 const load: Rules<Load> = {
   group: {partition: count.optional()},
   compactedGroup: {},
@@ -363,9 +369,13 @@ const context: Omit<Rules<LabContext>, 'check'> = {
     ),
     run: call,
   },
+  incident: {
+    steps: z.array(z.unknown(), 'must be an array of steps'),
+    listener: z.strictObject({step: call.optional(), state: call.optional(), isOver: call.optional()}).optional(),
+  },
   rapidFaults: {
     spec: z.strictObject(
-      {leaderChanges: some, atLeastMs: ms.optional(), isOver: call.optional()},
+      {leaderChanges: some, atLeastMs: ms.optional(), patterns: patterns.optional(), isOver: call.optional()},
       'must be {leaderChanges: N}',
     ),
   },

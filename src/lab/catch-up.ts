@@ -42,11 +42,21 @@ export class CatchUp {
     }
   }
 
+  /** Has the node all that the leaders know to be committed? Their predecessors may have committed more. */
+  isLevelWithLeaders(id: NodeId, state: ClusterState): boolean {
+    const {readings} = state
+    const ofLeaders = readings.map(({live, ...reading}) => {
+      const groups = live?.groups.filter(({group}) => (leaderOf(readings, group) ?? live.node) === live.node) ?? []
+      return {...reading, live: live && {...live, groups}}
+    })
+    return Boolean(this.#hasCaughtUp(id, ofLeaders)(state))
+  }
+
   /**
    * The target is the highest commit index at the first poll, because the log keeps growing under load. The node must
    * hold every group of which it is a replica, and that set can change when a topic is deleted or a replica is moved.
    */
-  #hasCaughtUp(id: NodeId): Condition<ClusterState> {
+  #hasCaughtUp(id: NodeId, sources?: readonly NodeReading[]): Condition<ClusterState> {
     if (!this.#has('raft-state'))
       return state => {
         const own = state.readings.find(r => r.node === id)?.live
@@ -60,7 +70,7 @@ export class CatchUp {
     return state => {
       if (!target) {
         if (leaderOf(state.readings, state.snapshot.group) === undefined) return undefined
-        target = targetsIn(state.readings)
+        target = targetsIn(sources ?? state.readings)
       }
       const {live: own, source} = state.readings.find(r => r.node === id) ?? {}
       // A log file names no leader, so a node in the leader's term counts as its follower.

@@ -524,6 +524,10 @@ export class LabCluster implements Cluster {
     return hasQuorum && up.length + refusing.length === nodes.length
   }
 
+  isLevelWithLeaders(id: NodeId, state: ClusterState): boolean {
+    return this.#catchUp.isLevelWithLeaders(id, state)
+  }
+
   /** Does a working cluster deny that this topic exists, although the lab has not deleted it? */
   async isTopicMissing(topic: string): Promise<boolean> {
     return this.has('kafka-protocol') && this.#observer.isTopicMissing(topic)

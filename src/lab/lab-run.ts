@@ -1,6 +1,7 @@
 import {type Need, unmetNeed} from '../base/contracts/capabilities.ts'
 import {RAPID_FAULTS_NEED} from '../base/contracts/rapid-faults.ts'
 import type {OpenItem} from '../base/contracts/work.ts'
+import {ChronikError, EXIT} from '../base/errors.ts'
 import {type Check as CheckDefinition, isMeaningless, runCheck} from '../checks/check.ts'
 import {changesFiles} from '../checks/damage.ts'
 import {type CheckName, findCheck, meaningOf, showsLoss} from '../checks/definitions/index.ts'
@@ -32,6 +33,10 @@ import {runName} from './request.ts'
 import type {Restarts} from './restart/api.ts'
 import {NO_RESTARTS} from './restart/unavailable.ts'
 import type {StepReport} from './results.ts'
+import type {Incidents} from './schedule/incidents.ts'
+import type {Incident, IncidentListener, IncidentResult} from './schedule/model.ts'
+import {RECOVERS, recoveryWords} from './schedule/recovery.ts'
+import {incidentError} from './schedule/validate.ts'
 import {messageInPlace} from './source-location.ts'
 import {
   endsOnlyItsStep,
@@ -79,7 +84,8 @@ export interface LabRunOptions extends Omit<StepRecorderOptions, 'now'> {
   workloadChecks?: () => readonly CheckDefinition[]
   isBrief?: boolean
   leaderChanges?: number
-  newRapidFaults?: () => RapidFaults
+  newIncidents?: () => Incidents
+  newRapidFaults?: (incidents: Incidents) => RapidFaults
   deadline?: Deadline
   /** If present, the deadline holds only for the steps with these titles, and the lab goes on without the late ones. */
   timedSteps?: readonly string[]
@@ -155,7 +161,9 @@ export class LabRun extends StepRecorder implements LabContext {
   readonly #deadline: Deadline | undefined
   readonly #timedSteps: readonly string[] | undefined
   #isLate = false
-  readonly #newRapidFaults: (() => RapidFaults) | undefined
+  readonly #newIncidents: LabRunOptions['newIncidents']
+  #incidents: Incidents | undefined
+  readonly #newRapidFaults: LabRunOptions['newRapidFaults']
   readonly #beforeStep: (() => void) | undefined
   #only: readonly string[] | undefined
   readonly #waits: Pick<WaitLimits, 'busy' | 'stepBegins'> | undefined
@@ -181,6 +189,7 @@ export class LabRun extends StepRecorder implements LabContext {
     this.seed = o.seed
     this.isBrief = o.isBrief ?? false
     this.leaderChanges = o.leaderChanges
+    this.#newIncidents = o.newIncidents
     this.#newRapidFaults = o.newRapidFaults
     this.#deadline = o.deadline
     this.#timedSteps = o.timedSteps
@@ -202,6 +211,7 @@ export class LabRun extends StepRecorder implements LabContext {
     this.#stepOver = o.stepOver
     this.check = this.#checks()
     // Labs destructure the context: `async ({fitting}) => …`.
+    this.incident = this.incident.bind(this)
     this.rapidFaults = this.rapidFaults.bind(this)
     this.fitting = this.fitting.bind(this)
   }
@@ -263,10 +273,27 @@ export class LabRun extends StepRecorder implements LabContext {
     return fits < wanted ? fits : wanted
   }
 
+  async incident(steps: Incident, listener?: IncidentListener): Promise<IncidentResult> {
+    const error = incidentError(steps, Number.POSITIVE_INFINITY)
+    if (error !== undefined) throw new TypeError(`incident: ${error}`)
+    const result = await this.#allIncidents().run(steps, listener)
+    if (!result.isHealthy) return result
+    this.check.that(RECOVERS, true, {expected: recoveryWords(this.cluster)})
+    if (result.damaged.length === 0) await this.check('no-unexpected-exit', 'term-monotonic', 'vote-kept', 'commit-monotonic')
+    return result
+  }
+
+  #allIncidents(): Incidents {
+    if (this.load.progress().length === 0) throw new ChronikError('CHRONIK_LAB', EXIT.usage, 'this call needs load.start()')
+    this.#incidents ??= this.#newIncidents?.()
+    if (!this.#incidents) throw lacks('an incident needs a cluster')
+    return this.#incidents
+  }
+
   async rapidFaults(spec: RapidSpec): Promise<RapidResult> {
     const unmet = unmetNeed(this.#about().lacks, RAPID_FAULTS_NEED)
     if (unmet || !this.#newRapidFaults) throw lacks(unmet?.reason ?? 'rapid faults need a cluster')
-    const rapid = this.#newRapidFaults()
+    const rapid = this.#newRapidFaults(this.#allIncidents())
     this.rapidRuns.push(rapid)
     if (this.openStep) this.openStep.hasRapidFaults = true
     return rapid.run(spec)
@@ -390,6 +417,7 @@ export class LabRun extends StepRecorder implements LabContext {
     this.#judgeUncheckedLoss()
     this.#judgeUncheckedStates()
     if (!this.signal.aborted) this.#judgeWorkloads()
+    this.#incidents?.close()
     super.close()
   }
 
@@ -534,7 +562,7 @@ export class LabRun extends StepRecorder implements LabContext {
     if (!onAnyMachine) verdict.lines = [...verdict.lines, ...(this.#failureContext?.linesFor(verdict) ?? [])]
     if (verdict.result === 'fail' && !verdict.crash) {
       const {faults} = this.#evidenceOfStep()
-      Object.assign(verdict, this.rapidRuns.at(-1)?.explain(verdict))
+      if (verdict.story || this.rapidRuns.length > 0) Object.assign(verdict, this.#incidents?.explain(verdict))
       verdict.lines = [...verdict.lines, ...damageLines(faults)]
     }
     if (!this.isClosed && showsLoss(verdict) && !verdict.crash) this.#addKills(verdict)

@@ -54,6 +54,10 @@ export class LabWithoutCluster extends StepRecorder implements HostContext {
     return wanted
   }
 
+  async incident(): Promise<never> {
+    throw lacks('an incident needs a cluster')
+  }
+
   async rapidFaults(): Promise<RapidResult> {
     throw lacks('rapid faults need a cluster')
   }

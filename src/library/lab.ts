@@ -6,6 +6,8 @@ export {electedAfter, expectCaughtUp} from '../lab/conditions.ts'
 export {type Damage, DamageTest} from '../lab/damage/damage-test.ts'
 export type {
   Incident,
+  IncidentListener,
+  IncidentResult,
   Role,
   Schedule,
   ScheduleListener,

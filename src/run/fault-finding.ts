@@ -45,5 +45,5 @@ export function withFindingFolder(report: Report, run: ResolvedRun, runDir: stri
 
 function rapidTestCase({request}: Report, runDir: string): TestCase {
   const leaderChanges = Math.max(REPEATED_LEADER_CHANGES, request?.leaderChanges ?? 0)
-  return {...storedSetUp(runDir), incidents: [[{do: 'rapid', leaderChanges}]]}
+  return {...storedSetUp(runDir), incidents: [[{do: 'rapid', leaderChanges, patterns: 'all'}]]}
 }

@@ -3,6 +3,23 @@ import type {Need} from './capabilities.ts'
 /** What a cluster needs for rapid faults. */
 export const RAPID_FAULTS_NEED: readonly Need[] = ['links', 'failover', 'acks-all']
 
+/** The series of steps that rapid faults consist of. docs/internals/rapid-faults.md describes them. */
+export const RAPID_PATTERNS = [
+  'isolations',
+  'uncommitted-entries',
+  'mixed',
+  'bridges',
+  'deposed-leaders',
+  'replacements',
+  'additions',
+  'transfers',
+  'clocks',
+  'pauses',
+  'wipes',
+] as const
+
+export type RapidPattern = (typeof RAPID_PATTERNS)[number]
+
 const QUICK_FAILOVER_MS = 5_000
 
 /** Before an election has been timed, only the engine's limit for a failover says how quickly faults will follow. */
@@ -16,6 +33,8 @@ export interface RapidCounts {
   faults: number
   /** The new leaders that were seen, at most one in each step. Absent: the engine shows no leader. */
   leaderChanges?: number
+  /** The patterns that have begun. */
+  patterns?: RapidPattern[]
   /** The measured time to replace an isolated leader, which sets the pace. */
   electionMs: number
 }
@@ -30,6 +49,7 @@ export function sumRapidCounts(all: readonly RapidCounts[]): RapidCounts | undef
   return {
     faults: all.reduce((sum, {faults}) => sum + faults, 0),
     leaderChanges: showsLeader ? all.reduce((sum, {leaderChanges = 0}) => sum + leaderChanges, 0) : undefined,
+    patterns: RAPID_PATTERNS.filter(name => all.some(({patterns}) => patterns?.includes(name))),
     electionMs: all[0].electionMs,
   }
 }

@@ -1,4 +1,4 @@
-// Runs the steps of a schedule, for `nemesis` and for `runSchedule`.
+// Runs the steps of a schedule, whether `nemesis`, `explore` or rapid faults have drawn them.
 
 import {type ActionResult, faultNames, hadEffect, type NodeOutcome} from '../../base/contracts/action.ts'
 import {messageOf} from '../../base/errors.ts'
@@ -43,15 +43,17 @@ const OUTCOME_OF_ERROR: Readonly<Record<string, FaultOutcome>> = {
  * abort skips the remaining steps.
  */
 export async function* runSteps<Step extends object, Result>(
-  steps: ReadonlyArray<Step & {atMs?: number}>,
+  steps: Iterable<Step & {atMs?: number}> | AsyncIterable<Step & {atMs?: number}>,
   driver: Driver,
-  perform: (step: Step, later: readonly Step[]) => Promise<Result>,
+  perform: (step: Step, index: number) => Promise<Result>,
 ): AsyncGenerator<{step: Step; index: number; result: Result}> {
   const startMs = driver.now()
-  for (const [index, step] of steps.entries()) {
+  let index = 0
+  for await (const step of steps) {
     await sleepUntil(startMs + (step.atMs ?? 0), driver)
     if (driver.signal.aborted) return
-    yield {step, index, result: await perform(step, steps.slice(index + 1))}
+    yield {step, index, result: await perform(step, index)}
+    index++
   }
 }
 

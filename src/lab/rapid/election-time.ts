@@ -5,9 +5,9 @@ import {timeoutClock} from '../../base/io/node/timeout-clock.ts'
 import {actionArguments} from '../../cluster/faults/catalogue.ts'
 import type {PartitionAction} from '../../cluster/faults/kinds/partition.ts'
 import type {LabCluster} from '../cluster.ts'
-import type {LeaderWatch} from './leader-watch.ts'
+import type {LeaderWatch} from '../schedule/leader-watch.ts'
 import {ELECTION_MS_MIN} from './pace.ts'
-import type {Timeline} from './timeline.ts'
+import type {Timeline} from '../schedule/timeline.ts'
 
 const POLL_MS = 10
 /** How long writes through every node get to show that only one node accepts them. */

@@ -1,15 +1,17 @@
 // Decides which node gets how many requests under rapid faults.
 import type {NodeId} from '../../base/ids.ts'
-import type {RapidStep} from '../../cluster/faults/rapid/step.ts'
+import type {RequestPlan} from './patterns/step.ts'
 import {after} from '../../workloads/after.ts'
 import type {EveryNode} from '../../workloads/every-node/pace.ts'
 import type {Throttle} from '../../workloads/throttle.ts'
-import type {LeaderWatch} from './leader-watch.ts'
+import type {LeaderWatch} from '../schedule/leader-watch.ts'
 
 /** A node that may lead gets between so many writes and reads in the time of an election. */
 const PER_ELECTION = {min: 5, max: 12}
 /** The preferred time between two of them. The lower limit takes precedence over their number. */
 const EVERY_MS = {min: 15, max: 200}
+/** An old leader serves stale reads only briefly, so the first write of its successor must come early. */
+const FOR_SUCCESSOR = {perElection: 30, everyMsMin: 10}
 const WRITES_IN_BURST = 4
 /** In election times: how long the requests in flight get to end after a heal. */
 const IN_FLIGHT_ELECTIONS = 3
@@ -28,17 +30,15 @@ export interface RequestContext {
 export class RapidRequests {
   readonly #context: RequestContext
   readonly #errors: unknown[] = []
-  /** Undefined: every node gets writes. */
-  #writable: readonly NodeId[] | undefined
-  #hasBurst = false
+  #plan: RequestPlan = {}
   #inFlight: Promise<unknown> = Promise.resolve()
 
   constructor(context: RequestContext) {
     this.#context = context
   }
 
-  /** Runs `work` while requests are sent to every node. Those in flight go on. */
-  async during<T>(work: () => Promise<T>): Promise<T> {
+  /** Begins to send requests to every node. Returns a function that ends that. Those in flight then go on. */
+  start(): () => void {
     const {send, signal, throttle} = this.#context
     throttle.everyMsMin = () => this.#everyMs
     const stop = new AbortController()
@@ -46,14 +46,12 @@ export class RapidRequests {
       this.#errors.push(error)
     })
     this.#inFlight = Promise.all([this.#inFlight, sending])
-    const result = await work().finally(() => {
+    return () => {
       stop.abort()
-      this.#restrictWrites(undefined)
+      this.follow({})
       throttle.everyMsMin = undefined
       throttle.beginTurn()
-    })
-    this.throwIfFailed()
-    return result
+    }
   }
 
   /** Gives the requests in flight time to end, so that a check has their outcomes. */
@@ -64,23 +62,15 @@ export class RapidRequests {
     this.throwIfFailed()
   }
 
-  /** Changes to the requests of a step, while `inject` puts its faults in force. */
-  async beginStep({hasBurst = false, writesOnlyTo}: RapidStep, inject: () => Promise<void>): Promise<void> {
-    this.#hasBurst = hasBurst
-    // Until the links have changed, a write could be replicated by either the old or the new leader.
-    this.#restrictWrites(writesOnlyTo === undefined ? undefined : [])
-    await inject()
-    if (writesOnlyTo !== undefined) this.#restrictWrites([writesOnlyTo])
+  /** Changes to the requests of a step. */
+  follow(plan: RequestPlan): void {
+    this.#plan = plan
+    this.#context.throttle.isSuspended = plan.writesOnlyTo !== undefined
   }
 
-  /** A request may outlast `during`, so an error in sending it may come later. */
+  /** A request may outlast its incident, so an error in sending it may come later. */
   throwIfFailed(): void {
     if (this.#errors.length > 0) throw this.#errors[0]
-  }
-
-  #restrictWrites(writable: readonly NodeId[] | undefined): void {
-    this.#writable = writable
-    this.#context.throttle.isSuspended = writable !== undefined
   }
 
   get #everyMs(): number {
@@ -90,15 +80,20 @@ export class RapidRequests {
   }
 
   #target(): EveryNode {
-    const {runningBrokers, watch} = this.#context
+    const {electionMs, runningBrokers, watch} = this.#context
+    const awaitsSuccessor = (): boolean => this.#plan.oldLeader !== undefined
     return {
       nodes: runningBrokers,
-      mayLead: node => this.#writable?.includes(node) || watch.mayLead(node),
+      mayLead: node => awaitsSuccessor() || this.#plan.writesOnlyTo?.includes(node) || watch.mayLead(node),
+      oldLeader: () => this.#plan.oldLeader,
       writing: node => watch.writing(node),
-      everyMs: () => this.#everyMs,
+      everyMs: () =>
+        awaitsSuccessor() ? Math.max(FOR_SUCCESSOR.everyMsMin, electionMs() / FOR_SUCCESSOR.perElection) : this.#everyMs,
       writesAtOnce: node => {
-        if (this.#writable) return this.#writable.includes(node) ? 1 : 0
-        return this.#hasBurst && watch.mayLead(node) ? WRITES_IN_BURST : 1
+        const {hasBurst, oldLeader, writesOnlyTo} = this.#plan
+        if (writesOnlyTo) return writesOnlyTo.includes(node) ? 1 : 0
+        if (node === oldLeader) return 0
+        return hasBurst && watch.mayLead(node) ? WRITES_IN_BURST : 1
       },
     }
   }

@@ -1,15 +1,27 @@
 import {causesErrors, type DiskFaults} from '../../base/contracts/inside.ts'
 import {isDown} from '../../base/contracts/supervisor-protocol.ts'
 import type {NodeId} from '../../base/ids.ts'
+import {nodeNames} from '../../base/node-names.ts'
 import {oneOf, SeededRandom} from '../../base/random.ts'
-import {type Action, changesNodes} from '../../cluster/faults/catalogue.ts'
+import {type Action, actionArguments, changesNodes, definitionOf} from '../../cluster/faults/catalogue.ts'
 import {nodesWithRole} from '../../cluster/faults/roles.ts'
 import {type Driver, type Injection, inject, orRefused, runSteps, sleepUntil} from '../../cluster/faults/runner.ts'
 import {contractOf} from '../../engines/index.ts'
 import {after} from '../../workloads/after.ts'
 import type {LabContext} from '../api.ts'
-import {actionOf, type Incident, isDamage, type ScheduleStep, type StepResult, type Target, targetOf} from './model.ts'
+import {
+  actionOf,
+  type Incident,
+  type IncidentListener,
+  isDamage,
+  type ScheduleStep,
+  type StepResult,
+  type Target,
+  targetOf,
+} from './model.ts'
 import type {ScheduleMonitor} from './monitor.ts'
+import {QuickFaults} from './quick-faults.ts'
+import type {Timeline} from './timeline.ts'
 import {type Baseline, dependsOnQueries, type Fired, isImpossible, triggerCondition} from './triggers.ts'
 
 /** A trigger is awaited for this share of the engine's failover timeout, but no less than the minimum. */
@@ -18,50 +30,73 @@ const TRIGGER_MS_MIN = 2_000
 
 type Effect = Injection & Pick<StepResult, 'timedOutMs'>
 
+interface InjectorOptions extends IncidentListener {
+  /** That of the incident, from 0. */
+  number: number
+}
+
 /** Carries out the steps of one incident. */
 export class Injector {
   /** The nodes whose files were changed. */
   readonly damaged = new Set<NodeId>()
   /** The nodes whose disks were copied before they were started. */
   readonly restarted = new Set<NodeId>()
+  /** The members have changed, or something other than a node's own writes has changed its disk. */
+  hasChangedDisks = false
+  /** A node was to be added, removed or replaced, and that did not end in time. */
+  hasUnfinishedChange = false
+  /** Rapid faults have waited for a recovery themselves, and have reported a problem. */
+  afterRapidFailure: {acceptsWrites: boolean} | undefined
   readonly #context: LabContext
   readonly #driver: Driver
   readonly #monitor: ScheduleMonitor
-  readonly #number: number
+  readonly #timeline: Timeline
+  readonly #quick: QuickFaults
+  readonly #options: InjectorOptions
   readonly #withinMs: number
   readonly #named = new Map<string, {nodes: NodeId[]; faults: string[]}>()
-  readonly #requests: Array<Promise<unknown>> = []
+  /** The steps and requests that later steps do not wait for. */
+  readonly #concurrent: Array<Promise<unknown>> = []
   readonly #failedDisks = new Set<NodeId>()
   /** The incarnations of external brokers whose disks return errors. */
   readonly #impaired = new Map<NodeId, string | undefined>()
-  /** Ends rapid faults early. Other steps are too short to need that. */
-  readonly #isOver: (() => boolean) | undefined
   #baseline: Baseline
   #mayExitAgain = false
 
-  constructor(context: LabContext, monitor: ScheduleMonitor, incident: number, isOver?: () => boolean) {
-    this.#isOver = isOver
+  constructor(context: LabContext, monitor: ScheduleMonitor, timeline: Timeline, options: InjectorOptions) {
     this.#context = context
     const {cluster, now, signal} = context
     this.#driver = {act: action => cluster.act(action), now, sleep: ms => after(ms, signal), signal}
     this.#monitor = monitor
-    this.#number = incident
+    this.#timeline = timeline
+    this.#quick = new QuickFaults(cluster, timeline)
+    this.#options = options
     this.#withinMs = Math.round(Math.max(TRIGGER_MS_MIN, TRIGGER_SHARE * cluster.failoverTimeoutMs))
     this.#baseline = {atMs: now(), snapshot: monitor.snapshot(), started: []}
   }
 
-  /** Yields the result of each step. */
-  async *run(steps: Incident): AsyncGenerator<StepResult> {
-    for await (const {index, result} of runSteps(steps, this.#driver, (step, later) => this.#onTrigger(step, later))) {
-      const {lines, nodes, outcome, timedOutMs} = result
-      const skipped = outcome === 'refused' || outcome === 'unchanged' ? (lines?.[0] ?? outcome) : undefined
-      yield {incident: this.#number, step: index, nodes, outcome, skipped, timedOutMs}
+  async run(steps: Incident | AsyncIterable<ScheduleStep>): Promise<void> {
+    const perform = async (step: ScheduleStep, index: number): Promise<void> => {
+      // What a generator will draw later is not known.
+      this.#mayExitAgain = Symbol.asyncIterator in steps || steps.slice(index + 1).some(endsProcess)
+      const performed = this.#onTrigger(step).then(({lines, nodes, outcome, timedOutMs}) => {
+        const skipped = outcome === 'refused' || outcome === 'unchanged' ? (lines?.[0] ?? outcome) : undefined
+        this.#options.step?.({step: index, nodes, outcome, skipped, timedOutMs})
+      })
+      if (step.isConcurrent) this.#leaveRunning(performed)
+      else await performed
     }
+    for await (const _ of runSteps(steps, this.#driver, perform)) if (this.#quick.isRestartSlow) break
     this.#context.signal.throwIfAborted()
   }
 
-  async #onTrigger(step: ScheduleStep, later: Incident): Promise<Effect> {
-    this.#mayExitAgain = later.some(next => ['kill', 'stop', 'restart'].includes(next.do))
+  #leaveRunning(work: Promise<unknown>): void {
+    // `end` reports the error.
+    work.catch(() => undefined)
+    this.#concurrent.push(work)
+  }
+
+  async #onTrigger(step: ScheduleStep): Promise<Effect> {
     const {load, now} = this.#context
     const {on, operation, call, partition} = step
     if (on === undefined) return this.#perform(step, undefined)
@@ -92,13 +127,16 @@ export class Injector {
   /** Heals all faults and starts all nodes. A node that fails to start is left to the checks. */
   async end(): Promise<void> {
     const {cluster} = this.#context
+    if (cluster.snapshot().faults?.length) this.#timeline.add('heal')
     // A node may exit while its disk fault is being healed.
     await cluster.heal().catch(() => cluster.heal())
+    await this.#quick.restarted()
+    // A node that is being replaced must not be started.
+    await Promise.all(this.#concurrent.splice(0))
     await this.#killImpaired()
     await this.#start(cluster.nodes.map(n => n.id)).catch((error: {code?: string}) => {
       if (error.code !== 'CHRONIK_NODE_FAILED') throw error
     })
-    await Promise.all(this.#requests)
   }
 
   async #perform(step: ScheduleStep, fired: Fired | undefined): Promise<Effect> {
@@ -110,12 +148,16 @@ export class Injector {
     if (step.do !== 'burst')
       this.#baseline = {...this.#baseline, atMs: this.#context.now(), snapshot: this.#monitor.snapshot()}
     try {
+      this.hasChangedDisks ||= changesDisks(step)
+      this.#addToTimeline(step, nodes)
       const effect = await orRefused(() => this.#act(step, nodes))
+      this.hasUnfinishedChange ||= changesNodes(step) && effect.outcome === 'unconfirmed'
       // After an error, later steps have nothing to refer to.
       if (effect.outcome !== 'applied' && effect.nodes.length === 0) return {...effect, nodes: nodes ?? []}
       if (step.name !== undefined) this.#named.set(step.name, {nodes: effect.nodes, faults: effect.faults ?? []})
       // A replaced node has caught up when the action returns, so every check applies to it.
-      if (isDamage(step) && !changesNodes(step)) for (const node of effect.nodes) this.damaged.add(node)
+      const mustRejoin = changesNodes(step) || ('rejoins' in step && step.rejoins)
+      if (isDamage(step) && !mustRejoin) for (const node of effect.nodes) this.damaged.add(node)
       return effect
     } catch (error) {
       if ((error as {code?: string}).code !== 'CHRONIK_PROTOCOL') throw error
@@ -123,6 +165,13 @@ export class Injector {
     } finally {
       this.#monitor.recordStates()
     }
+  }
+
+  #addToTimeline(step: ScheduleStep, nodes: NodeId[] | undefined): void {
+    const ended = endsProcess(step) ? nodes?.[0] : undefined
+    const action = {...actionOf(step), ...(nodes && {who: {nodes}})} as Action
+    if (definitionOf(step)) this.#timeline.add(actionArguments(action), ended)
+    else if (isDamage(step)) this.#timeline.add(`${step.do} ${nodeNames(nodes ?? [])}`, ended)
   }
 
   #resolve(who: Target, partition: number | undefined, fired: Fired | undefined): NodeId[] {
@@ -145,10 +194,18 @@ export class Injector {
       case 'burst':
         this.#burst(step.writes, step.topics ?? 0)
         return applied([])
+      case 'network':
+        await this.#quick.changeNetwork(step.faults, step.adds)
+        return applied([])
+      case 'bounce':
+        if (this.#quick.bounce(nodes ?? [])) return applied(nodes ?? [])
+        return {outcome: 'refused', nodes: [], lines: ['another node is still restarting']}
       case 'rapid': {
-        const {faults} = await this.#context.rapidFaults({leaderChanges: step.leaderChanges, isOver: this.#isOver})
+        const {leaderChanges, patterns} = step
+        const result = await this.#context.rapidFaults({leaderChanges, patterns, isOver: this.#options.isOver})
+        if (!result.isHealthy) this.afterRapidFailure = {acceptsWrites: result.acceptsWrites}
         const nodes = cluster.nodes.map(n => n.id)
-        return faults > 0 ? applied(nodes) : {outcome: 'refused', nodes, lines: ['no election could be timed']}
+        return result.faults > 0 ? applied(nodes) : {outcome: 'refused', nodes, lines: ['no election could be timed']}
       }
       case 'start':
         return applied(await this.#start(nodes ?? cluster.nodes.map(n => n.id)))
@@ -238,11 +295,8 @@ export class Injector {
     const brokers = nodesWithRole('replicas', this.#monitor.view(0))
     if (brokers.length === 0 || !cluster.has('kafka-protocol') || !cluster.has('create-topics')) return
     for (let n = 0; n < count; n++) {
-      const name = `burst-${this.#number}-${this.#requests.length}-${seed.toString(36)}`
-      const request = topics.create(name, cluster.node(brokers[n % brokers.length]))
-      // `end` reports the error.
-      request.catch(() => undefined)
-      this.#requests.push(request)
+      const name = `burst-${this.#options.number}-${this.#concurrent.length}-${seed.toString(36)}`
+      this.#leaveRunning(topics.create(name, cluster.node(brokers[n % brokers.length])))
     }
   }
 
@@ -261,6 +315,15 @@ export class Injector {
     }
     return applied(nodes)
   }
+}
+
+function endsProcess(step: ScheduleStep): boolean {
+  return ['kill', 'stop', 'restart', 'bounce', 'wipe', 'corrupt'].includes(step.do)
+}
+
+function changesDisks(step: ScheduleStep): boolean {
+  const isLossy = (step.do === 'kill' && step.powerLoss) || (step.do === 'disk' && causesErrors(step.trouble))
+  return isLossy || isDamage(step) || changesNodes(step)
 }
 
 function mayStartNodes(action: Action): boolean {

@@ -4,8 +4,11 @@
 import type {NodeId} from '../../base/ids.ts'
 import type {Action} from '../../cluster/faults/catalogue.ts'
 import {definitionOf} from '../../cluster/faults/catalogue.ts'
+import type {LinkAction} from '../../cluster/faults/kinds/link.ts'
+import type {PartitionAction} from '../../cluster/faults/kinds/partition.ts'
 import type {FaultOutcome} from '../../cluster/faults/runner.ts'
 import type {LoadSpec, OperationType} from '../api.ts'
+import type {RapidSpec} from '../rapid/api.ts'
 
 export const ROLES = ['leader', 'follower', 'followers', 'stalest', 'majority', 'replicas', 'all', 'observed'] as const
 
@@ -38,16 +41,22 @@ export type Trigger = (typeof TRIGGERS)[number]
 
 type Targeted<A> = A extends unknown ? ('who' extends keyof A ? Omit<A, 'who'> & {who?: Target} : A) : never
 
+export type NetworkAction = PartitionAction | LinkAction
+
 export type StepAction =
   | Targeted<Action>
   /** Ends the fault of the step with this name, and starts those of its nodes that are down. */
   | {do: 'undo'; step: string}
   /** Every producer sends `writes` records without pausing, while `topics` topics are created concurrently. */
   | {do: 'burst'; writes: number; topics?: number}
-  /** Kills the node, then deletes its files or flips a bit in one of them. */
-  | {do: 'wipe' | 'corrupt'; who: Target}
+  /** Kills the node, then deletes its files or flips a bit in one of them. With `rejoins`, it must then catch up. */
+  | {do: 'wipe' | 'corrupt'; who: Target; rejoins?: boolean}
+  /** Kills the node, and starts it again while the next steps run. It is skipped until the previous one is up again. */
+  | {do: 'bounce'; who: Target}
+  /** Puts these faults in force without probing them. Then it heals those of earlier such steps, unless it `adds`. */
+  | {do: 'network'; faults: readonly NetworkAction[]; adds?: boolean}
   /** Rapid faults, until the leader has changed so many times. See `LabContext.rapidFaults`. */
-  | {do: 'rapid'; leaderChanges: number}
+  | ({do: 'rapid'} & Pick<RapidSpec, 'leaderChanges' | 'patterns'>)
   | {do: 'wait'}
 
 export interface StepOptions {
@@ -62,6 +71,8 @@ export interface StepOptions {
   call?: string
   /** A delay after the trigger, or after the previous step. */
   afterMs?: number
+  /** The next step does not wait for this one, as for a slow change of the members. The end of the incident does. */
+  isConcurrent?: boolean
 }
 
 export type ScheduleStep = StepAction & StepOptions
@@ -94,6 +105,21 @@ export interface ScheduleListener {
   isOver?(): boolean
 }
 
+export interface IncidentListener extends Omit<ScheduleListener, 'step'> {
+  step?(result: Omit<StepResult, 'incident'>): void
+}
+
+export interface IncidentResult {
+  /** The cluster has recovered, and no check has failed. */
+  isHealthy: boolean
+  /** The healed cluster acknowledges writes, so a final read can follow. A check may still have failed. */
+  acceptsWrites: boolean
+  /** The nodes whose files this or an earlier incident has damaged. */
+  damaged: NodeId[]
+  /** The nodes whose disks were copied before they were started, for the checks of a recovery. */
+  restarted: NodeId[]
+}
+
 export function isFault(step: Pick<ScheduleStep, 'do'>): boolean {
   return !['undo', 'burst', 'wait'].includes(step.do) && !definitionOf(step)?.isRecovery
 }
@@ -122,6 +148,7 @@ export function actionOf(step: ScheduleStep): StepAction {
     operation: _operation,
     call: _call,
     afterMs: _afterMs,
+    isConcurrent: _isConcurrent,
     ...action
   } = step
   return action

@@ -4,8 +4,8 @@ import {timeoutClock} from '../../base/io/node/timeout-clock.ts'
 import {abstractState, type GroupView, groupView} from '../../cluster/faults/roles.ts'
 import type {ClusterSnapshot, ClusterState, LabContext} from '../api.ts'
 
-/** The supervisor pushes changes in any case, so queries are frequent only while a wait depends on them. */
-const QUERY_EVERY_MS = {awaited: 100, otherwise: 1_000}
+/** The supervisor pushes changes in any case, so the nodes are queried only while a wait depends on that. */
+const QUERY_EVERY_MS = 100
 const POLL_MS = 10
 
 /** Queries the nodes in the background, so that a node that does not respond delays no trigger. */
@@ -13,43 +13,34 @@ export class ScheduleMonitor {
   /** The result of the last query. Its `changes` are always current. */
   latest: ClusterState | undefined
   readonly #context: LabContext
-  readonly #onState: (state: string) => void
+  readonly #onState: ((state: string) => void) | undefined
   readonly #states = new Set<string>()
-  readonly #querying: Promise<void>
-  #isStopped = false
-  #isAwaited = false
+  #nextQueryMs = 0
+  #failure: {error: unknown} | undefined
 
-  constructor(context: LabContext, onState: (state: string) => void) {
+  constructor(context: LabContext, onState?: (state: string) => void) {
     this.#context = context
     this.#onState = onState
-    this.#querying = this.#query()
-    // `stop` reports the error.
-    this.#querying.catch(() => undefined)
+  }
+
+  /** Begins a query, if one is due. A wait for a state of the nodes calls this whenever it looks. */
+  querySoon(): void {
+    if (this.#failure) throw this.#failure.error
+    if (performance.now() < this.#nextQueryMs) return
+    this.#nextQueryMs = Number.POSITIVE_INFINITY
+    this.#query().catch(error => {
+      this.#failure = {error}
+    })
   }
 
   async #query(): Promise<void> {
-    const {cluster, signal} = this.#context
-    for (let dueMs = 0; !this.#isStopped && !signal.aborted; await sleep(QUERY_EVERY_MS.awaited)) {
-      if (this.#isAwaited || performance.now() >= dueMs) {
-        this.#isAwaited = false
-        this.latest = await cluster.seen(state => state, {withinMs: 0})
-        dueMs = performance.now() + QUERY_EVERY_MS.otherwise
-      }
-      this.recordStates()
-    }
-  }
-
-  /** Brings the next query forward. A wait for a state of the nodes calls this whenever it looks. */
-  querySoon(): void {
-    this.#isAwaited = true
-  }
-
-  stop(): Promise<void> {
-    this.#isStopped = true
-    return this.#querying
+    this.latest = await this.#context.cluster.seen(state => state, {withinMs: 0})
+    this.#nextQueryMs = performance.now() + QUERY_EVERY_MS
+    this.recordStates()
   }
 
   recordStates(): void {
+    if (!this.#onState) return
     const snapshot = this.snapshot()
     for (const partition of [undefined, ...this.#context.load.progress().keys()]) {
       const kind = partition === undefined ? 'metadata' : 'partition'

@@ -5,11 +5,18 @@ export function scheduleError(schedule: Schedule): string | undefined {
   const incidents: readonly Incident[] | undefined = schedule?.incidents
   if (!Array.isArray(incidents) || !incidents.every(Array.isArray))
     return 'incidents must be an array of arrays of steps'
-  for (const [i, steps] of schedule.incidents.entries())
-    for (const [at, step] of steps.entries()) {
-      const error = stepError(step, steps.slice(0, at), schedule.load?.partitions ?? 3)
-      if (error !== undefined) return `incident ${i + 1}, step ${at + 1}: ${error}`
-    }
+  for (const [at, steps] of schedule.incidents.entries()) {
+    const error = incidentError(steps, schedule.load?.partitions)
+    if (error !== undefined) return `incident ${at + 1}, ${error}`
+  }
+  return undefined
+}
+
+export function incidentError(steps: Incident, partitions = 3): string | undefined {
+  for (const [at, step] of steps.entries()) {
+    const error = stepError(step, steps.slice(0, at), partitions)
+    if (error !== undefined) return `step ${at + 1}: ${error}`
+  }
   return undefined
 }
 
@@ -19,13 +26,14 @@ function stepError(step: ScheduleStep, earlier: Incident, partitions: number): s
   const who = targetOf(step)
   const isTarget =
     typeof who === 'object' ? who !== null && ('of' in who || Array.isArray(who.nodes)) : ROLES.some(r => r === who)
-  if ((who !== undefined || step.do === 'wipe' || step.do === 'corrupt') && !isTarget)
+  if ((who !== undefined || ['wipe', 'corrupt', 'bounce'].includes(step.do)) && !isTarget)
     return `who must be {nodes}, {of} or one of ${ROLES.join(' ')}`
   if (on !== undefined && !TRIGGERS.includes(on)) return `on must be one of ${TRIGGERS.join(' ')}`
   if (who === 'observed' && on === undefined) return 'who: "observed" needs a trigger (on)'
   if (step.call !== undefined && typeof step.call !== 'string') return 'call must be a name, such as removal.purge'
   if (step.do === 'rapid' && !(Number.isInteger(step.leaderChanges) && step.leaderChanges > 0))
     return 'leaderChanges must be a positive integer'
+  if (step.do === 'network' && !Array.isArray(step.faults)) return 'faults must be an array of partitions and link faults'
   if (!Number.isFinite(afterMs) || afterMs < 0) return 'afterMs must be a number of milliseconds'
   if (!Number.isInteger(partition) || partition < 0 || partition >= partitions)
     return `partition must be from 0 to ${partitions - 1}`

@@ -22,6 +22,7 @@ import type {NewCluster} from '../../lab/new-cluster.ts'
 import {RapidFaults} from '../../lab/rapid/rapid-faults.ts'
 import {type ComparisonContext, ReplicaComparison} from '../../lab/replicas/comparison.ts'
 import type {HostLine} from '../../lab/run-events.ts'
+import {type IncidentContext, Incidents} from '../../lab/schedule/incidents.ts'
 import {LabTopics} from '../../lab/topics.ts'
 import {type CrashStatesContext, LabCrashStates} from '../../search/crash/subjects/cluster/cluster-search.ts'
 import type {ClusterVariant} from '../../search/crash/subjects/cluster/routed-subject.ts'
@@ -279,9 +280,9 @@ export class LabParts {
     })
   }
 
-  #newRapidFaults(): RapidFaults {
+  #incidentContext(): IncidentContext {
     const {book, cluster, rules} = this.opened
-    return new RapidFaults({
+    return {
       cluster,
       load: this.load,
       throttle: this.#throttle,
@@ -289,9 +290,13 @@ export class LabParts {
       evidence: book.evidence,
       rules,
       readsEveryWrite: this.run.request.noShortcuts === true,
-      leftMs: () => this.#leftMs,
       extendLimit: ms => emit({say: 'extend', ms}),
-    })
+    }
+  }
+
+  #newRapidFaults(incidents: Incidents): RapidFaults {
+    const {rules} = this.opened
+    return new RapidFaults({...this.#incidentContext(), run: this.context, rules, incidents, leftMs: () => this.#leftMs})
   }
 
   #newContext(): LabRun {
@@ -320,7 +325,8 @@ export class LabParts {
       only: run.only,
       isBrief: run.request.brief,
       leaderChanges: run.request.leaderChanges,
-      newRapidFaults: () => this.#newRapidFaults(),
+      newIncidents: () => new Incidents(this.#incidentContext()),
+      newRapidFaults: incidents => this.#newRapidFaults(incidents),
       deadline: this.#deadline,
       timedSteps: run.lab.isCrashSearch ? cluster.crashPoints.map(({name}) => name) : undefined,
       beforeStep: () => this.ruleOutUntrackedPowerLoss(),

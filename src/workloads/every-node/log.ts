@@ -37,16 +37,18 @@ export class EveryNodeLog {
   }
 
   run(target: EveryNode, stop: AbortSignal): Promise<void> {
-    const write = (node: NodeId): Promise<void> =>
+    const write = (node: NodeId, onAcknowledged: () => void): Promise<void> =>
       this.#writers.use(node, async writer => {
         await writer.connect()
         const ended = target.writing(node)
-        ended((await writer.append(this.#context.nextValue())) !== undefined)
+        const isAcknowledged = (await writer.append(this.#context.nextValue())) !== undefined
+        ended(isAcknowledged)
+        if (isAcknowledged) onAcknowledged()
       })
     const read = async (node: NodeId): Promise<void> => {
       if (target.mayLead(node)) await this.#readers.use(node, async reader => reader?.read({withinMs: READ_MS}))
     }
-    return sendToEveryNode(target, stop, {read, write})
+    return sendToEveryNode(target, stop, {read, readNewest: read, write})
   }
 
   /**

@@ -12,6 +12,8 @@ export interface EveryNode {
   nodes(): NodeId[]
   /** May this node believe that it leads? */
   mayLead(node: NodeId): boolean
+  /** The leader that is being deposed, if any. It is read right after each write that another node acknowledges. */
+  oldLeader(): NodeId | undefined
   /** The time between two requests of one kind to such a node. */
   everyMs(): number
   /** How many writes this node gets each time. It may be none. */
@@ -23,21 +25,29 @@ export interface EveryNode {
 /** Each makes one request through a node. */
 export interface Requests {
   read(node: NodeId): Promise<void>
-  write(node: NodeId): Promise<void>
+  /** Reads what the latest acknowledged write has written. */
+  readNewest(node: NodeId): Promise<void>
+  /** Calls `onAcknowledged` as soon as the write is. */
+  write(node: NodeId, onAcknowledged: () => void): Promise<void>
 }
 
 /** Sends requests at the pace of `target` until `stop` is aborted, and then waits for the calls in flight. */
-export async function sendToEveryNode(target: EveryNode, stop: AbortSignal, {read, write}: Requests): Promise<void> {
+export async function sendToEveryNode(target: EveryNode, stop: AbortSignal, requests: Requests): Promise<void> {
   const inFlight = new Set<Promise<unknown>>()
   const errors: unknown[] = []
+  const track = (request: Promise<void>): void => {
+    const sent: Promise<unknown> = request.catch(error => errors.push(error)).finally(() => inFlight.delete(sent))
+    inFlight.add(sent)
+  }
+  const readOldLeader = (): void => {
+    const node = target.oldLeader()
+    if (node !== undefined && !stop.aborted) track(requests.readNewest(node))
+  }
   for (let tick = 0; !stop.aborted && errors.length === 0; tick++) {
     for (const node of target.nodes()) {
       if (tick % OTHER_NODES_EVERY !== 0 && !target.mayLead(node)) continue
-      const requests = [read(node), ...Array.from({length: target.writesAtOnce(node)}, () => write(node))]
-      const sent: Promise<unknown> = Promise.all(requests)
-        .catch(error => errors.push(error))
-        .finally(() => inFlight.delete(sent))
-      inFlight.add(sent)
+      if (target.oldLeader() === undefined) track(requests.read(node))
+      for (let left = target.writesAtOnce(node); left > 0; left--) track(requests.write(node, readOldLeader))
     }
     await after(target.everyMs(), stop)
   }

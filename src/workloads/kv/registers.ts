@@ -5,8 +5,8 @@ import type {Value} from '../../checks/linearizability.ts'
 import {type Context, type KvCall, newKeys} from './bucket.ts'
 
 /** A register is replaced after this many operations, or unknown outcomes. The search is exponential in the latter. */
-const OPERATIONS_MAX = 80
-const UNKNOWN_MAX = 4
+export const OPERATIONS_MAX = 80
+export const UNKNOWN_MAX = 4
 const WRITES = ['put', 'put', 'put', 'compareAndSet', 'compareAndSet', 'compareAndSet', 'delete'] as const
 
 interface Register {

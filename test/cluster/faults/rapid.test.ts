@@ -3,11 +3,11 @@ import * as z from 'zod/mini'
 import {SeededRandom} from '../../../src/base/random.ts'
 import {definitionOf} from '../../../src/cluster/faults/catalogue.ts'
 import {shapeOf} from '../../../src/cluster/faults/fields.ts'
-import {bridges} from '../../../src/cluster/faults/rapid/bridge.ts'
-import {isolationsUnderLoad, isolationsWithoutCommits} from '../../../src/cluster/faults/rapid/isolations.ts'
-import {mixedFaults} from '../../../src/cluster/faults/rapid/mixed.ts'
-import {drawRound} from '../../../src/cluster/faults/rapid/round.ts'
-import type {Pattern, RapidSituation} from '../../../src/cluster/faults/rapid/step.ts'
+import {bridges} from '../../../src/lab/rapid/patterns/bridge.ts'
+import {isolationsUnderLoad, isolationsWithoutCommits} from '../../../src/lab/rapid/patterns/isolations.ts'
+import {mixedFaults} from '../../../src/lab/rapid/patterns/mixed.ts'
+import {drawRound} from '../../../src/lab/rapid/patterns/round.ts'
+import type {Pattern, RapidSituation} from '../../../src/lab/rapid/patterns/step.ts'
 
 const USUAL = {nodes: [1, 2, 3], leader: 2, electionMs: 100}
 

@@ -1,7 +1,7 @@
 import {mkdirSync, readdirSync, readFileSync, writeFileSync} from 'node:fs'
 import {join} from 'node:path'
 import {expect, it} from 'vitest'
-import {Mirror} from '../../../src/lab/rapid/recording/mirror.ts'
+import {Mirror} from '../../../src/lab/schedule/recording/mirror.ts'
 import {tempDir} from '../../helpers/temp-dir.ts'
 
 const operation = (kind: string, path: string, more = {}) => ({kind, path, to: '', error: 0, ...more}) as never

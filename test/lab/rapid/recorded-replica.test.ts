@@ -3,7 +3,7 @@ import {join} from 'node:path'
 import {expect, it} from 'vitest'
 import {TraceControl} from '../../../src/disk/tracer/control.ts'
 import {decodedWith} from '../../../src/engines/disk/decoded.ts'
-import {RecordedReplica} from '../../../src/lab/rapid/recording/recorded-replica.ts'
+import {RecordedReplica} from '../../../src/lab/schedule/recording/recorded-replica.ts'
 import {tempDir} from '../../helpers/temp-dir.ts'
 import {disk} from '../../servers/raft-server/disk.ts'
 

@@ -3,28 +3,31 @@
 import type {LinkShape} from '../../../base/contracts/action.ts'
 import type {DirectedLink} from '../../../base/contracts/faults.ts'
 import type {NodeId} from '../../../base/ids.ts'
-import type {Random} from '../../../base/random.ts'
-import type {LinkAction} from '../kinds/link.ts'
-import type {PartitionAction} from '../kinds/partition.ts'
+import {type Random, shuffled} from '../../../base/random.ts'
+import type {NetworkAction, ScheduleStep} from '../../schedule/model.ts'
 
-export type NetworkAction = PartitionAction | LinkAction
+/** Which requests are sent during a step. By default, each node that may lead gets writes and reads. */
+export interface RequestPlan {
+  /** No other node gets a write. */
+  writesOnlyTo?: readonly NodeId[]
+  /** Several times the usual number of writes are sent. */
+  hasBurst?: boolean
+  /** The other nodes get frequent writes, and each acknowledged one is read from this node at once. */
+  oldLeader?: NodeId
+}
 
-export interface RapidStep {
+export interface RapidStep extends RequestPlan {
   /** The network faults of earlier steps end, once those of this step are in force. */
   healsEarlier: boolean
   faults: NetworkAction[]
-  /** The connections of this node are closed. */
-  reset?: NodeId
-  /** This node is killed, and started again at once. */
-  kill?: NodeId
+  /** These follow the change of the network. */
+  actions?: ScheduleStep[]
   /** The time until the next step. */
   lastsMs: number
   /** The step waits for a successor of this node. If a new leader is seen, it ends `thenMs` later instead. */
   awaitsElection?: {isolated: NodeId; thenMs: number}
-  /** No other node gets a write during the step. */
-  writesOnlyTo?: NodeId
-  /** Several times the usual number of writes are sent. */
-  hasBurst?: boolean
+  /** The step waits until this node runs in a new process, and then lasts `lastsMs`. */
+  awaitsRestart?: NodeId
 }
 
 /** What a step is drawn for. */
@@ -34,10 +37,19 @@ export interface RapidSituation {
   leader: NodeId | undefined
   /** How long the nodes take to replace a leader that they cannot hear. */
   electionMs: number
+  /** Did the last action of the previous step take effect? */
+  wasApplied: boolean
+}
+
+/** What the cluster has failed to do in time. */
+export interface Shortfall {
+  title: string
+  expected: string
+  seen: string
 }
 
 /** Draws a sequence of steps. It asks for the situation before each, because the leader changes in between. */
-export type Pattern = (situation: () => RapidSituation, random: Random) => Iterable<RapidStep>
+export type Pattern = (situation: () => RapidSituation, random: Random) => Iterable<RapidStep, Shortfall | void>
 
 /** A duration in election times. */
 export interface ElectionTimes {
@@ -58,4 +70,15 @@ export function allLinks(nodes: readonly NodeId[]): DirectedLink[] {
 
 export function shaped(links: DirectedLink[], shape: LinkShape): NetworkAction[] {
   return links.length > 0 ? [{do: 'link', links, shape}] : []
+}
+
+export function isolation(node: NodeId): NetworkAction {
+  return {do: 'partition', who: {nodes: [node]}}
+}
+
+/** The newest leader, or any node if none is known, and one of the others. */
+export function leaderAndFollower({leader, nodes}: RapidSituation, random: Random): [NodeId, NodeId] {
+  const [first, second] = shuffled(random, nodes)
+  if (leader === undefined || !nodes.includes(leader)) return [first, second]
+  return [leader, first === leader ? second : first]
 }

@@ -2,10 +2,11 @@
 // leaves one more log with entries that no other node has.
 import type {NodeId} from '../../../base/ids.ts'
 import {chance, oneOf, type Random} from '../../../base/random.ts'
-import {drawMs, type ElectionTimes, LATE, type NetworkAction, type RapidSituation, type RapidStep} from './step.ts'
+import type {NetworkAction} from '../../schedule/model.ts'
+import {drawMs, type ElectionTimes, LATE, type RapidSituation, type RapidStep} from './step.ts'
 
 /** In election times: how long an isolation waits for a new leader. */
-const ELECTION_WAIT = 4
+export const ELECTION_WAIT = 4
 /** How long a new leader may replicate before it is isolated in turn. */
 const LEADERSHIP: ElectionTimes = {min: 0, max: 1}
 const BURST: ElectionTimes = {min: 3, max: 5}
@@ -30,7 +31,7 @@ export function* isolationsUnderLoad(situation: () => RapidSituation, random: Ra
 export function* isolationsWithoutCommits(situation: () => RapidSituation, random: Random): Iterable<RapidStep> {
   for (const victim of victims(6, situation, random)) {
     const step = untilElection(victim, {do: 'partition', who: {nodes: [victim]}}, situation().electionMs, random)
-    yield {...step, writesOnlyTo: victim}
+    yield {...step, writesOnlyTo: [victim]}
   }
 }
 

@@ -28,6 +28,6 @@ function drawStep({electionMs, leader, nodes}: RapidSituation, random: Random): 
   const betweenHalves = outsideBridge.filter(([from, to]) => half.includes(from) !== half.includes(to))
   if (betweenHalves.length > 0) faults.push({do: 'partition', links: betweenHalves})
   // A restarted bridge must remember its vote.
-  const kill = chance(random, 0.05) ? bridge : undefined
-  return {healsEarlier: true, faults, kill, lastsMs: drawMs(random, STEP_LENGTH, electionMs)}
+  const actions: RapidStep['actions'] = chance(random, 0.05) ? [{do: 'bounce', who: {nodes: [bridge]}}] : undefined
+  return {healsEarlier: true, faults, actions, lastsMs: drawMs(random, STEP_LENGTH, electionMs)}
 }

@@ -3,12 +3,12 @@
 import type {DirectedLink} from '../../../base/contracts/faults.ts'
 import type {NodeId} from '../../../base/ids.ts'
 import {chance, oneOf, type Random} from '../../../base/random.ts'
+import type {NetworkAction, ScheduleStep} from '../../schedule/model.ts'
 import {
   allLinks,
   drawMs,
   type ElectionTimes,
   LATE,
-  type NetworkAction,
   type RapidSituation,
   type RapidStep,
   shaped,
@@ -28,8 +28,8 @@ const KINDS: ReadonlyArray<{percent: number; draw: Draw}> = [
   {percent: 22, draw: redrawLinks},
   {percent: 10, draw: addJitter},
   {percent: 17, draw: () => ({healsEarlier: true, faults: []})},
-  {percent: 4, draw: (_, victim) => ({healsEarlier: false, faults: [], reset: victim})},
-  {percent: 15, draw: (_, victim) => ({healsEarlier: false, faults: [], kill: victim})},
+  {percent: 4, draw: resetConnections},
+  {percent: 15, draw: (_, victim) => ({healsEarlier: false, faults: [], actions: [{do: 'bounce', who: {nodes: [victim]}}]})},
 ]
 
 const DRAWS: readonly Draw[] = KINDS.flatMap(({percent, draw}) => Array<Draw>(percent).fill(draw))
@@ -73,4 +73,10 @@ function redrawLinks({nodes, electionMs}: RapidSituation, _victim: NodeId, rando
 /** Messages on different connections overtake each other, and some arrive after a timeout. */
 function addJitter({nodes, electionMs}: RapidSituation, _victim: NodeId, random: Random): ReturnType<Draw> {
   return {healsEarlier: true, faults: shaped(allLinks(nodes), {jitterMs: drawMs(random, JITTER, electionMs)})}
+}
+
+function resetConnections(_situation: RapidSituation, victim: NodeId): ReturnType<Draw> {
+  const name = `reset of n${victim}`
+  const reset: ScheduleStep = {do: 'partition', who: {nodes: [victim]}, reset: true, skipProbes: true, name}
+  return {healsEarlier: false, faults: [], actions: [reset, {do: 'undo', step: name}]}
 }

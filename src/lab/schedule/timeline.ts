@@ -1,11 +1,11 @@
-// The faults that rapid faults have injected, and which of them matter for a story.
+// The faults that the incidents of a lab have injected, and which of them matter for a story.
 import type {StoryEvent} from '../../base/contracts/raft-story.ts'
 import type {NodeId} from '../../base/ids.ts'
 
 interface Fault {
   atMs: number
   text: string
-  /** Absent for a change of the network. */
+  /** Absent for a fault that ends no process, such as a change of the network. */
   killed?: NodeId
 }
 

@@ -24,6 +24,7 @@ export interface RecorderOptions extends ReplicaOptions {
   signal: AbortSignal
 }
 
+type Period = Omit<LogRecording, 'group' | 'fromMs' | 'unreadMs'>
 type OfReplica = TracedOperation & {replica: RecordedReplica}
 
 export class WriteRecorder {
@@ -54,8 +55,15 @@ export class WriteRecorder {
     const [fromMs, endMs] = [this.#fromMs, now()]
     const read = this.#first.length === this.#replicas.length ? await this.#read(endMs, withinMs) : undefined
     if (!read || this.#replicas.some(({mirror}) => mirror.isTraceFull)) this.#stopFollowing()
-    const period = read ?? {toMs: fromMs, first: [], writes: [], acknowledgements: []}
+    const period = read ?? emptyPeriod(fromMs)
     evidence.recordings.push({group, fromMs, ...period, unreadMs: endMs - period.toMs})
+  }
+
+  /** Adds only the duration of the recording to the evidence. */
+  endUnread(): void {
+    const {evidence, group, now} = this.#options
+    const fromMs = this.#fromMs
+    evidence.recordings.push({group, fromMs, ...emptyPeriod(fromMs), unreadMs: now() - fromMs})
   }
 
   stackOf(id: string): CallStack | undefined {
@@ -68,10 +76,7 @@ export class WriteRecorder {
   }
 
   /** Undefined if the operations do not account for the nodes' disks. */
-  async #read(
-    endMs: number,
-    withinMs: number,
-  ): Promise<Omit<LogRecording, 'group' | 'fromMs' | 'unreadMs'> | undefined> {
+  async #read(endMs: number, withinMs: number): Promise<Period | undefined> {
     const {evidence, readsEveryWrite} = this.#options
     for (const replica of this.#replicas) replica.readNode()
     const contents = new EntryContents()
@@ -123,4 +128,8 @@ export class WriteRecorder {
     }
     return {isApplied: true, unreadFromMs, writes}
   }
+}
+
+function emptyPeriod(atMs: number): Period {
+  return {toMs: atMs, first: [], writes: [], acknowledgements: []}
 }

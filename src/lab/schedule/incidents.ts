@@ -1,0 +1,193 @@
+// Runs the incidents of a lab, whichever generator has drawn their steps. It injects the steps, heals the cluster,
+// waits for its recovery, and checks what must hold under any fault.
+import type {EngineRules} from '../../base/contracts/engine.ts'
+import type {GroupName, NodeId} from '../../base/ids.ts'
+import {realMs} from '../../base/io/node/real-time.ts'
+import type {CheckName} from '../../checks/definitions/index.ts'
+import type {Evidence} from '../../checks/evidence.ts'
+import type {Verdict} from '../../checks/verdict.ts'
+import type {Throttle} from '../../workloads/throttle.ts'
+import type {LabContext} from '../api.ts'
+import type {LabCluster} from '../cluster.ts'
+import type {FoundFailure} from '../found-failure.ts'
+import {ALWAYS_HOLD} from '../implied-checks.ts'
+import type {LabLoad} from '../load.ts'
+import {Injector} from './injector.ts'
+import {type LeaderSource, LeaderWatch} from './leader-watch.ts'
+import type {Incident, IncidentListener, IncidentResult, ScheduleStep} from './model.ts'
+import {ScheduleMonitor} from './monitor.ts'
+import {groupWithData, hintFor, recorderFor} from './recording/for-cluster.ts'
+import type {WriteRecorder} from './recording/write-recorder.ts'
+import {awaitRecovery} from './recovery.ts'
+import {type Explanation, explanationOf} from './story/explanation.ts'
+import {Timeline} from './timeline.ts'
+
+/**
+ * The real time for reading the writes of an incident. After one without a failure, it is a share of that incident's
+ * time, because a `disk` function that reads its whole log gets slower with each entry.
+ */
+const READING = {share: 0.15, afterFailureMs: 45_000}
+
+/** These hold under any fault that leaves the files intact, and need no final read. */
+export const SAFETY: readonly CheckName[] = [...ALWAYS_HOLD, 'same-state', 'one-record-per-offset']
+
+export interface RunningLab extends LabContext {
+  /** Runs these checks, and those of the workloads that have been read back. Each failure must be reported. */
+  findFailures(checks: readonly CheckName[]): FoundFailure[]
+  /** Returns whether the step has failed. */
+  reportFailures(failures: readonly FoundFailure[]): boolean
+  readonly verdicts: readonly Verdict[]
+}
+
+export interface IncidentContext {
+  cluster: LabCluster
+  load: LabLoad
+  throttle: Throttle
+  run: RunningLab
+  evidence: Evidence
+  rules: Pick<EngineRules, 'localReads'>
+  /** `--no-shortcuts`: the logs are read after every write, without a time limit. */
+  readsEveryWrite: boolean
+  /** Moves the lab's time limit, which cannot know how long a program needs. */
+  extendLimit(ms: number): void
+}
+
+export interface IncidentOptions extends IncidentListener {
+  /** Runs once the healed cluster accepts writes, or has failed to, and before the checks. */
+  beforeChecks?(acceptsWrites: boolean): Promise<void>
+}
+
+export class Incidents {
+  readonly watch: LeaderWatch
+  readonly timeline: Timeline
+  readonly #context: IncidentContext
+  /** The group whose writes are recorded, and about which a story tells. */
+  readonly #group: GroupName
+  /** A node with damaged files may refuse to start or forget its state, so only what clients see is checked then. */
+  readonly #damaged = new Set<NodeId>()
+  #recorder: WriteRecorder | undefined
+  /** In real time. Undefined: no recording is in progress. */
+  #recordingSinceMs: number | undefined
+  #begun = 0
+  #hasBrokenRule = false
+
+  constructor(context: IncidentContext) {
+    const {cluster, evidence, load, run} = context
+    const {group, source} = observableGroup(cluster, load)
+    this.#context = context
+    this.#group = groupWithData(cluster, load.group(), group)
+    this.watch = new LeaderWatch(
+      {group, snapshot: () => cluster.snapshot(), changes: evidence.changes, now: run.now},
+      source,
+    )
+    this.timeline = new Timeline(run.now)
+  }
+
+  /** A generator may draw each step once the previous one is in force. */
+  async run(steps: Incident | AsyncIterable<ScheduleStep>, options: IncidentOptions = {}): Promise<IncidentResult> {
+    const {cluster, load, run, throttle} = this.#context
+    const monitor = new ScheduleMonitor(run, options.state)
+    const injector = new Injector(run, monitor, this.timeline, {number: this.#begun++, ...options})
+    await this.beginRecording()
+    try {
+      await injector.run(steps)
+      throttle.isSuspended = true
+      await injector.end()
+      for (const node of injector.damaged) this.#damaged.add(node)
+      if (injector.hasChangedDisks) this.#discardRecorder()
+      const outcome = {damaged: [...this.#damaged], restarted: [...injector.restarted]}
+      if (injector.afterRapidFailure) return {...outcome, ...injector.afterRapidFailure, isHealthy: false}
+
+      const {hasUnfinishedChange} = injector
+      const {check, now} = run
+      const waiting = {cluster, load, throttle, check, now, damaged: this.#damaged, hasUnfinishedChange}
+      const {acceptsWrites, reportProblem} = await awaitRecovery(waiting)
+      await options.beforeChecks?.(acceptsWrites)
+      const hasFailed = await this.checkSafety({hasProblem: reportProblem !== undefined})
+      // This follows the checks of safety, because a report leads with its first failure. An exit needs no second one.
+      if (acceptsWrites || !this.#hasReportedExit) await reportProblem?.()
+      return {...outcome, acceptsWrites, isHealthy: !hasFailed && !reportProblem}
+    } finally {
+      throttle.isSuspended = false
+    }
+  }
+
+  /** Records each write from now on, while no fault is in force. A recording that is in progress goes on. */
+  async beginRecording(): Promise<void> {
+    const {cluster, evidence, readsEveryWrite, run} = this.#context
+    if (this.#damaged.size > 0 || this.#recordingSinceMs !== undefined) return
+    const {now, signal} = run
+    this.#recorder ??= await recorderFor(cluster, this.#group, {evidence, now, readsEveryWrite, signal})
+    this.#recorder?.begin()
+    this.#recordingSinceMs = realMs()
+  }
+
+  /** Ends the recording, and reports the checks that fail. A broken rule explains the others, so it is first. */
+  async checkSafety({hasProblem}: {hasProblem: boolean}): Promise<boolean> {
+    const {extendLimit, run} = this.#context
+    this.watch.update()
+    const failures = run.findFailures(this.#damaged.size > 0 ? ['one-record-per-offset'] : SAFETY)
+    if (this.#recordingSinceMs !== undefined) {
+      const usualMs = READING.share * (realMs() - this.#recordingSinceMs)
+      const beganMs = run.now()
+      this.#recordingSinceMs = undefined
+      await this.#recorder?.end(failures.length > 0 || hasProblem ? READING.afterFailureMs : usualMs)
+      extendLimit(run.now() - beganMs)
+    }
+    return run.reportFailures([...run.findFailures(['raft-rules']), ...failures])
+  }
+
+  /** A restart in a later incident could rebuild a replica that differs now. */
+  async readReplicas(): Promise<void> {
+    const {cluster, load, rules} = this.#context
+    const readsLocally = rules.localReads && cluster.has('offsets')
+    await Promise.all([load.readWorkloads(), readsLocally && load.readCopies(cluster.brokers.map(({id}) => id))])
+    // The traffic shows a leader most clearly on a healed cluster.
+    const leader = this.watch.source === 'traffic' ? await cluster.observedLeader() : undefined
+    if (leader !== undefined) this.watch.saw(leader)
+  }
+
+  /** The events that led to a failure. Once a broken rule has been told, further failures are its consequences. */
+  explain(verdict: Verdict): Explanation | undefined {
+    const {cluster, evidence, run} = this.#context
+    if (this.#hasBrokenRule && !verdict.story) return undefined
+    this.#hasBrokenRule = verdict.story?.broken !== undefined
+    const wallAtZeroMs = Date.now() - run.now()
+    return explanationOf(verdict, {
+      group: this.#group,
+      evidence,
+      leaderships: this.watch.leaderships,
+      timeline: this.timeline,
+      logFiles: cluster.logFiles,
+      timeOf: wallMs => wallMs - wallAtZeroMs,
+      stackOf: id => this.#recorder?.stackOf(id),
+      hint: hintFor(cluster),
+    })
+  }
+
+  /** Removes the copies of the nodes' files. */
+  close(): void {
+    this.#recorder?.close()
+  }
+
+  get #hasReportedExit(): boolean {
+    return this.#context.run.verdicts.some(({check, result}) => check === 'no-unexpected-exit' && result === 'fail')
+  }
+
+  /** Raft's rules assume that the voters stay the same, and that only their own writes change their disks. */
+  #discardRecorder(): void {
+    if (this.#recordingSinceMs !== undefined) this.#recorder?.endUnread()
+    this.#recorder?.close()
+    this.#recorder = undefined
+    this.#recordingSinceMs = undefined
+  }
+}
+
+/** The Raft group that holds the load's data, if the engine shows it, and how its leader is seen. */
+function observableGroup(cluster: LabCluster, load: LabLoad): {group: GroupName; source?: LeaderSource} {
+  const {group: metadata, nodes} = cluster.snapshot()
+  if (cluster.has('partition-raft')) return {group: load.group(), source: 'terms'}
+  if (cluster.has('raft-state')) return {group: metadata, source: 'terms'}
+  if (cluster.has('partition-leaders')) return {group: load.group(), source: 'claims'}
+  return {group: metadata, source: nodes.some(({live}) => live?.isLeader !== undefined) ? 'claims' : undefined}
+}

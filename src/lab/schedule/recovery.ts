@@ -1,0 +1,138 @@
+// The one definition of a recovered cluster. No node exits, every node catches up while nothing is written, and then
+// every partition accepts writes. New entries and snapshots would repair a follower that is stuck, and so hide its bug.
+import {isDown} from '../../base/contracts/supervisor-protocol.ts'
+import type {NodeId} from '../../base/ids.ts'
+import {timeoutClock} from '../../base/io/node/timeout-clock.ts'
+import {nodeNames} from '../../base/node-names.ts'
+import {formatDuration} from '../../base/units.ts'
+import type {Throttle} from '../../workloads/throttle.ts'
+import type {ClusterState, Condition, LabContext} from '../api.ts'
+import type {LabCluster} from '../cluster.ts'
+
+export const RECOVERS = 'the cluster recovers after healing'
+
+/** The limit of each wait, in failover timeouts. */
+const FAILOVERS = 2
+const WRITES = 3
+/** A partition that has vanished gets only this share of the limit. */
+const UNLISTED_SHARE = 0.15
+/**
+ * A leader need not commit an entry when it is elected, so without writes its commit index may stay below that of its
+ * predecessor. After this share of the limit, it is enough to have caught up with that leader.
+ */
+const LEADERS_COMMIT_SHARE = 0.25
+
+export interface RecoveryContext extends Pick<LabContext, 'check' | 'load' | 'now'> {
+  cluster: LabCluster
+  /** The caller has suspended it before the heal. It is resumed here. */
+  throttle: Pick<Throttle, 'isSuspended'>
+  /** These nodes may refuse to start, or stay behind. */
+  damaged: ReadonlySet<NodeId>
+  /** A node was to be added, removed or replaced, and that has not ended. It may then be no member. */
+  hasUnfinishedChange: boolean
+}
+
+export interface Recovery {
+  acceptsWrites: boolean
+  /** Adds the verdict. Absent: the cluster has recovered. */
+  reportProblem?(): unknown
+}
+
+export function awaitRecovery(context: RecoveryContext): Promise<Recovery> {
+  return new RecoveryWait(context).run()
+}
+
+export function recoveryWords({failoverTimeoutMs}: Pick<LabCluster, 'failoverTimeoutMs'>): string {
+  const limit = formatDuration(FAILOVERS * failoverTimeoutMs)
+  return `every node catches up without further writes, and then every partition accepts writes, each within ${limit}`
+}
+
+class RecoveryWait {
+  readonly #context: RecoveryContext
+  readonly #withinMs: number
+  readonly #beganMs: number
+  /** The nodes that have not reached what was committed at the heal. */
+  readonly #behind: Map<NodeId, Condition<ClusterState>>
+  #listedAtMs: number
+
+  constructor(context: RecoveryContext) {
+    const {cluster, damaged, now} = context
+    this.#context = context
+    this.#withinMs = FAILOVERS * cluster.failoverTimeoutMs
+    this.#beganMs = now()
+    this.#listedAtMs = this.#beganMs
+    this.#behind = new Map(cluster.nodes.filter(({id}) => !damaged.has(id)).map(({id, caughtUp}) => [id, caughtUp]))
+  }
+
+  async run(): Promise<Recovery> {
+    const {check, cluster, damaged, load, throttle} = this.#context
+    const within = {withinMs: this.#withinMs}
+    const quiet = await cluster.seen(state => this.#endOfQuietWait(state), within)
+    throttle.isSuspended = false
+    const stuck = quiet === undefined ? [...this.#behind.keys()] : []
+    if (quiet === 'unlisted') return this.#unknown('no node knows the partition')
+    if (this.#hasExit) return this.#unknown('a node is down')
+
+    const acknowledged = await load.acknowledged(WRITES, {...within, what: 'after healing', mayTimeOut: true})
+    if (this.#hasExit) return this.#unknown('a node is down')
+    if (acknowledged < WRITES && damaged.size > 0) return this.#unknown('no writes; files were damaged')
+    if (acknowledged < WRITES) return {acceptsWrites: false, reportProblem: () => check('writes-resume')}
+
+    if (this.#behind.size > 0) await cluster.seen(state => this.#hasExit || this.#haveCaughtUp(state), within)
+    if (this.#hasExit) return this.#unknown('a node is down')
+    if (this.#behind.size > 0) {
+      const excuse = this.#context.hasUnfinishedChange ? 'a change of the members has not ended' : undefined
+      return this.#failure(`${nodeNames([...this.#behind.keys()])} did not catch up`, excuse)
+    }
+    if (stuck.length > 0) return this.#failure(`${nodeNames(stuck)} caught up only after further writes`)
+    return {acceptsWrites: true}
+  }
+
+  #endOfQuietWait(state: ClusterState): 'caught up' | 'exit' | 'unlisted' | undefined {
+    const {cluster, now} = this.#context
+    if (this.#hasExit) return 'exit'
+    const isLate = timeoutClock.countedSince(this.#beganMs) > LEADERS_COMMIT_SHARE * this.#withinMs
+    const isCurrent =
+      this.#haveCaughtUp(state) || (isLate && [...this.#behind.keys()].every(id => cluster.isLevelWithLeaders(id, state)))
+    if (!isCurrent) this.#listedAtMs = now()
+    else if (!this.#lacksPartition(state)) return 'caught up'
+    return timeoutClock.countedSince(this.#listedAtMs) > UNLISTED_SHARE * this.#withinMs ? 'unlisted' : undefined
+  }
+
+  #haveCaughtUp(state: ClusterState): boolean {
+    for (const [id, caughtUp] of this.#behind) if (caughtUp(state)) this.#behind.delete(id)
+    return this.#behind.size === 0
+  }
+
+  get #hasExit(): boolean {
+    const {cluster, damaged} = this.#context
+    return cluster.snapshot().nodes.some(node => isDown(node) && !damaged.has(node.id))
+  }
+
+  #lacksPartition({readings}: ClusterState): boolean {
+    const {cluster, load} = this.#context
+    if (!cluster.has('partition-leaders')) return false
+    const listed = readings.flatMap(({live}) => [
+      ...(live?.groups.map(({group}) => group) ?? []),
+      ...(live?.partitions.map(({topic, partition}) => `${topic}/${partition}`) ?? []),
+    ])
+    return load.progress().some((_, partition) => !listed.includes(load.group(partition)))
+  }
+
+  /** An exit and a lost partition fail their own checks. */
+  #unknown(seen: string): Recovery {
+    return {acceptsWrites: false, reportProblem: () => this.#report(undefined, seen)}
+  }
+
+  #failure(seen: string, excuse?: string): Recovery {
+    const damage = this.#context.damaged.size > 0 ? 'files were damaged' : undefined
+    const why = excuse ?? damage ?? timeoutClock.describeBusySince(this.#beganMs)
+    const reportProblem = (): unknown => (why ? this.#report(undefined, `${seen}; ${why}`) : this.#report(false, seen))
+    return {acceptsWrites: true, reportProblem}
+  }
+
+  #report(holds: false | undefined, seen: string): unknown {
+    const {check, cluster} = this.#context
+    return check.that(RECOVERS, holds, {expected: recoveryWords(cluster), seen})
+  }
+}
