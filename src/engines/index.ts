@@ -7,8 +7,10 @@ import {ALL_VOTE_MAX} from '../base/contracts/first-members.ts'
 import {ChronikError, EXIT, UsageError} from '../base/errors.ts'
 import {oneLine} from '../base/one-line.ts'
 import {shellWord} from '../base/shell-word.ts'
+import {callsDuringFaults} from '../workloads/generated/selection.ts'
 import {attachedContract} from './attached/contract.ts'
 import {ENGINES, embedded} from './built-in.ts'
+import {generatedCallsOf} from './defined/generated-calls.ts'
 import type {Availability, Engine} from './engine.ts'
 import {withoutSettings} from './setting-names.ts'
 
@@ -124,6 +126,14 @@ export async function variedSettingsOf(ref: EngineRef): Promise<Record<string, r
   const {maintenanceSettings = {}, variedSettings} = engine.definition
   const single = Object.entries(maintenanceSettings).map(([name, value]) => [name, [value]] as const)
   return withoutSettings((await variedSettings?.(options)) ?? Object.fromEntries(single), options.properties)
+}
+
+/** The calls that a mix may give to the workload `generated-calls`. */
+export async function generatedCallNamesOf(ref: EngineRef): Promise<string[]> {
+  if (!contractOf(ref).hasGeneratedCalls) return []
+  const generated = await generatedCallsOf((await engineOf(ref)).definition, ref.engineOptions)
+  const all = typeof generated.calls === 'function' ? (generated.expectedCalls ?? []) : generated.calls
+  return callsDuringFaults(all, generated).flatMap(({name, weight}) => (weight === 0 ? [] : name))
 }
 
 /** The engine for `NAME[@VERSION]` or an engine file, with the options to store. It need not be installed. */

@@ -4,7 +4,7 @@ import {NEED_NAMES} from '../base/contracts/capabilities.ts'
 import {DEFAULT_SETTINGS} from '../base/contracts/node-config.ts'
 import {RESTARTS} from '../base/contracts/restart-case.ts'
 import {RAPID_PATTERNS} from '../base/contracts/rapid-faults.ts'
-import {SHARED_WORKLOAD_NAMES, WORKLOAD_NAMES} from '../base/contracts/workload-names.ts'
+import {BUILT_IN_WORKLOAD_NAMES, SHARED_WORKLOAD_NAMES} from '../base/contracts/workload-names.ts'
 import {NEMESIS_FAULTS} from '../cluster/faults/nemesis.ts'
 import {OPERATION_TYPES} from '../workloads/background/operation-types.ts'
 import {TEST_CASES} from '../workloads/conformance/test-cases.ts'
@@ -226,7 +226,7 @@ export const OWN_WORKLOAD = z.object({
   name: text
     .regex(/^[a-z][a-z0-9-]{0,39}$/, 'must have at most 40 lower-case letters, digits and hyphens')
     .refine(
-      name => SHARED_WORKLOAD_NAMES.includes(name) || !WORKLOAD_NAMES.some(builtIn => builtIn === name),
+      name => SHARED_WORKLOAD_NAMES.includes(name) || !BUILT_IN_WORKLOAD_NAMES.some(builtIn => builtIn === name),
       'is the name of a built-in workload',
     ),
   title: text,
@@ -238,7 +238,10 @@ export const OWN_WORKLOAD = z.object({
   finalRead: call,
   check: call,
 })
-const builtInWorkload = z.enum(WORKLOAD_NAMES, `must be one of ${WORKLOAD_NAMES.join(' ')}, or from defineWorkload`)
+const builtInWorkload = z.enum(
+  BUILT_IN_WORKLOAD_NAMES,
+  `must be one of ${BUILT_IN_WORKLOAD_NAMES.join(' ')}, or from defineWorkload`,
+)
 // A union would hide which field of a definition is wrong.
 const workloads = z.unknown().superRefine((list, context) => {
   if (list === 'all' || list === undefined) return

@@ -1,7 +1,7 @@
 import {KAFKA_FEATURES, unmetNeed} from '../base/contracts/capabilities.ts'
 import {brokersOf, isBroker} from '../base/contracts/layout.ts'
 import type {ClusterSnapshot} from '../base/contracts/supervisor-protocol.ts'
-import {WORKLOAD_NAMES} from '../base/contracts/workload-names.ts'
+import {GENERATED_CALLS, WORKLOAD_NAMES} from '../base/contracts/workload-names.ts'
 import {ChronikError, EXIT} from '../base/errors.ts'
 import type {NodeId} from '../base/ids.ts'
 import {type Access, clientPorts} from '../base/io/node/client-ports.ts'
@@ -20,6 +20,7 @@ import type {Availability} from '../workloads/drain.ts'
 import type {StoreCopies} from '../workloads/set/store-copies.ts'
 import type {ValueSets} from '../workloads/set/value-set.ts'
 import {FULL_SUPPORT, OWN_CLIENT_SUPPORT, type Support} from '../workloads/support.ts'
+import {callTargetOf} from './call-target.ts'
 import type {LabCluster} from './cluster.ts'
 import {engineClientsOf} from './engine-clients.ts'
 import {MalformedResponses} from './malformed-responses.ts'
@@ -85,8 +86,12 @@ export async function labClients(cluster: LabCluster): Promise<LabClients> {
     name,
     cluster.whyNot(name) ?? (ownClients[name] ? undefined : support.unsupported[name]),
   ])
+  const whyNoGenerated =
+    cluster.whyNot(GENERATED_CALLS) ??
+    (cluster.isTemporary ? undefined : 'generated calls run only on a temporary cluster')
   return {
     ownClients,
+    generated: whyNoGenerated === undefined ? callTargetOf(() => cluster.snapshot()) : undefined,
     brokers,
     kafkajs: support.kafkajs,
     // An engine that is limited to acks=1 implements too little of the protocol for a second library.
@@ -96,6 +101,7 @@ export async function labClients(cluster: LabCluster): Promise<LabClients> {
       ...support.unsupported,
       ...(background && {background}),
       ...Object.fromEntries(workloads),
+      [GENERATED_CALLS]: whyNoGenerated,
     },
     access,
     hasSmallSegments: cluster.differsFromKafka.includes('small-segments'),

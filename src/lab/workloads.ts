@@ -1,7 +1,7 @@
 // Finds the workloads that `load.start({workloads})` names, and a client for each.
 
 import type {Broker, ClientFactory} from '../base/contracts/log-client.ts'
-import {WORKLOAD_NAMES, type WorkloadName} from '../base/contracts/workload-names.ts'
+import {GENERATED_CALLS, WORKLOAD_NAMES, type WorkloadName} from '../base/contracts/workload-names.ts'
 import {ChronikError, EXIT} from '../base/errors.ts'
 import {invariant} from '../base/invariant.ts'
 import {type Access, clientPorts} from '../base/io/node/client-ports.ts'
@@ -11,6 +11,8 @@ import {DefinedWorkload, type WorkloadEnvironment} from '../workloads/calls/defi
 import type {AnyWorkload, WorkloadClient} from '../workloads/calls/definition.ts'
 import type {WorkloadClients} from '../workloads/client-interfaces.ts'
 import {ClientSource} from '../workloads/clients/guarded-client.ts'
+import type {CallTarget} from '../workloads/generated/client.ts'
+import {generatedCallsOn} from '../workloads/generated/index.ts'
 import type {Unsupported} from '../workloads/support.ts'
 import type {LoadSpec} from './api.ts'
 
@@ -18,6 +20,8 @@ export interface WorkloadAccess {
   access: Access
   /** The clients that the engine supplies. They take precedence over those for Kafka's protocol. */
   ownClients: WorkloadClients
+  /** Absent: the engine has no generated calls. */
+  generated?: CallTarget
   unsupported: Unsupported
   brokers(): readonly Broker[]
 }
@@ -45,7 +49,11 @@ interface Resolved {
   required: readonly string[]
 }
 
-function builtIn(name: WorkloadName, {access, ownClients}: WorkloadAccess): Resolved {
+function builtIn(name: WorkloadName, {access, generated, ownClients}: WorkloadAccess): Resolved {
+  if (name === GENERATED_CALLS) {
+    invariant(generated !== undefined, 'a supported workload has a client', {name})
+    return own(generatedCallsOn(generated))
+  }
   const definition = BUILT_IN_WORKLOADS[name]
   const kafka: ClientFactory<WorkloadClient> = brokers => {
     invariant(definition.kafka !== undefined, 'a supported workload has a client', {name})

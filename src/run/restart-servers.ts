@@ -3,6 +3,7 @@
 import type {ServerPlan} from '../base/contracts/restart-case.ts'
 import {ChronikError, EXIT, UsageError} from '../base/errors.ts'
 import {scratch} from '../cluster/supervisor/up.ts'
+import {generatedCallsOf} from '../engines/defined/generated-calls.ts'
 import type {Engine} from '../engines/engine.ts'
 import {engineOf, maxNodesOf, releaseOf} from '../engines/index.ts'
 import {withoutSettings} from '../engines/setting-names.ts'
@@ -53,17 +54,8 @@ export class RestartServers implements Servers {
 
   static async of(run: HostedRun, lab: Lab): Promise<RestartServers> {
     const engine = await engineOf(run)
-    const calls = (await engine.definition?.generatedCalls?.(run.engineOptions ?? {})) as EngineCalls | undefined
-    for (const name of ['connect', 'state'] as const)
-      if (typeof calls?.[name] !== 'function') throw new UsageError(`generatedCalls() must return ${name}().`)
-    const unexplained = calls?.ignored?.find(({path, reason}) => !(path instanceof RegExp) || !reason)
-    if (unexplained)
-      throw new UsageError('Each ignored field of generatedCalls needs a RegExp as its path, and a reason.')
-    if (calls?.replay && typeof calls.replay.hasHappened !== 'function')
-      throw new UsageError('The replay of generatedCalls needs hasHappened().')
-    if (calls?.copies && (typeof calls.copies.behind !== 'function' || !Number.isFinite(calls.copies.catchUpMs)))
-      throw new UsageError('The copies of generatedCalls need behind() and catchUpMs.')
-    const servers = new RestartServers(run, lab, engine, calls as EngineCalls, await releaseOf(run))
+    const calls = await generatedCallsOf(engine.definition, run.engineOptions)
+    const servers = new RestartServers(run, lab, engine, calls, await releaseOf(run))
     // Writes are tracked only on Linux.
     if (process.platform !== 'linux') servers.whyNoPowerLoss ??= 'it needs Linux'
     return servers

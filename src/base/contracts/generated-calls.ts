@@ -1,4 +1,4 @@
-// What an engine gives `verify restart`: its calls, and a function that reads its state.
+// What an engine gives `verify restart` and the workload `generated-calls`: its calls, and a function that reads its state.
 
 export type Json = null | boolean | number | string | readonly Json[] | {readonly [key: string]: Json | undefined}
 
@@ -67,6 +67,8 @@ export interface Call<Client> {
    * `ownsServer` makes it, while no other makes calls. It must leave the other scopes readable.
    */
   serverWide?: boolean
+  /** It could make other clients' requests fail, so it is not made during faults. Default: `serverWide`. */
+  disturbsOthers?: boolean
   /** It makes the broker write a checkpoint, so that earlier writes need no replay. Some rounds leave it out. */
   checkpoints?: boolean
   /** It is generated only for this number of nodes. */
@@ -127,16 +129,32 @@ export interface Copies {
   catchUpMs: number
 }
 
+/** What is not generated during faults, because it is known to make the replicas differ. */
+export interface KnownTrigger {
+  /** It matches the names of calls. */
+  calls: RegExp
+  /** The name of an option, at any depth. Default: the whole call. */
+  option?: string
+  /** The bug or the documented behaviour. */
+  reason: string
+}
+
 /** `Node` is an `EngineNode`. */
 export interface GeneratedCalls<Client, Node> {
   /**
    * Opens a client of this node, which all sequences use at the same time. It is called after each start, and again
-   * while it throws, which it must do until the node serves requests. `running` includes the node.
+   * while it throws, which it must do until the node serves requests. `running` includes the node. With
+   * `duringFaults`, the other running nodes may be unreachable, and it must not wait for them.
    */
-  connect(node: Node, context: {running: readonly Node[]; signal: AbortSignal}): Promise<Client>
+  connect(node: Node, context: {running: readonly Node[]; duringFaults?: boolean; signal: AbortSignal}): Promise<Client>
   close?(client: Client): unknown
   /** A function is called once, with the first server, so it can ask the broker which options it has. */
   calls: ReadonlyArray<Call<Client>> | ((client: Client) => Promise<ReadonlyArray<Call<Client>>>)
+  /** If `calls` is a function: the calls that it is expected to return. `explore` plans its runs with them. */
+  expectedCalls?: ReadonlyArray<Omit<Call<Client>, 'make'>>
+  knownTriggers?: readonly KnownTrigger[]
+  /** The topics that a scope's calls may create, change or delete. The checks of other workloads leave them out. */
+  topics?(scope: Scope): readonly string[]
   /**
    * All that the API shows of the scope, from the client's own node where the API allows that. It must change nothing.
    * Put collections in objects, by name or offset, and sort arrays. It is called again while it throws.

@@ -1,7 +1,7 @@
 import {Flags, type Interfaces} from '@oclif/core'
-import {type ExitCode, UsageError} from '../../base/errors.ts'
+import type {ExitCode} from '../../base/errors.ts'
 import {FaultCommand} from '../fault.ts'
-import {nodeFlags, requiredSelector} from '../nodes.ts'
+import {nodeFlags, nodeOf, requiredSelector} from '../nodes.ts'
 
 export default class Transfer extends FaultCommand {
   static override summary = 'Ask a leader to transfer its leadership.'
@@ -14,9 +14,6 @@ export default class Transfer extends FaultCommand {
 
   protected async execute(flags: Interfaces.InferredFlags<typeof Transfer.flags>): Promise<ExitCode> {
     const who = requiredSelector(this.words, flags, 'transfer')
-    if (flags.to === undefined) return this.perform({do: 'transfer', who})
-    const to = /^n?([1-9]\d*)$/.exec(flags.to)?.[1]
-    if (!to) throw new UsageError('--to takes one node, such as 2.', 'chronik transfer --leader --to 2')
-    return this.perform({do: 'transfer', who, to: Number(to)})
+    return this.perform({do: 'transfer', who, to: flags.to === undefined ? undefined : nodeOf(flags.to, 'transfer')})
   }
 }

@@ -16,9 +16,9 @@ yours    chronik crash --adapter CMD  test a library; first: adapter new
          chronik engine new mine      test a server: verify all -e ./mine.ts
          chronik lab new my-test      write a test; run it: verify ./my-test.ts
 
-More: cluster (status ls down purge add remove replace attach) topic produce
-      consume load logs hardstate events mark restart resume repair quorum
-      request fault nemesis explore sim finding doctor autocomplete, verify app
+More: cluster (status ls down purge add remove replace attach) topic produce sim
+      consume load logs hardstate events mark restart resume repair quorum fault
+      request transfer nemesis explore finding doctor autocomplete, verify app
 
 Select NODES with 1 2 3, --leader --follower --followers --random --minority
 --majority or --all, and a cluster with -c NAME. Use --json for JSON output.

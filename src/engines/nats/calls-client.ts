@@ -1,9 +1,11 @@
 // What NATS gives `verify restart`.
 import type {EngineNode, GeneratedCalls} from '../api.ts'
+import {STREAMS} from './calls/arguments.ts'
 import {callsOf} from './calls/calls.ts'
 import {Connection} from './calls/connection.ts'
 import {COPIES} from './calls/copy.ts'
 import {IGNORED} from './calls/ignored.ts'
+import {KNOWN_TRIGGERS} from './calls/known-triggers.ts'
 import {hasRebuiltStream} from './calls/replay.ts'
 import {readReplica} from './calls/replica.ts'
 import {SCRIPT} from './calls/script.ts'
@@ -13,7 +15,7 @@ const READY_MS = 1_000
 /** A user of an account with limits, whose usage the server has to recover. */
 const ACCOUNTS = '{APP: {jetstream: {max_file: 1GB, max_streams: 500}, users: [{user: app, password: app}]}}'
 
-export const natsCalls: GeneratedCalls<Connection, EngineNode<'http'>> = {
+export const natsCalls = (release: string): GeneratedCalls<Connection, EngineNode<'http'>> => ({
   async connect(node, {signal}) {
     // The full check would fail for as long as one stream does not load, which is a difference of that scope only.
     const health = await fetch(`http://${node.listen.http}/healthz?js-server-only=true`, {signal})
@@ -30,7 +32,9 @@ export const natsCalls: GeneratedCalls<Connection, EngineNode<'http'>> = {
     }
   },
   close: connection => connection.close(),
-  calls: async connection => callsOf(connection.release),
+  calls: callsOf(release),
+  topics: ({name}) => STREAMS.map(letter => name + letter),
+  knownTriggers: KNOWN_TRIGGERS,
   state: readScope,
   replicaState: readReplica,
   ignored: IGNORED,
@@ -55,4 +59,4 @@ export const natsCalls: GeneratedCalls<Connection, EngineNode<'http'>> = {
   quietMs: 200,
   standalone: true,
   script: SCRIPT,
-}
+})

@@ -69,7 +69,8 @@ export const natsDefinition: Definition<'http'> = {
   }),
   damage: ['jetstream/*/streams/*/msgs/*.blk', 'jetstream/*/_js_/*/msgs/*.blk', 'jetstream/*/_js_/*/snapshots/snap.*'],
   client: async brokers => (await import('./client.ts')).connectStreams(brokers),
-  generatedCalls: async () => (await import('./calls-client.ts')).natsCalls,
+  generatedCalls: async options =>
+    (await import('./calls-client.ts')).natsCalls(releaseOfProgram(NATS_SERVER, options)),
   workloads: {
     kv: async brokers => (await import('./kv-client.ts')).connectKv(brokers),
     queue: async brokers => (await import('./queue-client.ts')).connectQueue(brokers),

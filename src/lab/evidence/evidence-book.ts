@@ -1,4 +1,4 @@
-import type {ActionResult} from '../../base/contracts/action.ts'
+import {type ActionResult, hadEffect} from '../../base/contracts/action.ts'
 import type {JournalEvent} from '../../base/contracts/journal.ts'
 import type {GroupChange, NodeLive} from '../../base/contracts/node-state.ts'
 import type {ClusterSnapshot, NodeReading} from '../../base/contracts/supervisor-protocol.ts'
@@ -203,6 +203,11 @@ export class EvidenceBook {
       for (const {node, event} of result.did) {
         const {atMs, doneAtMs} = o
         this.evidence.faults.push({what: action.do, nodes: [node], atMs, landed: true, doneAtMs, event})
+      }
+    if (action.do === 'transfer')
+      for (const {node} of result.did.filter(hadEffect)) {
+        const {atMs, doneAtMs} = o
+        this.evidence.faults.push({what: action.do, nodes: [node], atMs, landed: true, doneAtMs, healedAtMs: doneAtMs})
       }
     if (action.do === 'damage')
       for (const {node} of result.did)

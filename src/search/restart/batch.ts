@@ -6,10 +6,10 @@ import {type CallSequence, isCrash, type Restart, type ServerPlan} from '../../b
 import {ChronikError, EXIT, messageOf} from '../../base/errors.ts'
 import {timeoutClock} from '../../base/io/node/timeout-clock.ts'
 import {oneLine} from '../../base/one-line.ts'
-import {hasTimer} from './arguments.ts'
-import {Catalogue} from './catalogue.ts'
+import {hasTimer} from '../../workloads/generated/arguments.ts'
+import {Catalogue} from '../../workloads/generated/catalogue.ts'
+import {type Comparison, compare, flatten, isSame} from '../../workloads/generated/differences.ts'
 import type {Control} from './control.ts'
-import {type Comparison, compare, flatten, isSame} from './differences.ts'
 import {SequenceRun} from './sequence-run.ts'
 import type {EngineCalls, Exit, Server, Servers} from './server.ts'
 import {limited, retried} from './time-limit.ts'
@@ -102,8 +102,7 @@ export class Batches {
     const batch = new Batch(this.servers, server, plan, options, this.#workingReaders, this.#signal)
     try {
       const client = await batch.connectFirst()
-      const {calls} = this.servers.calls
-      this.#catalogue ??= new Catalogue(typeof calls === 'function' ? await calls(client) : calls)
+      this.#catalogue ??= await Catalogue.of(this.servers.calls, client)
       const result = await batch.run(sequences(), this.#catalogue)
       await options.inspect?.(server, result)
       return result

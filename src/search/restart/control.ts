@@ -2,8 +2,8 @@
 
 import type {FieldDifference, FlatState, Json} from '../../base/contracts/generated-calls.ts'
 import {sameJson} from '../../base/same-json.ts'
-import {isObject} from './arguments.ts'
-import {changeOf, kindOf} from './differences.ts'
+import {isObject} from '../../workloads/generated/arguments.ts'
+import {changeOf, kindOf} from '../../workloads/generated/differences.ts'
 import type {SequenceRun} from './sequence-run.ts'
 
 /** A single value that differs. */

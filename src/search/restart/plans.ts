@@ -2,7 +2,7 @@
 
 import {isCrash, type Restart, type ServerPlan} from '../../base/contracts/restart-case.ts'
 import {oneOf, type Random} from '../../base/random.ts'
-import type {Emphasis} from './catalogue.ts'
+import type {Emphasis} from '../../workloads/generated/catalogue.ts'
 import type {Servers} from './server.ts'
 
 const ON_ONE_NODE: ReadonlyArray<readonly Restart[]> = [

@@ -3,12 +3,11 @@
 import type {FieldDifference, FlatState, Scope, Transition} from '../../base/contracts/generated-calls.ts'
 import type {CallSequence, CallStep} from '../../base/contracts/restart-case.ts'
 import {messageOf} from '../../base/errors.ts'
-import {resolved, simplified} from './arguments.ts'
-import type {Catalogue} from './catalogue.ts'
+import {resolved} from '../../workloads/generated/arguments.ts'
+import {type Catalogue, REPAIRS_MAX} from '../../workloads/generated/catalogue.ts'
 import {limited} from './time-limit.ts'
 
 const CALL_MS = 15_000
-const REPAIRS_MAX = 3
 
 export interface MadeCall extends CallStep {
   refused?: string
@@ -75,20 +74,8 @@ export class SequenceRun {
           this.unknown = `${call.name}: ${messageOf(error)}`
           return
         }
-        step = made.refused === undefined ? undefined : repaired(step, String(made.refused), catalogue)
+        step = made.refused === undefined ? undefined : catalogue.repaired(step, String(made.refused))
       }
     }
   }
-}
-
-/** Removes the option whose name is most like the broker's reason. Undefined: the reason names none. */
-function repaired(step: CallStep, reason: string, catalogue: Catalogue): CallStep | undefined {
-  const text = reason.toLowerCase()
-  const options = catalogue.simplificationsOf(step).filter(({value}) => value === undefined)
-  const scores = options.map(({path}) => {
-    const words = String(path.at(-1)).split(/[^a-zA-Z]+|(?<=[a-z])(?=[A-Z])/)
-    return words.filter(word => word.length > 2 && text.includes(word.toLowerCase().slice(0, 6))).length / words.length
-  })
-  const best = Math.max(0, ...scores)
-  return best === 0 ? undefined : {...step, args: simplified(step.args, options[scores.lastIndexOf(best)])}
 }

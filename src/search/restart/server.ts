@@ -1,8 +1,8 @@
 // What the search needs from a temporary cluster.
-import type {GeneratedCalls} from '../../base/contracts/generated-calls.ts'
 import type {Restart, ServerPlan} from '../../base/contracts/restart-case.ts'
+import type {EngineCalls} from '../../workloads/generated/catalogue.ts'
 
-export type EngineCalls = GeneratedCalls<unknown, unknown>
+export type {EngineCalls}
 
 /** A node has exited by itself, or does not start again. */
 export interface Exit {

@@ -1,7 +1,7 @@
 // Shrinks a sequence. Its smaller variants share a server, so one restart tests many of them.
 import type {CallStep} from '../../base/contracts/restart-case.ts'
-import {type Simplification, simplified} from './arguments.ts'
-import type {Catalogue} from './catalogue.ts'
+import {type Simplification, simplified} from '../../workloads/generated/arguments.ts'
+import type {Catalogue} from '../../workloads/generated/catalogue.ts'
 
 type Steps = readonly CallStep[]
 

@@ -1,7 +1,7 @@
 // The calls that are known to cause a difference, so that they are not generated or investigated again.
 import type {CallSequence, CallStep, RestartCase, ServerPlan} from '../../base/contracts/restart-case.ts'
-import {simplified} from './arguments.ts'
-import type {Catalogue} from './catalogue.ts'
+import {simplified} from '../../workloads/generated/arguments.ts'
+import type {Catalogue} from '../../workloads/generated/catalogue.ts'
 
 export class Trigger {
   readonly #case: RestartCase

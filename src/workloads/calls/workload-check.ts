@@ -16,6 +16,8 @@ import {lastFinalRead} from './whole-reads.ts'
 const ANOMALIES_SHOWN = 3
 const CALLS_SHOWN = 6
 
+type Checked = Pick<AnyWorkload, 'name' | 'title' | 'check'>
+
 interface Decided extends Anomaly {
   decision: Decision
 }
@@ -25,7 +27,7 @@ export function checkNameOf(workload: string): string {
 }
 
 /** `mayBeEmpty`: a crash has ended the workload, perhaps before it had written anything that could be read. */
-export function checkOf(definition: AnyWorkload & {description?: string}, {mayBeEmpty = false} = {}): Check {
+export function checkOf(definition: Checked & {description?: string}, {mayBeEmpty = false} = {}): Check {
   const {name, title, description = title} = definition
   const judge = (evidence: Evidence, about: About): Judgement => judgeCalls(definition, evidence, about, mayBeEmpty)
   return {
@@ -40,7 +42,7 @@ export function checkOf(definition: AnyWorkload & {description?: string}, {mayBe
   }
 }
 
-function judgeCalls(definition: AnyWorkload, evidence: Evidence, about: About, mayBeEmpty: boolean): Judgement {
+function judgeCalls(definition: Checked, evidence: Evidence, about: About, mayBeEmpty: boolean): Judgement {
   const {name, title: expected} = definition
   const permissions = new Permissions(evidence, about)
   const recorded = evidence.calls.filter(call => call.workload === name).sort((a, b) => a.number - b.number)

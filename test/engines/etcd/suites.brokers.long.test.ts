@@ -7,7 +7,7 @@ import {etcdCalls} from '../../../src/engines/etcd/calls/index.ts'
 import {ETCD} from '../../../src/engines/etcd/program.ts'
 import {findProgram, installProgram} from '../../../src/engines/go-program.ts'
 import type {Report} from '../../../src/report/report.ts'
-import {compare, flatten} from '../../../src/search/restart/differences.ts'
+import {compare, flatten} from '../../../src/workloads/generated/differences.ts'
 import {BrokerHome} from '../../helpers/broker-home.ts'
 import {runEtcd} from './real-etcd.ts'
 

@@ -13,7 +13,7 @@ import {BROKER, TOPIC} from '../../../src/protocol/kafka/config-resources.ts'
 import {API_CODECS} from '../../../src/protocol/kafka/generated/apis.ts'
 import {checkBatch, iterateRecords} from '../../../src/protocol/kafka/record-batch.ts'
 import {WireReader, WireWriter} from '../../../src/protocol/kafka/wire.ts'
-import {simplificationsOf} from '../../../src/search/restart/arguments.ts'
+import {simplificationsOf} from '../../../src/workloads/generated/arguments.ts'
 
 const FOLDER = new URL('../../../src/protocol/kafka/schemas/', import.meta.url)
 const schemas: protocol.Schemas = {}

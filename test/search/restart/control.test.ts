@@ -1,8 +1,8 @@
 import {expect, it} from 'vitest'
 import type {Json} from '../../../src/base/contracts/generated-calls.ts'
 import {Control} from '../../../src/search/restart/control.ts'
-import {compare, flatten} from '../../../src/search/restart/differences.ts'
 import {SequenceRun} from '../../../src/search/restart/sequence-run.ts'
+import {compare, flatten} from '../../../src/workloads/generated/differences.ts'
 
 type Change = [before: Json, after: Json]
 

@@ -2,7 +2,7 @@
 import {expect, it} from 'vitest'
 import type {Json} from '../../../src/base/contracts/generated-calls.ts'
 import {IGNORED} from '../../../src/engines/etcd/calls/ignored.ts'
-import {compare, flatten} from '../../../src/search/restart/differences.ts'
+import {compare, flatten} from '../../../src/workloads/generated/differences.ts'
 
 const LEASE = {TTL: '3000', grantedTTL: '3600', keys: ['q1z/a']}
 

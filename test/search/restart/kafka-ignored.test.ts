@@ -3,7 +3,7 @@ import {describe, expect, it} from 'vitest'
 import type {Json, Transition} from '../../../src/base/contracts/generated-calls.ts'
 import {IGNORED} from '../../../src/engines/kafka/calls/ignored.ts'
 import {RECOVERS_SEGMENT} from '../../../src/engines/kafka/calls/index.ts'
-import {compare, flatten} from '../../../src/search/restart/differences.ts'
+import {compare, flatten} from '../../../src/workloads/generated/differences.ts'
 
 type Fields = Record<string, Json | undefined>
 

@@ -2,7 +2,7 @@
 import {expect, it} from 'vitest'
 import type {FlatState, Json} from '../../../src/base/contracts/generated-calls.ts'
 import {IGNORED} from '../../../src/engines/nats/calls/ignored.ts'
-import {compare, flatten} from '../../../src/search/restart/differences.ts'
+import {compare, flatten} from '../../../src/workloads/generated/differences.ts'
 import {type CopyState, MESSAGE_BYTES, stateOf} from './nats-states.ts'
 
 const SECOND = 1e9

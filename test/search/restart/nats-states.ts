@@ -1,7 +1,7 @@
 // States of a NATS scope in which stream B copies stream A.
 import type {FlatState, Json} from '../../../src/base/contracts/generated-calls.ts'
 import {describeMessage} from '../../../src/engines/nats/calls/message.ts'
-import {flatten} from '../../../src/search/restart/differences.ts'
+import {flatten} from '../../../src/workloads/generated/differences.ts'
 
 export interface CopyState {
   /** The origin's sequences of the messages that the copy has. */

@@ -20,6 +20,8 @@ interface Client extends gateway.Session {
 }
 
 const ENTRIES_AT_ONCE = 50
+/** The history is read in one transaction, which may have 128 operations. */
+const HISTORY_MAX = 100
 
 const PRELUDE = `const etcd = ${sourceOfModule(gateway)}
 const http = process.getBuiltinModule('node:http')
@@ -48,7 +50,8 @@ export async function etcdCalls(options: EngineOptions): Promise<GeneratedCalls<
     },
     close: client => client.agent.destroy(),
     calls: callsOf(await apiOf(await readFile(program))),
-    state: (client, scope, {signal}) => gateway.readState(client, namesOf(scope), revisionsOf(scope), signal),
+    state: (client, scope, {signal}) =>
+      gateway.readState(client, namesOf(scope), revisionsOf(scope).slice(-HISTORY_MAX), signal),
     ignored: IGNORED,
     replay: REPLAY,
     settings: settingsOf(await helpOf(options)),

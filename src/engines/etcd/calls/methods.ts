@@ -14,6 +14,8 @@ const LEFT_OUT: ReadonlyArray<[methods: RegExp, why: string]> = [
 const READS = /Range$|List$|Get$|Status$|Leases$|TimeToLive$|Hash|Snapshot|Authenticate/
 /** These leave their writes in the open transaction of the database. Any other method may commit it. */
 const NO_COMMIT = /^(Put|Txn|Range|DeleteRange|Lease(Grant|KeepAlive|TimeToLive|Leases))$/
+/** These are server-wide, but every client has to expect them. */
+const HARMLESS = /^(Compact|Defragment|Hash|HashKV|Snapshot)$/
 const WEIGHTS: Record<string, number> = {Put: 6, Txn: 4, DeleteRange: 2, Compact: 4, AuthEnable: 4, Defragment: 2}
 const NEEDS: ReadonlyArray<[RegExp, string]> = [
   [/^(DeleteRange|Compact)$/, 'Put'],
@@ -63,6 +65,7 @@ function callOf(api: Api, method: Method): Call<Session> {
     weight: WEIGHTS[name] ?? (READS.test(name) ? 0.1 : 1),
     needs: NEEDS.find(([names]) => names.test(name))?.[1],
     serverWide: !/^(KV|Lease|Auth)$/.test(service) || /^(Compact|AuthEnable|AuthDisable)$/.test(name),
+    disturbsOthers: HARMLESS.test(name) ? false : undefined,
     checkpoints: !NO_COMMIT.test(name),
     nodes: name === 'MoveLeader' ? 3 : undefined,
     make: (session, args, context) => makeCall(api, method, session, args, context),

@@ -3,7 +3,7 @@ import {KafkaError} from '../../../protocol/kafka/errors.ts'
 import type {Call, CallContext, CallResult} from '../../api.ts'
 import {type Description, structSchema, TOPICS} from './arguments.ts'
 import type {ConfigValues} from './configs.ts'
-import type {Body, Field} from './protocol.ts'
+import type {Body, Field, Schemas} from './protocol.ts'
 import {type Learned, make, nothingLearned, versionsOf} from './requests.ts'
 import type {Session} from './session.ts'
 
@@ -70,6 +70,16 @@ export function callsOf(broker: Broker): Array<Call<Session>> {
     ]),
     forServer('AlterClientQuotas', 'the default entity', {EntityName: [null]}),
   ]
+}
+
+/** The calls of a broker that announces every stable API of its release. */
+export function expectedCalls(schemas: Schemas): Array<Call<Session>> {
+  const requests = Object.values(schemas).filter(({listeners, fields}) => listeners?.includes('broker') && fields)
+  const versions = requests.map(({name, validVersions}) => {
+    const [oldest, newest = oldest] = validVersions.split('-').map(Number)
+    return [name.replace(/Request$/, ''), [oldest, newest]]
+  })
+  return callsOf({schemas, versions: Object.fromEntries(versions), running: [1], configs: new Map(), features: []})
 }
 
 function callOf({schemas, versions, configs}: Broker, api: string, values: Description['values']): Call<Session> {

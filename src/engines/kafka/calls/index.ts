@@ -7,7 +7,7 @@ import {ChronikError, EXIT} from '../../../base/errors.ts'
 import {sourceOfModule} from '../../../base/module-source.ts'
 import {type EngineNode, type EngineOptions, type GeneratedCalls, SCOPE, type Scope} from '../../api.ts'
 import {findKafka} from '../find.ts'
-import {callsOf} from './apis.ts'
+import {callsOf, expectedCalls} from './apis.ts'
 import {GROUPS, TOPICS, TRANSACTIONAL_IDS} from './arguments.ts'
 import {configValues} from './configs.ts'
 import {IGNORED} from './ignored.ts'
@@ -32,12 +32,12 @@ export function kafkaCalls(options: EngineOptions): GeneratedCalls<sessions.Sess
       `${jars} has no kafka-clients jar with message schemas.`,
     )
   return {
-    connect(node, {running, signal}) {
+    connect(node, {running, duringFaults, signal}) {
       const brokers = [node, ...running.filter(other => other.id !== node.id)].map(({listen: {client}}) => ({
         host: client.host,
         port: client.port,
       }))
-      return sessions.openSession({net, zlib, protocol, schemas}, brokers, signal)
+      return sessions.openSession({net, zlib, protocol, schemas}, brokers, signal, duringFaults)
     },
     close: session => session.close(),
     async calls(session) {
@@ -46,6 +46,8 @@ export function kafkaCalls(options: EngineOptions): GeneratedCalls<sessions.Sess
       const features = SupportedFeatures.map((feature: protocol.Body) => feature.Name).sort()
       return callsOf({...session, features, configs: await configValues(session)})
     },
+    expectedCalls: expectedCalls(schemas),
+    topics: scope => namesOf(scope).topics,
     state: (session, scope, {signal}) => state.readState(session, namesOf(scope), signal),
     ignored: IGNORED,
     replay: {hasHappened: (_, {output}) => RECOVERS_SEGMENT.test(output)},

@@ -34,11 +34,15 @@ export interface Session extends Platform {
   close(): void
 }
 
-/** The client's own broker comes first in `brokers`. Throws until the brokers and their coordinators serve. */
+/**
+ * The client's own broker comes first in `brokers`. Throws until the brokers and their coordinators serve; with
+ * `duringFaults`, until any broker does.
+ */
 export async function openSession(
   platform: Platform,
   brokers: readonly Broker[],
   signal?: AbortSignal,
+  duringFaults = false,
 ): Promise<Session> {
   const {net, protocol, schemas} = platform
   // A broker handles one request of a connection at a time, so each request gets an idle one.
@@ -79,7 +83,7 @@ export async function openSession(
       if (schema) session.versions[schema.name.replace(/Request$/, '')] = [oldest, MaxVersion]
     }
     const {Brokers} = await session.send('Metadata', {Topics: []}, {signal})
-    if (Brokers.length === 0 || (brokers.length > 1 && Brokers.length !== brokers.length))
+    if (Brokers.length === 0 || (!duringFaults && brokers.length > 1 && Brokers.length !== brokers.length))
       throw new Error(`${Brokers.length} of ${brokers.length} brokers serve`)
     session.running = Brokers.map((broker: Body) => broker.NodeId).sort()
     await prepareCoordinators(session, signal)

@@ -37,10 +37,6 @@ export class Connection {
     return new Connection(node, await connect(options))
   }
 
-  get release(): string {
-    return this.#nats.info?.version ?? ''
-  }
-
   close(): Promise<void> {
     return this.#nats.close()
   }

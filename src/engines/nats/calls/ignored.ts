@@ -5,6 +5,9 @@ import {Copy} from './copy.ts'
 /** What would show that a consumer delivers a message again, or skips one. */
 const PROGRESS = ['num_pending', 'num_ack_pending', 'delivered/consumer_seq']
 
+/** The only field of a stream that is placed on other servers. */
+export const ELSEWHERE = 'is elsewhere'
+
 type States = {before: FlatState; after: FlatState}
 
 /** `active` is -1 until the origin has responded. A copy notices only after 10 s that its origin was created again. */
@@ -65,6 +68,12 @@ function wasDelayingMessage({path, before: old, after: now}: FieldDifference, {b
 }
 
 export const IGNORED: readonly IgnoredField[] = [
+  {
+    path: /^.\//,
+    reason: 'Only the peers of its group have a replica of a stream (createGroupForStream in jetstream_cluster.go).',
+    across: ['replica'],
+    when: ({path}, {before, after}) => [before, after].some(state => `${path[0]}/${ELSEWHERE}` in state),
+  },
   {
     path: /^.\/(consumers\/[^/]+\/)?ts$/,
     reason: 'It is the time of the response (TimeStamp in stream.go and consumer.go).',

@@ -3,9 +3,12 @@
 import {setTimeout} from 'node:timers/promises'
 import type {Json, Scope} from '../../api.ts'
 import {serverName} from '../names.ts'
+import {peersOf} from '../requests.ts'
 import type {Stream} from '../state.ts'
+import {STREAMS} from './arguments.ts'
 import type {Connection} from './connection.ts'
-import {readStream} from './state.ts'
+import {ELSEWHERE} from './ignored.ts'
+import {NO_STREAM, readStream} from './state.ts'
 
 const BAD_REQUEST = 10_003
 const POLL_MS = 50
@@ -34,7 +37,18 @@ async function readInTurn(connection: Connection, {name}: Scope, signal: AbortSi
       return [stream.slice(name.length), {...local, ...(await messagesOf(connection, stream, signal))}]
     },
   )
-  return Object.fromEntries(await Promise.all(shown))
+  const absent = STREAMS.filter(letter => !own.some(stream => stream.name === name + letter))
+  const elsewhere = absent.map(async letter => [letter, await placementOf(connection, name + letter)])
+  return Object.fromEntries(await Promise.all([...shown, ...elsewhere]))
+}
+
+/** In a larger cluster, only some servers have a replica. Undefined: this one should have it, if the stream exists. */
+async function placementOf(connection: Connection, stream: string): Promise<Json | undefined> {
+  const {number} = connection.node
+  const {cluster, error} = await connection.api(`STREAM.INFO.${stream}`, undefined, REQUEST_MS)
+  if (error?.err_code === NO_STREAM) return undefined
+  if (!cluster?.leader) throw new Error(error?.description ?? 'the stream has no leader')
+  return peersOf(cluster).all.includes(serverName(number)) ? undefined : {[ELSEWHERE]: true}
 }
 
 async function messagesOf(connection: Connection, stream: string, signal: AbortSignal): Promise<Record<string, Json>> {

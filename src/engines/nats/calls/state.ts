@@ -4,7 +4,7 @@ import {STREAMS} from './arguments.ts'
 import type {Connection, Response} from './connection.ts'
 import {describeMessage} from './message.ts'
 
-const NO_STREAM = 10_059
+export const NO_STREAM = 10_059
 const NO_MESSAGE = 10_037
 /** Temporarily unavailable, and a stream that is offline. */
 const NOT_READY: ReadonlySet<number | undefined> = new Set([10_008, 10_118, undefined])

@@ -1,8 +1,8 @@
 // The text of a finding.
 import type {FieldDifference, Json} from '../../../base/contracts/generated-calls.ts'
 import type {Restart, ServerPlan} from '../../../base/contracts/restart-case.ts'
-import {resolved} from '../arguments.ts'
-import {kindOf} from '../differences.ts'
+import {resolved} from '../../../workloads/generated/arguments.ts'
+import {kindOf} from '../../../workloads/generated/differences.ts'
 import type {Evidence} from '../investigation.ts'
 import type {MadeCall, SequenceRun} from '../sequence-run.ts'
 

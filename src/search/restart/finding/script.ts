@@ -1,7 +1,7 @@
 // The script that repeats a finding with Node.js and the broker alone.
 import type {StandaloneScript} from '../../../base/contracts/generated-calls.ts'
 import type {ServerPlan} from '../../../base/contracts/restart-case.ts'
-import {hasTimer} from '../arguments.ts'
+import {hasTimer} from '../../../workloads/generated/arguments.ts'
 import type {SequenceRun} from '../sequence-run.ts'
 import type {NodeLaunch} from '../server.ts'
 

@@ -1,11 +1,8 @@
 // The script that makes the generated calls of `verify restart`, for the files that no workload uses.
 import {messageOf} from '../../../../base/errors.ts'
 import {SeededRandom} from '../../../../base/random.ts'
-import {nodeConfigs} from '../../../../cluster/supervisor/files/plan.ts'
-import {readSpec} from '../../../../cluster/supervisor/files/spec.ts'
-import {nodeOf} from '../../../../engines/defined/node.ts'
-import {engineOf} from '../../../../engines/index.ts'
-import {Catalogue} from '../../../restart/catalogue.ts'
+import {callTargetOf} from '../../../../lab/call-target.ts'
+import {Catalogue} from '../../../../workloads/generated/catalogue.ts'
 import {SequenceRun} from '../../../restart/sequence-run.ts'
 import type {EngineCalls} from '../../../restart/server.ts'
 import {retried} from '../../../restart/time-limit.ts'
@@ -60,15 +57,11 @@ async function runRound({ended, options}: Session, {client, catalogue}: Connecte
 }
 
 async function connect(session: Session): Promise<Connected> {
-  const {dir, lab} = session.cluster
-  const spec = readSpec(dir)
-  const {definition} = await engineOf(lab.snapshot())
-  if (!spec || !definition?.generatedCalls) throw new Untraceable('the engine has no generatedCalls')
-  const options = spec.engineOptions ?? {}
-  const running = nodeConfigs(dir, spec, dir).map(config => nodeOf(definition, config, {dir, options}))
+  const target = callTargetOf(() => session.cluster.lab.snapshot())
   let opened: Omit<Connected, 'catalogue'> | undefined
   try {
-    const calls = (await definition.generatedCalls(options)) as EngineCalls
+    const calls = await target.load()
+    const running = [...target.running().values()]
     const client = await retried(
       session.limitMs,
       session.ended,
@@ -78,7 +71,7 @@ async function connect(session: Session): Promise<Connected> {
     opened = {calls, client}
     return {
       ...opened,
-      catalogue: new Catalogue(typeof calls.calls === 'function' ? await calls.calls(client) : calls.calls),
+      catalogue: await Catalogue.of(calls, client),
     }
   } catch (error) {
     await opened?.calls.close?.(opened.client)

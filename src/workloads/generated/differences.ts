@@ -88,10 +88,16 @@ export function changeOf({before, after}: FieldDifference): (typeof CHANGES)[num
   return after === undefined ? 'disappears' : before === undefined ? 'appears' : 'changes'
 }
 
-/** A difference without what varies between sequences: keys that have a digit, as a scope does, or one letter. */
+/** A path without what varies between sequences: keys that have a digit, as a scope does, or one letter. */
+export function patternOf(path: string): string {
+  return path
+    .split('/')
+    .map(key => (/\d|^.$/.test(key) ? '*' : key))
+    .join('/')
+}
+
 export function kindOf(difference: FieldDifference): string {
-  const keys = difference.path.split('/').map(key => (/\d|^.$/.test(key) ? '*' : key))
-  return `${keys.join('/')} ${changeOf(difference)}`
+  return `${patternOf(difference.path)} ${changeOf(difference)}`
 }
 
 /** Lower is more serious. */

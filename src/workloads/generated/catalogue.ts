@@ -1,15 +1,19 @@
 // An engine's calls, and the sequences that are generated from them.
 
-import type {Call} from '../../base/contracts/generated-calls.ts'
+import type {Call, GeneratedCalls} from '../../base/contracts/generated-calls.ts'
 import type {CallSequence, CallStep, ServerPlan} from '../../base/contracts/restart-case.ts'
 import {UsageError} from '../../base/errors.ts'
 import {chance, oneOf, type Random} from '../../base/random.ts'
-import {generate, type Simplification, type Style, simplificationsOf} from './arguments.ts'
+import {generate, type Simplification, type Style, simplificationsOf, simplified} from './arguments.ts'
 
 const CALLS_PER_ROUND = 14
 /** Swarm testing: a sequence uses only this share of the calls, so that some states last. */
 const SHARE_OF_CALLS = 0.65
-const OPTION_COUNTS = [1, 2, 2, 4]
+export const OPTION_COUNTS = [1, 2, 2, 4]
+/** How often a refused call is repeated with fewer options. */
+export const REPAIRS_MAX = 3
+
+export type EngineCalls = GeneratedCalls<unknown, unknown>
 
 /** What the sequences of one server are meant to reach. */
 export interface Emphasis {
@@ -33,14 +37,33 @@ export class Catalogue {
     }
   }
 
+  /** `client`: of a server that serves. */
+  static async of({calls}: EngineCalls, client: unknown): Promise<Catalogue> {
+    return new Catalogue(typeof calls === 'function' ? await calls(client) : calls)
+  }
+
   named(name: string): Call<unknown> {
     const call = this.calls.find(one => one.name === name)
     if (!call) throw new UsageError(`The engine has no call named ${name}.`)
     return call
   }
 
-  simplificationsOf({call, args}: CallStep): Simplification[] {
+  simplificationsOf({call, args}: Pick<CallStep, 'call' | 'args'>): Simplification[] {
     return simplificationsOf(this.named(call).arguments ?? {}, args)
+  }
+
+  /** Removes the option whose name is most like the broker's reason. Undefined: the reason names none. */
+  repaired<Step extends Pick<CallStep, 'call' | 'args'>>(step: Step, reason: string): Step | undefined {
+    const text = reason.toLowerCase()
+    const options = this.simplificationsOf(step).filter(({value}) => value === undefined)
+    const scores = options.map(({path}) => {
+      const words = String(path.at(-1)).split(/[^a-zA-Z]+|(?<=[a-z])(?=[A-Z])/)
+      return (
+        words.filter(word => word.length > 2 && text.includes(word.toLowerCase().slice(0, 6))).length / words.length
+      )
+    })
+    const best = Math.max(0, ...scores)
+    return best === 0 ? undefined : {...step, args: simplified(step.args, options[scores.lastIndexOf(best)])}
   }
 
   /** The sequences of one server. The first one owns it, if there are server-wide calls. */
@@ -61,33 +84,44 @@ export class Catalogue {
 
 function stepsOf(calls: ReadonlyArray<Call<unknown>>, rounds: number, style: Style): CallStep[] {
   const {random} = style
-  const weightOf = ({weight = 1}: Call<unknown>): number => weight
   const weighted = calls.filter(call => weightOf(call) > 0)
   const some = weighted.filter(() => chance(random, SHARE_OF_CALLS))
   const chosen = some.length > 0 ? some : weighted
-  const total = chosen.reduce((sum, call) => sum + weightOf(call), 0)
   const steps: CallStep[] = []
   const made = new Set<string>()
-  const add = (call: Call<unknown> | undefined, round: number): void => {
-    if (!call) return
-    made.add(call.name)
-    const {needs} = call
-    if (needs !== undefined && !made.has(needs))
-      add(
-        calls.find(({name}) => name === needs),
-        round,
-      )
-    steps.push({call: call.name, args: generate(call.arguments ?? {}, style), round})
-  }
-  const draw = (): Call<unknown> | undefined => {
-    let left = (random.u32() / 2 ** 32) * total
-    return chosen.find(call => {
-      left -= weightOf(call)
-      return left < 0
-    })
+  const add = (drawn: Call<unknown> | undefined, round: number): void => {
+    for (const call of withNeeded(drawn, calls, made)) {
+      made.add(call.name)
+      steps.push({call: call.name, args: generate(call.arguments ?? {}, style), round})
+    }
   }
   for (const call of calls) if (call.isFirst) add(call, 0)
   for (let round = 0; round < rounds; round++)
-    for (let left = random.below(CALLS_PER_ROUND) + (round === 0 ? 1 : 0); left > 0; left--) add(draw(), round)
+    for (let left = random.below(CALLS_PER_ROUND) + (round === 0 ? 1 : 0); left > 0; left--)
+      add(drawCall(chosen, random), round)
   return steps
+}
+
+export function weightOf({weight = 1}: Pick<Call<unknown>, 'weight'>): number {
+  return weight
+}
+
+export function drawCall(calls: ReadonlyArray<Call<unknown>>, random: Random): Call<unknown> | undefined {
+  let left = (random.u32() / 2 ** 32) * calls.reduce((sum, call) => sum + weightOf(call), 0)
+  return calls.find(call => {
+    left -= weightOf(call)
+    return left < 0
+  })
+}
+
+/** The call, after those of `calls` that it needs and that have not been made. */
+export function withNeeded(
+  call: Call<unknown> | undefined,
+  calls: ReadonlyArray<Call<unknown>>,
+  made: ReadonlySet<string>,
+): Array<Call<unknown>> {
+  if (!call) return []
+  const others = calls.filter(({name}) => name !== call.name)
+  const needed = others.find(({name}) => name === call.needs && !made.has(name))
+  return [...withNeeded(needed, others, made), call]
 }
