@@ -1,5 +1,5 @@
 // Every action and every fault type.
-export * from './clock.ts'
+export {type ClockAction, clock} from './clock.ts'
 export * from './damage.ts'
 export * from './disk.ts'
 export * from './kill.ts'
