@@ -1,4 +1,4 @@
-// Makes the calls of one scope, each through a random node.
+// Makes the calls of one scope, through every node.
 import type {Call, Json, KnownTrigger, Scope} from '../../base/contracts/generated-calls.ts'
 import type {NodeId} from '../../base/ids.ts'
 import {oneOf, type Random} from '../../base/random.ts'
@@ -8,6 +8,7 @@ import {type Catalogue, drawCall, OPTION_COUNTS, REPAIRS_MAX, weightOf, withNeed
 import type {GeneratedMethods} from './client.ts'
 import {callsDuringFaults, optionsLeftOut} from './selection.ts'
 
+/** The mean time between two calls of a scope. */
 const PAUSE_MS = 40
 /** A first call may be refused for good, because an attempt with an unknown outcome has taken effect. */
 const FIRST_ATTEMPTS = 5
@@ -37,16 +38,24 @@ export class ScopeGenerator {
   async begin(context: GeneratorContext): Promise<void> {
     if (this.#weighted(context).length === 0) return
     for (const call of this.#calls.filter(({isFirst}) => isFirst))
-      for (let left = FIRST_ATTEMPTS; left > 0 && !this.#made.has(call.name); left--) await this.#make(context, call)
+      for (let left = FIRST_ATTEMPTS; left > 0 && !this.#made.has(call.name); left--)
+        await this.#make(context, call, oneOf(this.#random, context.brokers()))
   }
 
+  /** Each node has a process of its own, so that one which does not respond delays no other. */
   async run(context: GeneratorContext): Promise<void> {
     const weighted = this.#weighted(context)
-    while (weighted.length > 0 && !context.signal.aborted)
-      for (const call of withNeeded(drawCall(weighted, this.#random), this.#calls, this.#made)) {
-        await this.#make(context, call)
-        await context.pause(PAUSE_MS)
+    const processes = context.brokers().length
+    const runProcess = async (_: unknown, at: number): Promise<void> => {
+      while (!context.signal.aborted) {
+        const node = context.brokers().at(at)
+        if (node !== undefined && context.isUp(node))
+          for (const call of withNeeded(drawCall(weighted, this.#random), this.#calls, this.#made))
+            await this.#make(context, call, node)
+        await context.pause(1 + this.#random.below(2 * PAUSE_MS * processes))
       }
+    }
+    if (weighted.length > 0) await Promise.all(Array.from({length: processes}, runProcess))
   }
 
   #weighted({mix}: GeneratorContext): Array<Call<unknown>> {
@@ -54,9 +63,9 @@ export class ScopeGenerator {
     return all.filter(call => weightOf(call) > 0)
   }
 
-  async #make(context: GeneratorContext, call: Call<unknown>): Promise<void> {
+  async #make(context: GeneratorContext, call: Call<unknown>, node: NodeId): Promise<void> {
     const {name: scope} = this.#scope
-    const process = context.process(scope, {node: this.#drawNode(context)})
+    const process = context.process(scope, {node})
     let args: Json | undefined = this.#argumentsOf(call)
     for (let left = REPAIRS_MAX; args !== undefined && left >= 0 && !context.signal.aborted; left--) {
       const {value}: {value?: {refused?: string}} = await process.call(call.name, {scope, args})
@@ -64,11 +73,6 @@ export class ScopeGenerator {
       if (value?.refused === undefined) return
       args = this.#catalogue.repaired({call: call.name, args}, value.refused)?.args
     }
-  }
-
-  #drawNode({brokers, isUp}: GeneratorContext): NodeId {
-    const up = brokers().filter(isUp)
-    return oneOf(this.#random, up.length > 0 ? up : brokers())
   }
 
   #argumentsOf({name, arguments: schema = {}}: Call<unknown>): Json {
