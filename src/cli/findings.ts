@@ -6,6 +6,7 @@ import {environmentError} from '../base/errors.ts'
 import {makeFolder} from '../base/io/node/make-folder.ts'
 import {oneLine} from '../base/one-line.ts'
 import {count} from '../base/plural.ts'
+import {needsWords} from '../report/distinct-failures.ts'
 import {briefKillLines} from '../report/kill-traces.ts'
 import {nextCommands} from '../report/next-commands.ts'
 import type {FindingSummary, ReduceOptions, ScheduleFinding} from '../run/explore/finding.ts'
@@ -52,10 +53,11 @@ export function findingParagraphs({summary, stored}: ScheduleFinding): Array<[te
   ]
 }
 
-function findingText({faults, key, kills, lab, markdown, originalFaults, replays, steps}: FindingSummary): string {
+function findingText({faults, key, kills, lab, markdown, needs, originalFaults, replays, steps}: FindingSummary): string {
   const rate = replays.total > 0 ? `fails ${replays.failed} of ${count(replays.total, 'replay')}` : 'not replayed'
   return [
     `${key}: ${count(originalFaults, 'fault')} -> ${faults}, ${rate}`,
+    ...(needs ? [needsWords(needs)] : []),
     ...steps.map((step, at) => `${String(at + 1).padStart(3)}  ${step}`),
     ...briefKillLines(kills).map((line, at) => `${at === 0 ? '' : '     '}${oneLine(line)}`),
     `wrote ${lab} and ${markdown}`,

@@ -378,7 +378,7 @@ const context: Omit<Rules<LabContext>, 'check'> = {
   },
   rapidFaults: {
     spec: z.strictObject(
-      {leaderChanges: some, atLeastMs: ms.optional(), patterns: patterns.optional(), isOver: call.optional()},
+      {leaderChanges: some, atLeastMs: ms.optional(), rounds: some.optional(), patterns: patterns.optional(), isOver: call.optional()},
       'must be {leaderChanges: N}',
     ),
   },

@@ -165,8 +165,13 @@ const OF_PROGRAM = [
  * temporary cluster, and fails for its bug even if that is accepted. `seed` is for a test that has none of its own.
  */
 export function testCommand(test: string, run: RunOptions, seed?: string): string {
-  const options = Object.fromEntries(OF_PROGRAM.map(name => [name, run[name]]))
-  return rerunCommand({suite: test, ...options, seed: seed ?? ''}, {hasSeed: seed !== undefined && !hasCommand(run)})
+  const request = {suite: test, ...optionsOfProgram(run), seed: seed ?? ''}
+  return rerunCommand(request, {hasSeed: seed !== undefined && !hasCommand(run)})
+}
+
+/** Those that say what is tested, and not how. */
+export function optionsOfProgram(run: RunOptions): RunOptions {
+  return Object.fromEntries(OF_PROGRAM.map(name => [name, run[name]]))
 }
 
 /** Quotes an argument for a shell. Unlike in the first word of a command, NAME=VALUE needs no quotes. */

@@ -16,22 +16,34 @@ import {type DistinctFailure, type Report, verdictsOf} from './report.ts'
 
 const SEEN_MAX = 200
 
+/** A finding of `explore`. Its verdict has only its own kind of anomaly. */
+export interface ExploredFailure extends Pick<DistinctFailure, 'needs' | 'repeats'> {
+  verdict: NumberedVerdict
+  report: Report
+  /** How many runs had it. */
+  runs: number
+}
+
 interface Met {
   verdict: NumberedVerdict
   report: Report
   keys: string[]
+  explored?: ExploredFailure
 }
 
 /** The grouping is only for the reader. Each finding keeps its verdict, and needs its own entry to be accepted. */
-export function distinctFailures(reports: readonly Report[]): DistinctFailure[] {
-  const all = reports.flatMap(report =>
-    leadingFailures(report).map(verdict => ({verdict, report, keys: keysOf(verdict)})),
-  )
+export function distinctFailures(reports: readonly Report[], explored: readonly ExploredFailure[] = []): DistinctFailure[] {
+  const all: Met[] = [
+    ...explored.map(one => ({verdict: one.verdict, report: one.report, keys: keysOf(one.verdict), explored: one})),
+    ...reports.flatMap(report => leadingFailures(report).map(verdict => ({verdict, report, keys: keysOf(verdict)}))),
+  ]
   const groups: Met[][] = []
   // The failure that says the most heads its entry: a diagnosis, or else a finding, which has a regression test.
-  const rankOf = ({verdict}: Met): number => (verdict.crash?.cause ? 0 : findingOf(verdict) ? 1 : 2)
+  const rankOf = ({explored, verdict}: Met): number => (verdict.crash?.cause ? 0 : explored || findingOf(verdict) ? 1 : 2)
   for (const met of all.toSorted((a, b) => rankOf(a) - rankOf(b))) {
-    const group = groups.find(some => some.some(({keys}) => keys.some(key => met.keys.includes(key))))
+    // `explore` has told its own findings apart.
+    const open = groups.filter(some => !met.explored || !some.some(({explored}) => explored))
+    const group = open.find(some => some.some(({keys}) => keys.some(key => met.keys.includes(key))))
     if (group) group.push(met)
     else groups.push([met])
   }
@@ -44,8 +56,13 @@ function entryOf(group: readonly Met[]): DistinctFailure {
   const also = distinct(
     group.flatMap(one => (findingOf(one.verdict) && one.verdict.title !== title ? one.verdict.title : [])),
   )
-  const runs = distinct(group.map(one => one.report)).map(runName)
-  return {title, seen, also: also.length > 0 ? also : undefined, runs, again: again || report.again}
+  const explored = group.find(one => one.explored)?.explored
+  const runs = [
+    ...distinct(group.flatMap(one => (one.explored ? [] : one.report))).map(runName),
+    ...Array<string>(explored?.runs ?? 0).fill('explore'),
+  ]
+  const {needs, repeats} = group[0].explored ?? {}
+  return {title, seen, also: also.length > 0 ? also : undefined, runs, needs, again: again || report.again, repeats}
 }
 
 /** Each finding of a search is a bug of its own. In a suite, a broken rule, a loss or an exit stands for the rest. */
@@ -85,8 +102,13 @@ function keysOf(verdict: NumberedVerdict): string[] {
 }
 
 /** `in 3 runs: network --brief, recovery --brief, chaos` */
-export function runsOfFailure({runs}: DistinctFailure): string {
-  return `in ${count(runs.length, 'run')}: ${distinct(runs).join(', ')}`
+export function runsOfFailure({needs, runs}: DistinctFailure): string {
+  return `in ${count(runs.length, 'run')}: ${distinct(runs).join(', ')}${needs ? `; ${needsWords(needs)}` : ''}`
+}
+
+/** `needs: defragment, kill` */
+export function needsWords(needs: readonly string[]): string {
+  return `needs: ${needs.length > 0 ? needs.join(', ') : 'only plain writes'}`
 }
 
 /** Introduces the command that repeats a failure. */

@@ -105,7 +105,7 @@ export interface SideBySide {
 }
 
 export interface ReachRow {
-  of: 'events' | 'faults' | 'leaders' | 'sites' | 'steps' | 'suites'
+  of: 'events' | 'faults' | 'leaders' | 'explore' | 'sites' | 'steps' | 'suites'
   isReached: boolean
   what: string[]
   /** Why it was not reached, or what the engine needs for that. If it was reached: what limits that. */
@@ -121,6 +121,8 @@ export interface DistinctFailure {
   also?: string[]
   /** The names of the runs, such as `recovery --brief`. */
   runs: string[]
+  /** The faults, calls and settings without which `explore` did not see it. */
+  needs?: string[]
   /** The command that repeats it. */
   again: string
   /** How often that command has failed, if it was repeated. */
@@ -173,6 +175,8 @@ export interface SummaryReport {
   failures?: DistinctFailure[]
   /** Of `verify all --for`: what was reached in that time, and what was not. */
   reach?: ReachRow[]
+  /** Of `verify all --for`: the runs of `explore`, which are not among `runs`. */
+  explored?: {passed: number; failed: number; unknown: number; accepted: number}
   /** Of `verify all --for`: after how long all required work had a verdict. Absent if some is open. */
   requiredDoneMs?: number
   /** Planned runs without a report. With any, the result is not a pass. */

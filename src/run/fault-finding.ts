@@ -10,11 +10,13 @@ import type {HostLine} from '../lab/run-events.ts'
 import {withFaultFinding} from '../report/fault-finding.ts'
 import {type Report, verdictsOf} from '../report/report.ts'
 import {acceptedOf} from './accepted-program.ts'
-import {REPEATED_LEADER_CHANGES} from './batch/rapid-runs.ts'
 import {filesOf} from './explore/files.ts'
 import {storedSetUp} from './explore/stored-run.ts'
 import type {TestCase} from './explore/test-case.ts'
 import type {ResolvedRun} from './resolved-run.ts'
+
+/** A regression test ends at its first failure, so it can afford to be long. */
+const REPEATED_LEADER_CHANGES = 200
 
 export function judgedSteps(run: ResolvedRun, steps: readonly StepReport[]): StepReport[] {
   return withFaultFinding(steps, {seed: run.request.seed, accepted: acceptedOf(run)})

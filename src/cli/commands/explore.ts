@@ -1,5 +1,5 @@
 import {Flags, type Interfaces} from '@oclif/core'
-import {WORKLOAD_NAMES} from '../../base/contracts/workload-names.ts'
+import {BUILT_IN_WORKLOAD_NAMES} from '../../base/contracts/workload-names.ts'
 import {type ExitCode, messageOf, UsageError} from '../../base/errors.ts'
 import {oneLine} from '../../base/one-line.ts'
 import {count} from '../../base/plural.ts'
@@ -9,14 +9,16 @@ import {contractOf, DEFAULT_ENGINE} from '../../engines/index.ts'
 import {fileSummary} from '../../engines/settings.ts'
 import {lastLines} from '../../report/last-line.ts'
 import {limitWords, settingWarningWords} from '../../report/limit-words.ts'
+import {reachLines} from '../../report/reach.ts'
 import {STRICT_WORDS} from '../../report/run-work.ts'
 import {openWorkWords, suspectLine} from '../../report/text.ts'
 import {acceptedList} from '../../run/accepted-file.ts'
 import {jobsOf, parseShard} from '../../run/batch/schedule.ts'
+import {featureRows} from '../../run/explore/reach.ts'
 import {LabRunner, type Subject} from '../../run/explore/runner.ts'
 import {Search} from '../../run/explore/search.ts'
-import {enabledFaults, RAPID, searchSpace} from '../../run/explore/space.ts'
-import {parseWorkloads} from '../../run/explore/workload-choice.ts'
+import {enabledFaults, RAPID, searchSpaceOf} from '../../run/explore/space.ts'
+import {parseWorkloads} from '../../run/explore/workloads.ts'
 import {plantNamed} from '../../run/plants.ts'
 import {engineOptionsAsTyped} from '../../run/resolved-run.ts'
 import {drawSeed} from '../../run/run.ts'
@@ -46,7 +48,7 @@ export default class Explore extends BaseCommand {
     'chronik explore --faults kill,partition --seed 5eed --shard 1/4',
   ]
   static override flags = {
-    nodes: integer({char: 'n', min: 1, max: 9, summary: 'number of nodes (default: 3)'}),
+    nodes: integer({char: 'n', min: 1, max: 9, summary: 'number of nodes (default: 1, 3 or 5, drawn for each run)'}),
     controllers: controllersFlag,
     ...engineFlags,
     ...settingFlags,
@@ -57,7 +59,7 @@ export default class Explore extends BaseCommand {
     }),
     workloads: Flags.string({
       helpValue: 'LIST',
-      summary: `any of ${WORKLOAD_NAMES.join(', ')}, or none (default: all that the engine supports)`,
+      summary: `any of ${BUILT_IN_WORKLOAD_NAMES.join(', ')}, or none (default: all that the engine supports)`,
     }),
     'file-system': fileSystemFlag(),
     for: duration({summary: 'start no incident after this time (default: 5m, or no limit with --runs)'}),
@@ -88,7 +90,7 @@ export default class Explore extends BaseCommand {
     const {seed = drawSeed()} = flags
     if (flags.for === 0) throw new UsageError('--for must be longer than 0s.')
     const subject = await this.#subject(flags)
-    const space = searchSpace(subject, flags.faults ?? 'default')
+    const space = await searchSpaceOf(subject, flags.faults ?? 'default')
     const workloads = flags.workloads === undefined ? undefined : parseWorkloads(flags.workloads, space)
     const shard = parseShard(flags.shard ?? '1/1')
     const jobs = flags.jobs ? {min: flags.jobs, max: flags.jobs} : jobsOf(contractOf(subject))
@@ -110,7 +112,7 @@ export default class Explore extends BaseCommand {
       seed,
       shard,
       jobs,
-      forMs,
+      reducesLossFirst: true,
       runsMax: flags.runs ?? Number.POSITIVE_INFINITY,
       failFast: flags['fail-fast'],
       allowsPartial: flags['allow-partial'],
@@ -143,7 +145,7 @@ export default class Explore extends BaseCommand {
     const timer = setInterval(() => {
       if (elapsedMs() >= statusFromMs) showProgress(this.screen, status())
     }, 1_000)
-    await search.run()
+    await search.run(forMs)
     clearInterval(timer)
     clearLine(this.screen)
     runner.close()
@@ -152,6 +154,7 @@ export default class Explore extends BaseCommand {
     if (error !== undefined) this.err(`The search ended early: ${messageOf(error)}`)
     const findings = search.findings.map(({summary}, at) => ({...summary, ...firstSeen[at]}))
     const states = [...coverage.states].sort()
+    const reach = featureRows(search.space, coverage, subject.engineOptions?.file !== undefined)
     if (this.asJson)
       this.json({
         seed,
@@ -162,8 +165,13 @@ export default class Explore extends BaseCommand {
         findings,
         ...coverage,
         states,
+        features: [...coverage.features].sort(),
+        reportedFaults: undefined,
+        sizes: [...coverage.sizes].sort(),
+        reach,
       })
     this.#print(coverageText(search, enabledFaults(space)))
+    if (!this.asJson) for (const line of reachLines(reach.filter(row => !row.isReached), terminalColumns())) this.verbatim(line)
     const counts = `${totals(search)} in ${formatDuration(elapsedMs())}${runner.isInterrupted ? ' (interrupted)' : ''}`
     const limits = conclusion.result === 'fail' ? undefined : limitWords(search.limits)
     const open = conclusion.result === 'unknown' && conclusion.open.length > 0 && openWorkWords(conclusion)

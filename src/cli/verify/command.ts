@@ -1,4 +1,7 @@
 import {ChronikError, EXIT, type ExitCode, UsageError} from '../../base/errors.ts'
+import {oneLine} from '../../base/one-line.ts'
+import {hanging} from '../../base/wrap.ts'
+import type {ScheduleFinding} from '../../run/explore/finding.ts'
 import {type ClusterPlace, notUp, readCluster} from '../../cluster/supervisor/registry.ts'
 import {fileSummary} from '../../engines/settings.ts'
 import {failureLines, repeatWords} from '../../report/distinct-failures.ts'
@@ -87,7 +90,7 @@ export abstract class VerifyCommand extends RunCommand {
     continuationFor(flags, {isOneSearch: false})
     if (flags.jobs !== 1)
       this.note(
-        'Beside the crash search, each kind of fault is tried once, and then in rapid succession. Runs are printed when they end.',
+        'Beside the crash search, each kind of fault is tried once, and then explore draws many short runs. Suites are printed when they end.',
       )
     const {dir, summary} = await verifyWithin({
       planned,
@@ -98,6 +101,9 @@ export abstract class VerifyCommand extends RunCommand {
         clearLine(this.screen)
         this.note(text)
       },
+      who: this.requester,
+      explores: runner => this.track({done: runner.closed, interrupt: () => runner.stop(), kill: () => runner.interrupt()}),
+      found: finding => this.#printFinding(finding),
       run: (run, {beside, ...control}) => this.runOne(this.resolved(run, flags), {several: true, beside}, control),
     })
     if (this.asJson) return summary.exitCode
@@ -106,6 +112,14 @@ export abstract class VerifyCommand extends RunCommand {
     this.out(`report ${tildePath(dir)}/report.html`)
     this.out(totalsLine(summary, planned.length - applicable.length, terminalColumns()))
     return summary.exitCode
+  }
+
+  #printFinding({first, summary}: ScheduleFinding): void {
+    this.addFailure(first.report)
+    if (this.asJson) return this.json({finding: summary})
+    clearLine(this.screen)
+    for (const line of hanging('FAIL  ', oneLine(`explore: ${summary.text}`), terminalColumns())) this.verbatim(line)
+    this.out(`      Its bug report is ${tildePath(summary.markdown)}. To repeat it:`, summary.command)
   }
 
   /** `ruledOut` is the number of planned runs that did not apply. */

@@ -11,6 +11,8 @@ import {clearLine} from '../progress.ts'
 import type {VerifyFlags} from './flags.ts'
 import {type FailedRun, FailureList} from './last-failures.ts'
 
+type Interruptible = Pick<RunningSuite, 'interrupt' | 'kill'> & {done: Promise<unknown>}
+
 /** How a run is printed. */
 export interface RunLayout {
   /** The command has other runs too. */
@@ -27,7 +29,7 @@ export abstract class RunCommand extends BaseCommand {
   /** The failures of the last command, if this one repeats them. They stay stored until they are repeated. */
   protected toRepeat: readonly FailedRun[] = []
   #failures: FailureList | undefined
-  readonly #running = new Set<RunningSuite>()
+  readonly #running = new Set<Interruptible>()
   /** The keys of the wider searches that regression tests have passed. */
   readonly #passedSearches: string[] = []
   #interrupts = 0
@@ -49,14 +51,13 @@ export abstract class RunCommand extends BaseCommand {
     }
   }
 
-  /** Runs one lab and prints it. `stop` ends it early, and with `isSilent` only its progress is shown. */
+  /** Runs one lab and prints it. `stop` ends it early. */
   protected async runOne(
     run: Omit<ResolvedRun, 'who'>,
     layout: RunLayout = {several: false, beside: false},
-    {stop, onEvent, isSilent}: {stop?: AbortSignal; onEvent?(line: HostLine): void; isSilent?: boolean} = {},
+    {stop, onEvent}: {stop?: AbortSignal; onEvent?(line: HostLine): void} = {},
   ): Promise<FinishedRun> {
-    const screen = isSilent ? {...this.screen, out: () => undefined, json: () => undefined} : this.screen
-    const live = new LiveRun(screen, {...run.request, suite: run.lab.name, out: run.out}, layout)
+    const live = new LiveRun(this.screen, {...run.request, suite: run.lab.name, out: run.out}, layout)
     const withinMs = this.typed.has('timeout') ? this.timeoutMs : undefined
     const widerSearches: string[] = []
     if (hasCommand(run.request) || run.lab.isSession) this.#hasCluster = false
@@ -85,6 +86,11 @@ export abstract class RunCommand extends BaseCommand {
     return {dir: running.dir, report}
   }
 
+  /** For `verify rerun-failed`: a run that `runOne` has not made. */
+  protected addFailure(report: Report): void {
+    this.#failures?.add(report)
+  }
+
   /** Also with --json and --quiet, so that no cluster stays up unnoticed. */
   #printIfKept(place: ClusterPlace): void {
     if (readCluster(place).state !== 'up') return
@@ -94,7 +100,7 @@ export abstract class RunCommand extends BaseCommand {
   }
 
   /** The first interruption lets the runs clean up, the second kills them, and the third exits. */
-  protected track(run: RunningSuite): void {
+  protected track(run: Interruptible): void {
     this.#running.add(run)
     const forget = (): boolean => this.#running.delete(run)
     run.done.then(forget, forget)

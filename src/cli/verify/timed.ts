@@ -2,23 +2,30 @@
 import {EventEmitter, once} from 'node:events'
 import {join} from 'node:path'
 import {lacksOfEngine, lacksOfSize, unmetNeed} from '../../base/contracts/capabilities.ts'
-import {hasShortTimeouts, RAPID_FAULTS_NEED} from '../../base/contracts/rapid-faults.ts'
 import type {OpenItem} from '../../base/contracts/work.ts'
-import {SeededRandom} from '../../base/random.ts'
+import {FINDINGS_DIR} from '../../base/contracts/finding.ts'
+import type {Requester} from '../../base/contracts/action.ts'
+import {messageOf} from '../../base/errors.ts'
 import {formatDuration, parseDuration} from '../../base/units.ts'
 import {contractOf} from '../../engines/index.ts'
-import {runName} from '../../lab/request.ts'
+import {optionsOfProgram} from '../../lab/request.ts'
 import type {HostLine} from '../../lab/run-events.ts'
 import {writeSummary} from '../../report/json.ts'
 import type {Report, SummaryReport} from '../../report/report.ts'
-import {RapidRuns, rapidJobsOf} from '../../run/batch/rapid-runs.ts'
+import {Exploration} from '../../run/batch/exploration.ts'
+import {distinctFailures} from '../../report/distinct-failures.ts'
+import {distinctLimits} from '../../report/limits.ts'
+import type {ScheduleFinding} from '../../run/explore/finding.ts'
+import type {Search} from '../../run/explore/search.ts'
+import type {LabRunner} from '../../run/explore/runner.ts'
+import {searchOfVerify} from './exploration.ts'
 import {reachOf, whyNoPowerLossIn} from '../../run/batch/reach.ts'
 import {isCutShort, RequiredSuites} from '../../run/batch/required-suites.ts'
 import type {FinishedRun} from '../../run/batch/summary.ts'
 import {runTimed} from '../../run/batch/timed.ts'
 import type {ResolvedRun} from '../../run/resolved-run.ts'
 import {makeRunDir} from '../../run/runs.ts'
-import {RAFT, scratchSize} from '../../run/suites.ts'
+import {scratchSize} from '../../run/suites.ts'
 import type {VerifyFlags} from './flags.ts'
 import type {PlannedRun} from './plan.ts'
 
@@ -42,10 +49,14 @@ export interface TimedCommand {
   flags: VerifyFlags
   isInterrupted(): boolean
   note(text: string): void
+  who: Requester
+  /** The runs of `explore` begin. The command interrupts them with its others. */
+  explores(runner: LabRunner): void
+  found(finding: ScheduleFinding): void
   /** Runs one suite and prints it. `stop` ends it early. */
   run(
     run: PlannedRun & Partial<ResolvedRun>,
-    options: {beside: boolean; isSilent?: boolean; stop: AbortSignal; onEvent?(line: HostLine): void},
+    options: {beside: boolean; stop: AbortSignal; onEvent?(line: HostLine): void},
   ): Promise<FinishedRun>
 }
 
@@ -56,13 +67,12 @@ export function verifyWithin(command: TimedCommand): Promise<{dir: string; summa
 class TimedVerification {
   readonly #command: TimedCommand
   readonly #beganWallMs = Date.now()
-  readonly #top: string | undefined
+  readonly #top: string
   readonly #width: number
   readonly #search: PlannedRun | undefined
   readonly #brief: PlannedRun[]
   readonly #whole: PlannedRun[]
-  /** The suite of the rapid faults, and their runs. Undefined if they do not apply. */
-  readonly #rapid: {suite: PlannedRun; runs: RapidRuns} | undefined
+  #exploration: Exploration | undefined
   readonly #endsAtMs: number
   readonly #required: RequiredSuites<PlannedRun>
   readonly #failure = new AbortController()
@@ -79,30 +89,35 @@ class TimedVerification {
   constructor(command: TimedCommand) {
     const {applicable, flags, isInterrupted} = command
     this.#command = command
-    this.#top = flags.out === undefined ? undefined : makeRunDir('all', {out: flags.out, atWallMs: this.#beganWallMs})
+    this.#top = makeRunDir('all', {out: flags.out, atWallMs: this.#beganWallMs})
     this.#width = Math.min(2, flags.jobs ?? 2)
     this.#search = applicable.find(({lab}) => lab.isCrashSearch)
     const suites = applicable.filter(one => one !== this.#search)
     this.#brief = suites.flatMap(one => (one.lab.hasBriefForm ? {...one, options: {...one.options, brief: true}} : []))
     this.#whole = suites.map(one => ({...one, options: {...one.options, ...OPTIONAL}}))
     this.#endsAtMs = this.#beganWallMs + parseDuration(flags.for ?? '')
-    const raft = suites.find(({lab}) => lab.typed === RAFT)
-    const takesRapid = raft !== undefined && !unmetNeed(lacksOfEngine(contractOf(raft)), RAPID_FAULTS_NEED)
-    this.#rapid = takesRapid ? {suite: raft, runs: this.#rapidRuns(raft)} : undefined
     this.#required = new RequiredSuites(this.#requiredRuns, {
       allowsPartial: flags['allow-partial'],
       isStrict: flags.strict,
       isInterrupted,
       isEndedByFailure: () => this.#failure.signal.aborted,
     })
-    if (this.#rapid) this.#required.setWork(this.#rapid.suite, this.#rapid.runs.work)
   }
 
   async run(): Promise<{dir: string; summary: SummaryReport}> {
     const forMs = this.#endsAtMs - this.#beganWallMs
     const timer = setTimeout(() => this.#overtime.abort(), Math.min(2 ** 31 - 1, (1 + OVERTIME_SHARE) * forMs))
+    const {runner, search} = await this.#newSearch(forMs)
+    const exploration = new Exploration(search, {
+      forMs,
+      endsAtMs: this.#endsAtMs,
+      now: Date.now,
+      isStopped: () => this.#isStopped,
+      changed: () => this.#noteRequiredWork(),
+    })
+    this.#exploration = exploration
     await runTimed(
-      {search: this.#search, brief: this.#brief, whole: this.#whole, rapid: this.#rapid?.runs},
+      {search: this.#search, brief: this.#brief, whole: this.#whole, explore: exploration},
       {
         endsAtMs: this.#endsAtMs,
         width: this.#width,
@@ -115,47 +130,48 @@ class TimedVerification {
           return {isCutShort: isCutShort(report) && report.result !== 'fail'}
         },
       },
-    ).finally(() => clearTimeout(timer))
-    const dir = this.#top ?? makeRunDir('all', {atWallMs: Date.now()})
-    const summary = {...this.#required.summary(dir), requiredDoneMs: this.#requiredDoneMs, reach: this.#reach()}
-    this.#addRegression(summary)
-    writeSummary(dir, summary)
-    return {dir, summary}
+    ).finally(() => {
+      clearTimeout(timer)
+      runner.close()
+    })
+    if (search.error !== undefined) this.#command.note(`explore has ended early: ${messageOf(search.error)}`)
+    const summary = this.#summary(exploration, search)
+    writeSummary(this.#top, summary)
+    return {dir: this.#top, summary}
   }
 
-  #rapidRuns(raft: PlannedRun): RapidRuns {
-    const {flags, run} = this.#command
-    // Without this, `--seed` would give every cluster the same faults.
-    const seeds = flags.seed === undefined ? undefined : new SeededRandom(`${flags.seed} rapid`)
-    const planned = (leaderChanges: number, seed: string | undefined): PlannedRun => ({
-      ...raft,
-      options: {...raft.options, ...OPTIONAL, leaderChanges, seed},
-    })
-    const stop = AbortSignal.any([this.#failure.signal, this.#overtime.signal])
-    const runs: RapidRuns = new RapidRuns({
-      jobs: flags.jobs ? {min: 1, max: flags.jobs} : rapidJobsOf(contractOf(raft)),
-      hasShortTimeouts: hasShortTimeouts(contractOf(raft).rules.leaderWithinMs),
-      mayStart: () => !this.#isStopped && Date.now() < this.#endsAtMs,
-      run: leaderChanges => this.#runOne(planned(leaderChanges, seeds?.u32().toString(16)), this.#endsAtMs),
-      repeat: async (leaderChanges, seed) => {
-        const repeated = {...planned(leaderChanges, seed), endsAtWallMs: this.#endsAtMs}
-        return (await run(repeated, {beside: true, isSilent: true, stop})).report
-      },
-      changed: () => {
-        this.#required.setWork(raft, runs.work)
-        this.#noteRequiredWork()
+  async #newSearch(forMs: number): Promise<{runner: LabRunner; search: Search}> {
+    const {explores, flags, found, note, planned, who} = this.#command
+    const {lab: _lab, only: _only, options, ...engine} = planned[0]
+    const {runner, search} = await searchOfVerify({
+      subject: {...engine, options: {...optionsOfProgram(options), nodes: options.nodes, strict: undefined}, who},
+      flags,
+      forMs,
+      outDir: join(this.#top, FINDINGS_DIR),
+      note,
+      found: finding => {
+        found(finding)
+        if (flags['fail-fast']) this.#failure.abort()
       },
     })
-    return runs
+    explores(runner)
+    AbortSignal.any([this.#failure.signal, this.#overtime.signal]).addEventListener('abort', () => runner.stop())
+    return {runner, search}
   }
 
-  /** Adds to each failure of a rapid run the command that repeats the run, and the result of the repetitions. */
-  #addRegression({failures = []}: SummaryReport): void {
-    const regression = this.#rapid?.runs.regression
-    if (!regression) return
-    const {again, failed, of, total} = regression
-    for (const failure of failures.filter(({runs}) => runs.includes(runName(of))))
-      Object.assign(failure, {again, repeats: {failed, total}})
+  #summary(exploration: Exploration, search: Search): SummaryReport {
+    const ofSuites = this.#required.summary(this.#top, exploration.work)
+    const reports = this.#required.runs.map(({report}) => report)
+    const failures = distinctFailures(reports, exploration.failures)
+    const {passed, failed, inconclusive} = search.coverage.runs
+    return {
+      ...ofSuites,
+      limits: distinctLimits([...(ofSuites.limits ?? []), ...(search.limits ?? [])]),
+      failures: failures.length > 0 ? failures : undefined,
+      explored: {passed, failed, unknown: inconclusive, accepted: search.accepted},
+      requiredDoneMs: this.#requiredDoneMs,
+      reach: this.#reach(exploration, search),
+    }
   }
 
   get #requiredRuns(): PlannedRun[] {
@@ -180,7 +196,7 @@ class TimedVerification {
   async #runOne(one: PlannedRun, endsAtWallMs: number): Promise<Report> {
     const {flags, run} = this.#command
     const isSearch = one === this.#search
-    const out = this.#top && join(this.#top, 'runs', `${this.#started.length + 1}-${one.lab.name}`)
+    const out = flags.out && join(this.#top, 'runs', `${this.#started.length + 1}-${one.lab.name}`)
     this.#started.push(one)
     this.#running.add(one)
     const jobs = isSearch && flags.jobs ? Math.max(1, flags.jobs - 1) : undefined
@@ -212,8 +228,8 @@ class TimedVerification {
   #noteRequiredWork(): void {
     const isDone = (one: PlannedRun): boolean =>
       this.#required.isDone(one) || (one === this.#search && this.#openInSearch?.length === 0)
-    const required = this.#rapid ? [...this.#requiredRuns, this.#rapid.suite] : this.#requiredRuns
-    if (!required.every(isDone)) this.#requiredDoneMs = undefined
+    const isExplored = this.#exploration?.work.every(({kind, result}) => kind === 'run' || result !== 'open')
+    if (!isExplored || !this.#requiredRuns.every(isDone)) this.#requiredDoneMs = undefined
     else if (this.#requiredDoneMs === undefined) {
       this.#requiredDoneMs = Date.now() - this.#beganWallMs
       const took = formatDuration(this.#requiredDoneMs)
@@ -221,12 +237,13 @@ class TimedVerification {
     }
   }
 
-  #reach(): SummaryReport['reach'] {
+  #reach(exploration: Exploration, search: Search): SummaryReport['reach'] {
     const {planned, applicable} = this.#command
     const contract = contractOf(planned[0])
     const {nodes, controllers} = scratchSize({}, contract, planned[0].options)
     const lacks = {...lacksOfEngine(contract), ...lacksOfSize(nodes, controllers)}
     if (this.#whyNoPowerLoss) lacks['power-loss'] = this.#whyNoPowerLoss
+    const hasEngineFile = planned[0].engineOptions?.file !== undefined
     const notStarted = [...this.#requiredRuns, ...this.#whole].filter(one => !this.#started.includes(one))
     const ruledOut = [
       ...planned.filter(one => !applicable.includes(one)),
@@ -240,9 +257,10 @@ class TimedVerification {
         unmet: unmetNeed(lacks, notStarted.includes(one) ? ['power-loss'] : one.lab.requires),
       })),
       isStopped: this.#isStopped,
-      hasEngineFile: planned[0].engineOptions?.file !== undefined,
+      hasEngineFile,
       lacks,
-      rapidRows: noTime => this.#rapid?.runs.rows(noTime) ?? [],
+      exploreRows: noTime => exploration.rows(noTime, hasEngineFile),
+      exploredFaults: [...search.coverage.reportedFaults],
     })
   }
 }

@@ -6,6 +6,8 @@ export interface RapidSpec {
   leaderChanges: number
   /** They also go on for at least this long, so that a program with short timeouts gets more of them. */
   atLeastMs?: number
+  /** They also go on until so many rounds are complete, each of which has every pattern. */
+  rounds?: number
   /**
    * Those that the cluster does not support are left out. Default: all but `replacements`, `additions` and `wipes`,
    * which change its nodes or their disks.

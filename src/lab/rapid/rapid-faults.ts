@@ -103,11 +103,13 @@ export class RapidFaults {
     return false
   }
 
-  async #rounds({atLeastMs = 0, isOver: isCalledOff, leaderChanges: wanted, patterns}: RapidSpec): Promise<Outcome> {
+  async #rounds(spec: RapidSpec): Promise<Outcome> {
+    const {atLeastMs = 0, isOver: isCalledOff, leaderChanges: wanted, patterns, rounds: roundsMin = 0} = spec
     const {leftMs, run} = this.#context
     const names = this.#patternsOf(patterns)
     const untilMs = realMs() + atLeastMs
-    const isComplete = (): boolean => rapidWorkOf(this.counts) >= wanted || isCalledOff?.() === true
+    let rounds = 0
+    const isComplete = (): boolean => (rapidWorkOf(this.counts) >= wanted && rounds >= roundsMin) || isCalledOff?.() === true
     const isOver = (): boolean => (isComplete() && realMs() >= untilMs) || leftMs() <= 0
     let roundsWithoutChange = 0
     do {
@@ -117,6 +119,7 @@ export class RapidFaults {
         if (!outcome.isHealthy) return outcome
         if (isOver()) break
       }
+      rounds++
       roundsWithoutChange = rapidWorkOf(this.counts) > before ? 0 : roundsWithoutChange + 1
       if (roundsWithoutChange > 0) this.#pace.slowDown()
     } while (!isOver() && roundsWithoutChange < ROUNDS_WITHOUT_CHANGE_MAX)

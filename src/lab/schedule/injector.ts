@@ -1,6 +1,7 @@
 import {causesErrors, type DiskFaults} from '../../base/contracts/inside.ts'
 import {isDown} from '../../base/contracts/supervisor-protocol.ts'
 import type {NodeId} from '../../base/ids.ts'
+import {distinct} from '../../base/lists.ts'
 import {nodeNames} from '../../base/node-names.ts'
 import {oneOf, SeededRandom} from '../../base/random.ts'
 import {type Action, actionArguments, changesNodes, definitionOf} from '../../cluster/faults/catalogue.ts'
@@ -9,6 +10,7 @@ import {type Driver, type Injection, inject, orRefused, runSteps, sleepUntil} fr
 import {contractOf} from '../../engines/index.ts'
 import {after} from '../../workloads/after.ts'
 import type {LabContext} from '../api.ts'
+import {patternTarget} from '../damage/target.ts'
 import {
   actionOf,
   type Incident,
@@ -201,8 +203,8 @@ export class Injector {
         if (this.#quick.bounce(nodes ?? [])) return applied(nodes ?? [])
         return {outcome: 'refused', nodes: [], lines: ['another node is still restarting']}
       case 'rapid': {
-        const {leaderChanges, patterns} = step
-        const result = await this.#context.rapidFaults({leaderChanges, patterns, isOver: this.#options.isOver})
+        const {leaderChanges, patterns, rounds} = step
+        const result = await this.#context.rapidFaults({leaderChanges, patterns, rounds, isOver: this.#options.isOver})
         if (!result.isHealthy) this.afterRapidFailure = {acceptsWrites: result.acceptsWrites}
         const nodes = cluster.nodes.map(n => n.id)
         return result.faults > 0 ? applied(nodes) : {outcome: 'refused', nodes, lines: ['no election could be timed']}
@@ -301,7 +303,7 @@ export class Injector {
   }
 
   async #damage(how: 'wipe' | 'corrupt', nodes: NodeId[]): Promise<Effect> {
-    const {cluster, seed} = this.#context
+    const {cluster, load, seed} = this.#context
     const random = new SeededRandom(seed)
     await cluster.act({do: 'kill', who: {nodes}, timeoutMs: 0})
     for (const {files} of nodes.map(id => cluster.node(id))) {
@@ -309,9 +311,13 @@ export class Injector {
         await files.wipe()
         continue
       }
-      const target = oneOf(random, files.damageable())
-      if (!target) return {outcome: 'refused', nodes, lines: ['the node has no file to damage']}
-      await files.flip(target.file, random.below(target.bytes))
+      // Each kind of file is equally likely, however few there are of it.
+      const patterns = distinct(files.damageable().map(({pattern}) => pattern))
+      if (patterns.length === 0) return {outcome: 'refused', nodes, lines: ['the node has no file to damage']}
+      const topic = load.group().replace(/\/\d+$/, '')
+      const position = random.below(1_000) / 1_000
+      const target = patternTarget(files, {pattern: oneOf(random, patterns), position, topic})
+      if (target) await files.flip(target.file, target.at)
     }
     return applied(nodes)
   }

@@ -10,6 +10,11 @@ import type {FaultOutcome} from '../../cluster/faults/runner.ts'
 import type {LoadSpec, OperationType} from '../api.ts'
 import type {RapidSpec} from '../rapid/api.ts'
 
+/** The titles of the assertions of incidents. */
+export const RECOVERS = 'the cluster recovers after healing'
+export const CATCHES_UP = 'every node catches up without further writes'
+export const HANDS_OVER = 'a leader hands over its leadership'
+
 export const ROLES = ['leader', 'follower', 'followers', 'stalest', 'majority', 'replicas', 'all', 'observed'] as const
 
 /**
@@ -56,7 +61,7 @@ export type StepAction =
   /** Puts these faults in force without probing them. Then it heals those of earlier such steps, unless it `adds`. */
   | {do: 'network'; faults: readonly NetworkAction[]; adds?: boolean}
   /** Rapid faults, until the leader has changed so many times. See `LabContext.rapidFaults`. */
-  | ({do: 'rapid'} & Pick<RapidSpec, 'leaderChanges' | 'patterns'>)
+  | ({do: 'rapid'} & Pick<RapidSpec, 'leaderChanges' | 'rounds' | 'patterns'>)
   | {do: 'wait'}
 
 export interface StepOptions {

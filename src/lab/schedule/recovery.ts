@@ -8,8 +8,8 @@ import {formatDuration} from '../../base/units.ts'
 import type {Throttle} from '../../workloads/throttle.ts'
 import type {ClusterState, Condition, LabContext} from '../api.ts'
 import type {LabCluster} from '../cluster.ts'
+import {CATCHES_UP, RECOVERS} from './model.ts'
 
-export const RECOVERS = 'the cluster recovers after healing'
 
 /** The limit of each wait, in failover timeouts. */
 const FAILOVERS = 2
@@ -82,9 +82,9 @@ class RecoveryWait {
     if (this.#hasExit) return this.#unknown('a node is down')
     if (this.#behind.size > 0) {
       const excuse = this.#context.hasUnfinishedChange ? 'a change of the members has not ended' : undefined
-      return this.#failure(`${nodeNames([...this.#behind.keys()])} did not catch up`, excuse)
+      return this.#failure(RECOVERS, `${nodeNames([...this.#behind.keys()])} did not catch up`, excuse)
     }
-    if (stuck.length > 0) return this.#failure(`${nodeNames(stuck)} caught up only after further writes`)
+    if (stuck.length > 0) return this.#failure(CATCHES_UP, `${nodeNames(stuck)} caught up only after further writes`)
     return {acceptsWrites: true}
   }
 
@@ -121,18 +121,14 @@ class RecoveryWait {
 
   /** An exit and a lost partition fail their own checks. */
   #unknown(seen: string): Recovery {
-    return {acceptsWrites: false, reportProblem: () => this.#report(undefined, seen)}
-  }
-
-  #failure(seen: string, excuse?: string): Recovery {
-    const damage = this.#context.damaged.size > 0 ? 'files were damaged' : undefined
-    const why = excuse ?? damage ?? timeoutClock.describeBusySince(this.#beganMs)
-    const reportProblem = (): unknown => (why ? this.#report(undefined, `${seen}; ${why}`) : this.#report(false, seen))
-    return {acceptsWrites: true, reportProblem}
-  }
-
-  #report(holds: false | undefined, seen: string): unknown {
     const {check, cluster} = this.#context
-    return check.that(RECOVERS, holds, {expected: recoveryWords(cluster), seen})
+    return {acceptsWrites: false, reportProblem: () => check.that(RECOVERS, undefined, {expected: recoveryWords(cluster), seen})}
+  }
+
+  #failure(title: string, seen: string, excuse?: string): Recovery {
+    const {check, cluster, damaged} = this.#context
+    const why = excuse ?? (damaged.size > 0 ? 'files were damaged' : timeoutClock.describeBusySince(this.#beganMs))
+    const details = {expected: recoveryWords(cluster), seen: why ? `${seen}; ${why}` : seen}
+    return {acceptsWrites: true, reportProblem: () => check.that(title, why ? undefined : false, details)}
   }
 }

@@ -1,3 +1,4 @@
+import {RAPID_PATTERNS} from '../../base/contracts/rapid-faults.ts'
 import {type Incident, ROLES, referenceOf, type Schedule, type ScheduleStep, TRIGGERS, targetOf} from './model.ts'
 
 /** What is wrong with a schedule, if anything. The supervisor validates the fields of each action when it runs. */
@@ -33,6 +34,8 @@ function stepError(step: ScheduleStep, earlier: Incident, partitions: number): s
   if (step.call !== undefined && typeof step.call !== 'string') return 'call must be a name, such as removal.purge'
   if (step.do === 'rapid' && !(Number.isInteger(step.leaderChanges) && step.leaderChanges > 0))
     return 'leaderChanges must be a positive integer'
+  if (step.do === 'rapid' && typeof step.patterns === 'object' && !step.patterns.every(n => RAPID_PATTERNS.includes(n)))
+    return `patterns must be "all", or some of ${RAPID_PATTERNS.join(' ')}`
   if (step.do === 'network' && !Array.isArray(step.faults)) return 'faults must be an array of partitions and link faults'
   if (!Number.isFinite(afterMs) || afterMs < 0) return 'afterMs must be a number of milliseconds'
   if (!Number.isInteger(partition) || partition < 0 || partition >= partitions)

@@ -24,8 +24,10 @@ export interface TimedRuns {
   hasEngineFile: boolean
   /** What the engine lacks on every cluster. */
   lacks: Lacks
-  /** The rows of the rapid faults. They get the reason for work that is open. */
-  rapidRows?(noTime: string): ReachRow[]
+  /** The rows of `explore`. They get the reason for work that is open. */
+  exploreRows?(noTime: string): ReachRow[]
+  /** The kinds of fault that its runs have injected. */
+  exploredFaults?: readonly string[]
 }
 
 /** The field of an engine file that meets a need. */
@@ -38,6 +40,7 @@ const FIELDS: Partial<Record<Need, string>> = {
   'disk-reader': 'disk',
   damage: 'damage',
   members: 'membership',
+  transfer: 'transferLeadership',
   ...Object.fromEntries(WORKLOAD_NAMES.map(name => [name, `workloads.${name}`])),
 }
 
@@ -58,6 +61,7 @@ const FAULTS: readonly ListedFault[] = [
   {name: 'damaged file', kinds: ['cut', 'tear', 'flip', 'lost file', 'damage'], needs: ['damage']},
   {name: 'membership change', kinds: ['add', 'remove', 'replace'], needs: ['members']},
   {name: 'clock change', kinds: ['clock'], needs: ['clock']},
+  {name: 'leadership transfer', kinds: ['transfer'], needs: ['transfer']},
 ]
 
 const AT_SITES: Record<CrashFault, string> = {
@@ -72,14 +76,18 @@ const AIO_WORDS = 'Linux AIO is tracked, but gets no I/O errors'
 export function reachOf(runs: TimedRuns): ReachRow[] {
   const coverage = runs.reports.find(report => report.coverage)?.coverage
   const noTime = runs.isStopped ? 'the command ended early' : 'a longer --for gets there'
-  const rows = [
+  return mergedRows([
     ...eventRows(coverage, noTime),
     ...faultRows(runs, coverage, noTime),
-    ...(runs.rapidRows?.(noTime) ?? []),
+    ...(runs.exploreRows?.(noTime) ?? []),
     ...siteRows(runs, coverage, noTime),
     ...stepRows(runs),
     ...suiteRows(runs, noTime),
-  ]
+  ])
+}
+
+/** Joins the rows that differ only in what they list. */
+export function mergedRows(rows: readonly ReachRow[]): ReachRow[] {
   const merged = new Map<string, ReachRow>()
   for (const row of rows.filter(({what}) => what.length > 0)) {
     const key = [row.of, row.isReached, row.why].join('|')
@@ -111,8 +119,8 @@ function eventRows(coverage: CrashCoverage | undefined, noTime: string): ReachRo
 }
 
 function faultRows(runs: TimedRuns, coverage: CrashCoverage | undefined, noTime: string): ReachRow[] {
-  const kinds = new Set(runs.reports.flatMap(report => report.faults ?? []))
-  const lacks = new Map(unmetNeeds(runs).map(({need, reason}) => [need, remedyOf({need, reason}, runs) ?? reason]))
+  const kinds = new Set([...runs.reports.flatMap(report => report.faults ?? []), ...(runs.exploredFaults ?? [])])
+  const lacks = new Map(unmetNeeds(runs).map(({need, reason}) => [need, remedyOf({need, reason}, runs.hasEngineFile) ?? reason]))
   const wasShort = runs.late.length > 0 || runs.reports.some(isCutShort)
   const rows = FAULTS.map(({name, kinds: own, events = [], needs = []}) => {
     const limit = coverage?.usesAio && needs.includes('power-loss') ? AIO_WORDS : undefined
@@ -128,8 +136,7 @@ function faultRows(runs: TimedRuns, coverage: CrashCoverage | undefined, noTime:
     if (of === 0) return []
     return tried > 0 ? reached('faults', what) : missed('faults', what, noTime)
   })
-  const transfer = missed('faults', ['leadership transfer'], 'no suite injects it as a fault')
-  return [...rows, ...atSites, transfer].sort((a, b) => Number(b.isReached) - Number(a.isReached))
+  return [...rows, ...atSites].sort((a, b) => Number(b.isReached) - Number(a.isReached))
 }
 
 function siteRows(runs: TimedRuns, coverage: CrashCoverage | undefined, noTime: string): ReachRow[] {
@@ -169,8 +176,7 @@ function stepRows(runs: TimedRuns): ReachRow[] {
 /** What the crash search has reached is in the rows above, so it is listed only if it has tried no state. */
 function suiteRows(runs: TimedRuns, noTime: string): ReachRow[] {
   // A suite that was cut short may have been repeated.
-  const withoutRapid = runs.reports.filter(({request}) => request?.leaderChanges === undefined)
-  const latest = [...new Map(withoutRapid.map(report => [runName(report), report])).values()]
+  const latest = [...new Map(runs.reports.map(report => [runName(report), report])).values()]
   const [searches, suites] = [true, false].map(is => latest.filter(({suite}) => (suite === CRASH_POINTS) === is))
   const ran = suites.filter(report => !wasSkipped(report))
   const partial = ran.flatMap(({suite, steps}) =>
@@ -201,7 +207,7 @@ function suiteRows(runs: TimedRuns, noTime: string): ReachRow[] {
     missed('suites', withoutScenarios(optional), `optional; ${noTime}`),
     ...lacking.flatMap(({what, unmet}) => {
       const isOfProgram = unmet?.need === 'power-loss' && !what.startsWith('part of')
-      const why = unmet && (remedyOf(unmet, runs) ?? (isOfProgram ? unmet.reason : undefined))
+      const why = unmet && (remedyOf(unmet, runs.hasEngineFile) ?? (isOfProgram ? unmet.reason : undefined))
       return why === undefined ? [] : missed('suites', [what], why)
     }),
   ]
@@ -240,7 +246,7 @@ function unmetNeeds({reports, ruledOut, lacks}: TimedRuns): UnmetNeed[] {
   ]
 }
 
-function remedyOf({need, reason}: UnmetNeed, {hasEngineFile}: TimedRuns): string | undefined {
+export function remedyOf({need, reason}: UnmetNeed, hasEngineFile: boolean): string | undefined {
   if (reason === NO_COMMIT_INDEX) return 'the engine file needs `commit` in its `state`'
   return hasEngineFile && FIELDS[need] ? `the engine file needs \`${FIELDS[need]}\`` : undefined
 }

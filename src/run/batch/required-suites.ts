@@ -1,5 +1,5 @@
 // The required work of `verify all --for`, whatever the time: the crash search, the brief form of each suite that
-// has one, and a number of leader changes under rapid faults. Every other run is optional.
+// has one, and a share for `explore`. Every other run is optional.
 
 import type {OpenItem, WorkItem} from '../../base/contracts/work.ts'
 import {count} from '../../base/plural.ts'
@@ -21,7 +21,7 @@ interface Command {
 
 interface Planned {
   lab: {typed: string}
-  options?: {brief?: boolean; leaderChanges?: number}
+  options?: {brief?: boolean}
 }
 
 export class RequiredSuites<Suite extends Planned> {
@@ -62,19 +62,15 @@ export class RequiredSuites<Suite extends Planned> {
     if (run) run.report = {...run.report, result: 'not applicable', open: []}
   }
 
-  /** Sets the required work of a suite that several runs share. Each of those runs is then optional. */
-  setWork(suite: Suite, work: WorkItem): void {
-    this.#work.set(suite, [work])
-  }
-
   /** Has all the work of this required suite a verdict? */
   isDone(suite: Suite): boolean {
     return this.#work.get(suite)?.every(item => item.result !== 'open') ?? false
   }
 
-  summary(top: string): SummaryReport {
+  /** `explored`: the work of `explore`, whose runs are not among these. */
+  summary(top: string, explored: readonly WorkItem[] = []): SummaryReport {
     const isEndedByFailure = this.#command.isEndedByFailure()
-    const explained = [...this.#work.values()]
+    const explained = [...this.#work.values(), explored]
       .flat()
       .map(
         (item): WorkItem =>

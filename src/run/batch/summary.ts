@@ -98,8 +98,10 @@ export function engineTables(runs: readonly FinishedRun[]): SideBySide[] {
 
 /** `FAIL: 36 runs: 35 passed, 1 failed, 0 unknown`. `ruledOut`: suites that were known not to apply. */
 export function totalsLine(summary: SummaryReport, ruledOut = 0, columns?: number): string {
-  const {runs, missing, coverage, requiredDoneMs} = summary
-  const of = (outcome: Outcome): number => runs.filter(run => outcomeOf(run) === outcome).length
+  const {runs, missing, coverage, explored, requiredDoneMs} = summary
+  const ofExplore: Partial<Record<Outcome, number>> = {pass: explored?.passed, fail: explored?.failed, unknown: explored?.unknown}
+  const of = (outcome: Outcome): number => runs.filter(run => outcomeOf(run) === outcome).length + (ofExplore[outcome] ?? 0)
+  const total = Object.values(ofExplore).reduce((sum, some) => sum + (some ?? 0), runs.length)
   const ifAny = (outcome: Outcome, words: string): string[] => (of(outcome) > 0 ? [`${of(outcome)} ${words}`] : [])
   const isComplete = summary.result === 'pass' && requiredDoneMs !== undefined
   const done = isComplete && `required work complete after ${formatDuration(requiredDoneMs)}`
@@ -107,7 +109,7 @@ export function totalsLine(summary: SummaryReport, ruledOut = 0, columns?: numbe
   const lostCount = runs.filter(({loss, result}) => loss?.permitted && result !== 'fail').length
   const lost = lostCount > 0 ? [`${lostCount} LOST data (permitted)`] : []
   const warningCount = runs.reduce((sum, run) => sum + (run.counts.warnings ?? 0), 0)
-  const accepted = runs.reduce((sum, run) => sum + (run.counts.accepted ?? 0), 0)
+  const accepted = runs.reduce((sum, run) => sum + (run.counts.accepted ?? 0), explored?.accepted ?? 0)
   const warnings = [
     accepted > 0 && count(accepted, 'accepted finding'),
     warningCount > 0 && count(warningCount, 'warning'),
@@ -123,8 +125,8 @@ export function totalsLine(summary: SummaryReport, ruledOut = 0, columns?: numbe
   const more = [missing && `${missing.length} more without a report`, ruledOut > 0 && `${ruledOut} more n/a`]
   const isOpen = hasOpenWork(summary)
   const totals = isOpen
-    ? [[count(runs.length, 'run'), ...lost, '0 failed', ...warnings].join(', '), openWorkWords(summary)]
-    : [`${count(runs.length, 'run')}: ${counts.join(', ')}`, done, ...more, ...warnings]
+    ? [[count(total, 'run'), ...lost, '0 failed', ...warnings].join(', '), openWorkWords(summary)]
+    : [`${count(total, 'run')}: ${counts.join(', ')}`, done, ...more, ...warnings]
   // A failure stands whatever the runs have left untested.
   const limits = summary.result !== 'fail' && limitWords(summary.limits)
   const searches = coverage ? [coverage] : runs.flatMap(run => run.coverage ?? [])

@@ -1,7 +1,7 @@
 // Divides the time of `verify all --for`. The required work comes first: the crash search, and beside it the brief
-// forms of the suites, one at a time, and then the rapid faults. The whole suites share the time that is left after
-// that, while further rapid faults run beside them.
-import type {RapidRuns} from './rapid-runs.ts'
+// forms of the suites, one at a time, and then `explore`. The whole suites share the time that is left after that,
+// while `explore` goes on beside them.
+import type {Exploration} from './exploration.ts'
 import type {Run} from './schedule.ts'
 
 /** The others follow these. */
@@ -26,8 +26,7 @@ export interface TimedTasks<T> {
   search?: T
   brief: readonly T[]
   whole: readonly T[]
-  /** Absent: rapid faults do not apply. */
-  rapid?: Pick<RapidRuns, 'runRequired' | 'runIfQuick' | 'runOptional'>
+  explore: Pick<Exploration, 'runRequired' | 'runOptional'>
 }
 
 export interface TimedOptions<T> {
@@ -47,8 +46,6 @@ export async function runTimed<T extends Run>(tasks: TimedTasks<T>, options: Tim
   const {endsAtMs, width, now, isStopped, applies, searched, run} = options
   const briefMs: number[] = []
   const waiting = inOrder(tasks.whole, WHOLE_ORDER).map(task => ({task, hadMs: 0}))
-  // The number of workers that have begun to run the whole suites.
-  let workers = 0
   const runBrief = async (): Promise<void> => {
     for (const task of inOrder(tasks.brief, BRIEF_ORDER)) {
       const beganMs = now()
@@ -61,32 +58,24 @@ export async function runTimed<T extends Run>(tasks: TimedTasks<T>, options: Tim
     if (tasks.search && !isStopped() && now() < endsAtMs && applies(tasks.search)) await run(tasks.search, endsAtMs)
   }
   const runWhole = async (): Promise<void> => {
-    workers++
     const averageMs = briefMs.reduce((sum, ms) => sum + ms, 0) / Math.max(1, briefMs.length)
     for (let next = waiting.shift(); next && !isStopped(); next = waiting.shift()) {
       const {task, hadMs} = next
       const leftMs = endsAtMs - now()
       const sharing = 1 + waiting.filter(other => applies(other.task) && (hadMs > 0 || other.hadMs === 0)).length
-      const shareMs = Math.min(leftMs, Math.max((workers * leftMs) / sharing, SHARE_MIN * averageMs))
+      const shareMs = Math.min(leftMs, Math.max(leftMs / sharing, SHARE_MIN * averageMs))
       if (!applies(task) || leftMs <= averageMs || shareMs < REPEAT_GROWTH * hadMs) continue
       const {isCutShort} = await run(task, now() + shareMs)
       if (isCutShort) waiting.push({task, hadMs: shareMs})
     }
   }
-  const runFaults = (): Promise<void> => runBrief().then(() => tasks.rapid?.runRequired())
-  const runMoreRapid = async (): Promise<void> => tasks.rapid?.runOptional()
-  const runQuickRapid = async (): Promise<void> => tasks.rapid?.runIfQuick()
-  if (width === 1) return runFaults().then(runSearch).then(runQuickRapid).then(runWhole).then(runMoreRapid)
+  const runFaults = (): Promise<void> => runBrief().then(() => tasks.explore.runRequired())
+  const exploreFurther = (): Promise<void> => tasks.explore.runOptional()
+  if (width === 1) return runFaults().then(runSearch).then(runWhole).then(exploreFurther)
   const search = runSearch()
   const faults = runFaults()
   const required = faults.then(() => Promise.race([search, searched()]))
-  const quickRapid = faults.then(runQuickRapid)
-  const ends = await Promise.allSettled([
-    search,
-    required.then(runWhole),
-    Promise.all([required, quickRapid]).then(runMoreRapid),
-    Promise.all([search, faults]).then(runWhole),
-  ])
+  const ends = await Promise.allSettled([search, required.then(runWhole), required.then(exploreFurther)])
   for (const end of ends) if (end.status === 'rejected') throw end.reason
 }
 

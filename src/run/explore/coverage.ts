@@ -1,8 +1,10 @@
-import {WORKLOAD_NAMES} from '../../base/contracts/workload-names.ts'
+import {rapidWorkOf} from '../../base/contracts/rapid-faults.ts'
+import {BUILT_IN_WORKLOAD_NAMES} from '../../base/contracts/workload-names.ts'
 import {isFault} from '../../lab/schedule/model.ts'
 import {verdictsOf} from '../../report/report.ts'
 import {checkNameOf} from '../../workloads/calls/workload-check.ts'
 import {kindOf} from './fault-kinds.ts'
+import {type Feature, featuresOf} from './features.ts'
 import type {RunResult} from './runner.ts'
 import type {TestCase} from './test-case.ts'
 
@@ -18,23 +20,31 @@ export class Coverage {
   incidents = 0
   /** Those under rapid faults. */
   leaderChanges = 0
+  /** The same, or what stands for them on an engine that shows no leader. */
+  rapidWork = 0
   readonly states = new Set<string>()
   /** Faults that took effect, triggers that fired, and runs by workload. */
   readonly faults: Counts = {}
   readonly triggers: Counts = {}
   readonly workloads: Counts = {}
+  /** The features of the runs that have a verdict, and their numbers of nodes. */
+  readonly features = new Set<Feature>()
+  readonly sizes = new Set<number>()
+  /** The faults of those runs, by the names that their reports have for them. */
+  readonly reportedFaults = new Set<string>()
   /** Why runs were inconclusive, or had to be repeated. */
   readonly reasons: Counts = {}
 
   /** `last`: the run that decides the schedule, which is `first` or a repeat. */
-  add({incidents}: TestCase, first: RunResult, last: RunResult): void {
+  add(testCase: TestCase, first: RunResult, last: RunResult): void {
+    const {incidents} = testCase
     const outcome = last.symptoms.length > 0 ? 'failed' : last.report.result === 'pass' ? 'passed' : 'inconclusive'
     const {report, states, steps} = outcome === 'passed' ? last : first
     this.runs.total++
     this.runs[outcome]++
     if (report.loss?.permitted) this.runs.permittedLoss++
     this.incidents += new Set(steps.map(step => step.incident)).size
-    this.leaderChanges += report.rapidFaults?.leaderChanges ?? 0
+    if (outcome !== 'inconclusive') this.#addDecided(testCase, {report, steps})
     for (const {state} of states) this.states.add(state)
     for (const result of steps) {
       const step = incidents[result.incident][result.step]
@@ -50,12 +60,23 @@ export class Coverage {
       compaction: 'newest-value-stays',
       transactions: 'transactions-atomic',
       background: 'topics-as-requested',
-      ...Object.fromEntries(WORKLOAD_NAMES.map(name => [name, checkNameOf(name)])),
+      ...Object.fromEntries(BUILT_IN_WORKLOAD_NAMES.map(name => [name, checkNameOf(name)])),
     }))
       if (verdicts.some(v => v.check === check && !v.lacks)) count(this.workloads, name)
     if (outcome === 'failed' || first.report.result === 'pass') return
     if (outcome === 'passed') this.runs.repeated++
     this.#addReason(first)
+  }
+
+  #addDecided(testCase: TestCase, {report, steps}: Pick<RunResult, 'report' | 'steps'>): void {
+    const {cluster, rapidFaults} = report
+    this.leaderChanges += rapidFaults?.leaderChanges ?? 0
+    this.rapidWork += rapidFaults ? rapidWorkOf(rapidFaults) : 0
+    for (const kind of report.faults ?? []) this.reportedFaults.add(kind)
+    if (cluster) this.sizes.add(cluster.nodes - (cluster.controllers ?? 0))
+    const applied = steps.flatMap(({incident, skipped, step}) => (skipped ? [] : testCase.incidents[incident][step]))
+    const begun = applied.map(step => (step.do === 'rapid' ? {...step, patterns: rapidFaults?.patterns ?? []} : step))
+    for (const feature of featuresOf({...testCase, incidents: [begun]})) this.features.add(feature)
   }
 
   #addReason({report}: RunResult): void {

@@ -16,6 +16,7 @@ import {
 } from '../../lab/schedule/model.ts'
 
 const SEEN_MAX = 160
+const RAPID_WORDS = 'cut, delay and reset links and kill nodes in rapid succession'
 
 const EVENTS: Record<Trigger, string> = {
   writes: 'after more writes are acknowledged',
@@ -64,7 +65,11 @@ function action(step: ScheduleStep, incident: Incident, label: (name: string) =>
     case 'burst':
       return `send a burst of ${step.writes} writes per producer${step.topics ? ` and create ${step.topics} topics` : ''}`
     case 'rapid':
-      return `cut, delay and reset links and kill nodes in rapid succession, until the leader has changed ${count(step.leaderChanges, 'time')}`
+      return rapidWords(step)
+    case 'bounce':
+      return `kill ${who} and start it again at once`
+    case 'network':
+      return [...(step.adds ? [] : ['heal the network']), ...step.faults.map(actionArguments)].join('; ')
     case 'undo': {
       const fault = incident.find(other => other.name === step.step)?.do ?? ''
       if (['kill', 'stop', 'wipe', 'corrupt'].includes(fault)) return `start what step ${label(step.step)} took down`
@@ -83,6 +88,12 @@ function action(step: ScheduleStep, incident: Incident, label: (name: string) =>
         : actionArguments(bare as Action)
     }
   }
+}
+
+function rapidWords({leaderChanges, patterns, rounds}: Extract<ScheduleStep, {do: 'rapid'}>): string {
+  const what = typeof patterns === 'object' ? `inject rapid faults (${patterns.join(', ')})` : RAPID_WORDS
+  const end = rounds ? `for ${count(rounds, 'round')}` : `until the leader has changed ${count(leaderChanges, 'time')}`
+  return `${what}, ${end}`
 }
 
 function target(step: ScheduleStep, label: (name: string) => string): string {

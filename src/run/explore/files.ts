@@ -22,10 +22,11 @@ interface Parts {
   report: Report
   /** The failure of that run with which the finding begins. */
   cause: NumberedVerdict
+  needs?: readonly string[]
   replays?: {failed: number; total: number}
 }
 
-export function filesOf({name, testCase, report, cause, replays}: Parts): FindingFiles {
+export function filesOf({name, testCase, report, cause, needs, replays}: Parts): FindingFiles {
   const {cluster, records} = report
   const nodes = report.request?.nodes ?? testCase.cluster.nodes
   const isRapid = testCase.incidents.flat().some(step => step.do === 'rapid')
@@ -35,7 +36,7 @@ export function filesOf({name, testCase, report, cause, replays}: Parts): Findin
   const others = failuresIn(verdicts).flatMap(([first]) =>
     first.check === cause.check && first.title === cause.title ? [] : first,
   )
-  const settings = Object.entries({...testCase.cluster.settings, ...cluster?.settings}).map(pair => pair.join('='))
+  const settings = Object.entries({...testCase.cluster.settings, ...testCase.cluster.brokerSettings, ...cluster?.settings}).map(pair => pair.join('='))
   return {
     test: labSource(name, {...testCase, cluster: {...testCase.cluster, nodes}}, [], report.seed),
     report: {
@@ -56,6 +57,7 @@ export function filesOf({name, testCase, report, cause, replays}: Parts): Findin
       reproduce: [
         `The test tool chronik injects the faults below into the unchanged program. Meanwhile, ${workload(testCase)}.`,
         {list: describeSchedule(testCase), isNumbered: true},
+        needs && needs.length > 0 && `It did not fail without any one of these: ${needs.join(', ')}.`,
         losesPower(testCase) &&
           'The power loss is simulated: the process gets SIGKILL, and writes that it has not fsynced are undone.',
         replays?.total
@@ -81,6 +83,7 @@ function workload({load = {}}: TestCase): string {
   return [
     `clients write unique values, which are read back at the end`,
     (load.partitions ?? 1) > 1 && `they use ${load.partitions} partitions`,
+    load.mix && Object.keys(load.mix).length > 0 && `further clients make these calls: ${Object.keys(load.mix).join(', ')}`,
     load.groups && 'a consumer group commits offsets',
     load.transactions && 'transactional producers copy the records',
     load.keys && 'keys of a compacted topic are overwritten',

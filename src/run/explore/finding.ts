@@ -8,9 +8,10 @@ import type {Report} from '../../report/report.ts'
 import {verdictsOf} from '../../report/report.ts'
 import {several} from '../several.ts'
 import {describeSchedule} from './describe.ts'
+import {type Feature, featuresOf, featureWords, meetsNeeds} from './features.ts'
 import {filesOf} from './files.ts'
 import type {Runner, RunResult} from './runner.ts'
-import {asExecuted, shrink} from './shrink.ts'
+import {asExecuted, type ShrinkOptions, shrink} from './shrink.ts'
 import {type Symptom, symptomsOf} from './symptoms.ts'
 import {faultCount, type TestCase} from './test-case.ts'
 
@@ -28,6 +29,8 @@ export interface FindingSummary {
   text: string
   /** How many runs of the search had it. */
   runs: number
+  /** The features without which it did not fail. Absent: there was no time to find them. */
+  needs?: string[]
   originalFaults: number
   faults: number
   steps: string[]
@@ -41,6 +44,18 @@ export interface FindingSummary {
   kills?: KillTrace[]
 }
 
+/** A run whose first symptom is that of a finding. */
+export interface FailedRun extends Pick<RunResult, 'report' | 'symptoms' | 'dir'> {
+  /** What it did up to its failure. */
+  testCase: TestCase
+  /** Its number in the search. Unique. */
+  number: number
+}
+
+/** So many further runs with a finding are remembered, to tell what it needs. */
+const RUNS_KEPT = 12
+const SUSPECTS_FROM_RUNS = 3
+
 interface StoredRun {
   dir: string
   verdict: NumberedVerdict
@@ -50,46 +65,75 @@ interface StoredRun {
 export class ScheduleFinding {
   /** Those of the first run. The first is the one that shrinking preserves. */
   readonly symptoms: readonly Symptom[]
+  readonly first: FailedRun
+  /** The number of the latest run that was counted. */
+  lastRun: number
   readonly #runner: Runner
   readonly #seed: string
-  /** Its folder. The regression test is beside it. */
-  readonly #dir: string
+  /** Its folder. The regression test is beside it. Undefined while it may be another finding's. */
+  #dir: string | undefined
   readonly #originalFaults: number
   readonly #runDirs: string[]
   #stored: StoredRun | undefined
   #runs = 1
+  #otherRuns: FailedRun[] = []
+  #isIsolated = false
   #testCase: TestCase
   #evidence: {report: Report; symptoms: readonly Symptom[]}
   #replays = {failed: 0, total: 0}
 
-  constructor(testCase: TestCase, run: Pick<RunResult, 'report' | 'symptoms' | 'dir'>, runner: Runner, outDir: string) {
+  constructor(run: FailedRun, runner: Runner, outDir?: string) {
     this.symptoms = run.symptoms
+    this.first = run
+    this.lastRun = run.number
     this.#runner = runner
     this.#seed = run.report.seed
-    this.#dir = unusedFolder(join(outDir, run.symptoms[0].key))
-    this.#originalFaults = faultCount(testCase)
+    this.#originalFaults = faultCount(run.testCase)
     this.#runDirs = run.dir ? [run.dir] : []
-    this.#testCase = testCase
+    this.#testCase = run.testCase
     this.#evidence = run
     this.#keep(run)
+    if (outDir !== undefined) this.writeTo(outDir)
+  }
+
+  writeTo(outDir: string): void {
+    this.#dir = unusedFolder(join(outDir, this.symptoms[0].key))
     this.#write()
+  }
+
+  /** The features without which it did not fail. Undefined until each of them has been tried. */
+  get needs(): Feature[] | undefined {
+    return this.#isIsolated ? featuresOf(this.#testCase) : undefined
+  }
+
+  /** Its needs, or else the features that several runs with it have in common. */
+  get suspects(): Feature[] | undefined {
+    if (this.#isIsolated || this.#otherRuns.length < SUSPECTS_FROM_RUNS - 1) return this.needs
+    const others = this.#otherRuns.map(({testCase}) => featuresOf(testCase))
+    return featuresOf(this.#testCase).filter(feature => others.every(features => features.includes(feature)))
+  }
+
+  get hasVariedRuns(): boolean {
+    return this.#otherRuns.length > 0
   }
 
   get summary(): FindingSummary {
     const {key, text} = this.#symptomIn(this.#evidence) ?? this.symptoms[0]
-    const lab = regressionTestOf(this.#dir)
+    const dir = this.#dir ?? key
+    const lab = regressionTestOf(dir)
     // The steps of a run are not numbered like those of a finding.
     const kills = killsIn(verdictsOf(this.#evidence.report)).map(({step: _, ...kill}) => kill)
     return {
       key,
       text,
       runs: this.#runs,
+      needs: this.needs && featureWords(this.needs),
       originalFaults: this.#originalFaults,
       faults: faultCount(this.#testCase),
       steps: describeSchedule(this.#testCase),
       replays: this.#replays,
       lab,
-      markdown: join(this.#dir, BUG_REPORT),
+      markdown: join(dir, BUG_REPORT),
       command: this.#runner.command(isAbsolute(lab) ? lab : `./${lab}`),
       runDirs: this.#runDirs,
       ...(kills.length > 0 && {kills}),
@@ -102,17 +146,37 @@ export class ScheduleFinding {
   }
 
   /** Another run of the search has it too. */
-  countRun(): void {
+  countRun(run: FailedRun): void {
     this.#runs++
+    this.lastRun = run.number
+    if (this.#otherRuns.length < RUNS_KEPT && run.symptoms[0].key === this.symptoms[0].key) this.#otherRuns.push(run)
   }
 
-  /** Shrinks the test case, and then measures how often it fails in runs that took no part in choosing it. */
-  async reduce(o: ReduceOptions): Promise<void> {
+  /** Returns a counted run that has none of these lists of needs, and only once. */
+  takeUnexplainedRun(known: ReadonlyArray<readonly Feature[]>): FailedRun | undefined {
+    const isExplained = ({testCase}: FailedRun): boolean => known.some(needs => meetsNeeds(featuresOf(testCase), needs))
+    const at = this.#isIsolated ? this.#otherRuns.findIndex(run => !isExplained(run)) : -1
+    return at < 0 ? undefined : this.#otherRuns.splice(at, 1)[0]
+  }
+
+  /** A run that it has counted belongs to another finding. */
+  uncountRun(): void {
+    this.#runs--
+  }
+
+  /** Finds the features that it needs. */
+  async isolate(o: ReduceOptions): Promise<void> {
+    await this.#shrink(o, {onlyFeatures: true})
+  }
+
+  async #shrink(o: ReduceOptions, {onlyFeatures}: Pick<ShrinkOptions, 'onlyFeatures'> = {}): Promise<void> {
     const untilMs = performance.now() + o.shrinkMs
     let attempts = 0
     const failures = new Map<string, RunResult>()
     await shrink(this.#testCase, {
+      onlyFeatures,
       jobs: o.jobs,
+      alsoFailed: this.#otherRuns.map(({testCase}) => featuresOf(testCase)),
       isOver: () => this.#runner.isInterrupted || performance.now() >= untilMs,
       fails: async candidate => {
         o.progress(`shrinking: ${this.#originalFaults} faults -> ${faultCount(this.#testCase)}, attempt ${++attempts}`)
@@ -126,7 +190,17 @@ export class ScheduleFinding {
         this.#evidence = result
         this.#write()
       },
+      isolated: () => {
+        // Attempts that all pass tell nothing, because the failure may just be rare.
+        this.#isIsolated ||= failures.size > 0
+        this.#write()
+      },
     })
+  }
+
+  /** Shrinks the test case, and then measures how often it fails in runs that took no part in choosing it. */
+  async reduce(o: ReduceOptions): Promise<void> {
+    await this.#shrink(o)
     const smallest = this.#testCase
     await this.#replay(smallest, o)
     const {failed, total} = this.#replays
@@ -142,7 +216,7 @@ export class ScheduleFinding {
     const keep = (result: RunResult): boolean => this.#symptomIn(result) !== undefined && kept++ < 2
     const replay = async (_: unknown, at: number): Promise<void> => {
       progress(`replay ${at + 1} of ${replays}`)
-      const result = await this.#runner.run(testCase, this.#seed, keep)
+      const result = await this.#runner.run(testCase, this.#seed, {keep})
       if (result.report.interrupted) return
       if (result.dir) this.#runDirs.push(result.dir)
       this.#keep(result)
@@ -171,11 +245,13 @@ export class ScheduleFinding {
 
   /** The stored run gets the smallest test case too, for `finding save`. */
   #write(): void {
+    if (this.#dir === undefined) return
     const {report} = this.#evidence
     const {verdict: cause} = this.#symptomIn(this.#evidence) ?? this.symptoms[0]
     const inRun = this.#stored?.verdict.faults?.dir
     for (const dir of [this.#dir, ...(this.#stored && inRun ? [join(this.#stored.dir, inRun)] : [])]) {
-      const files = filesOf({name: basename(dir), testCase: this.#testCase, report, cause, replays: this.#replays})
+      const {needs} = this.summary
+      const files = filesOf({name: basename(dir), testCase: this.#testCase, report, cause, needs, replays: this.#replays})
       writeFinding(dir, files, {rerun: lab => this.#runner.command(lab)})
     }
   }

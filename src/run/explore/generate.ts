@@ -1,51 +1,62 @@
 // Swarm testing (Groce et al., ISSTA 2012): each run omits some faults and workloads, so the others occur more often.
 
 import type {NodeSettings} from '../../base/contracts/node-config.ts'
-import {hasShortTimeouts} from '../../base/contracts/rapid-faults.ts'
-import {oneOf, type Random} from '../../base/random.ts'
+import type {RapidPattern} from '../../base/contracts/rapid-faults.ts'
+import {chance, oneOf, type Random} from '../../base/random.ts'
 import {type FaultName, faultNamed} from '../../cluster/faults/catalogue.ts'
 import type {LoadSpec} from '../../lab/api.ts'
 import type {Incident} from '../../lab/schedule/model.ts'
 import {drawIncident, isOutage, type Swarm} from './incident.ts'
+import {longAbsence, transfersInTurn} from './series.ts'
 import type {SearchSpace} from './space.ts'
 import {faultCount, type TestCase} from './test-case.ts'
 
 const FAULTS_PER_ROUND = 10
-/** The leader changes of one run with rapid faults. An engine that allows more time for a failover gets fewer. */
-const RAPID_LEADER_CHANGES = {usual: 25, ofQuickEngine: 100}
+/** How often a run has another size than the usual one, and how often it damages a node, if it may. */
+const OTHER_SIZE_SHARE = 0.3
+const DAMAGE_SHARE = 0.4
+/** A run with rapid faults has one of these, so that the leader changes. */
+const WITH_ELECTIONS: readonly RapidPattern[] = ['isolations', 'uncommitted-entries', 'deposed-leaders']
 /** Only these test what a node has persisted, so they are omitted less often. */
 const CRASHES: readonly FaultName[] = ['kill', 'power-loss', 'power-loss-many']
 
-/** Each round has about ten faults. More rounds add incidents, and change nothing else. */
-export function drawTestCase(space: SearchSpace, random: Random, rounds = 1): TestCase {
-  const faults = drawFaults(space, random)
+/** The space of one run, which decides its size. */
+export function drawSize(space: SearchSpace, isRapid: boolean, random: Random): SearchSpace {
+  const others = space.otherSizes.filter(other => (isRapid ? other.hasRapidRuns : other.faults.length > 0))
+  const share = (OTHER_SIZE_SHARE * others.length) / Math.max(1, space.otherSizes.length)
+  return chance(random, share) ? oneOf(random, others) : space
+}
+
+/** It has about ten faults. */
+export function drawTestCase(space: SearchSpace, random: Random): TestCase {
+  const drawn = drawFaults(space, random)
+  const damage = drawn.filter(kind => faultNamed(kind).effect === 'data-loss')
+  const faults = drawn.filter(kind => !damage.includes(kind))
   const load = drawLoad(space, faults, random)
-  const settings = drawSettings(space, load, random)
-  const damage = faults.filter(kind => faultNamed(kind).effect === 'data-loss')
+  const cluster = drawCluster(space, load, random)
   // On combined nodes, most faults of two replicas only stop the quorum.
   const controllers = space.mayAddController && random.below(8) > 0 ? 1 : undefined
   const hasControllers = space.hasControllers || controllers !== undefined
-  const swarm: Swarm = {
-    space: {...space, hasControllers},
-    load,
-    settings,
-    faults: faults.filter(kind => !damage.some(d => d === kind)),
+  const swarm: Swarm = {space: {...space, hasControllers}, load, settings: cluster.settings ?? {}, faults}
+  const incidents = drawRound(swarm, random)
+  const absence = space.has('failover') && chance(random, 0.5) ? longAbsence(faults, random) : undefined
+  if (absence) incidents.splice(random.below(incidents.length + 1), 0, absence)
+  // A damaged node may never return, so no other node is taken out after that.
+  if (damage.length > 0 && (faults.length === 0 || chance(random, DAMAGE_SHARE))) {
+    incidents.push(drawIncident(swarm, random, oneOf(random, damage)))
+    if (space.faults.includes('transfer')) incidents.push(transfersInTurn(space.replicas))
   }
-  const first = drawRound(swarm, random)
-  // A damaged node may never return, so that incident is the last.
-  const last = damage.length > 0 ? [drawIncident(swarm, random, oneOf(random, damage))] : []
-  const further = Array.from({length: rounds - 1}, () => drawRound(swarm, random))
-  const incidents = [first, ...further, last].flat()
   const isIntercepted = !space.has('disk') && faults.some(kind => faultNamed(kind).needs?.includes('disk'))
-  return {cluster: {controllers, settings, testsDiskFaults: isIntercepted || undefined}, load, incidents}
+  return {cluster: {...cluster, controllers, testsDiskFaults: isIntercepted || undefined}, load, incidents}
 }
 
-/** Rapid faults add requests of their own, so the load is light. A store is used through its `kv` workload. */
-export function rapidTestCase({failoverMs, has}: SearchSpace): TestCase {
-  const {ofQuickEngine, usual} = RAPID_LEADER_CHANGES
-  const leaderChanges = hasShortTimeouts(failoverMs) ? ofQuickEngine : usual
-  const load: LoadSpec = {partitions: 1, rate: 20, ...(has('kv') && {workloads: ['kv']})}
-  return {cluster: {}, load, incidents: [[{do: 'rapid', leaderChanges}]]}
+/** One round of some of the patterns. They add requests of their own, so the load is light. */
+export function drawRapidTestCase(space: SearchSpace, random: Random): TestCase {
+  const drawn = [oneOf(random, WITH_ELECTIONS), ...space.rapidPatterns.filter(() => chance(random, 0.5))]
+  const patterns = space.rapidPatterns.filter(name => drawn.includes(name))
+  const load: LoadSpec = {partitions: 1, rate: 20}
+  const incidents: Incident[] = [[{do: 'rapid', leaderChanges: 1, rounds: 1, patterns}]]
+  return {cluster: drawCluster(space, load, random), load, incidents}
 }
 
 function drawRound(swarm: Swarm, random: Random): Incident[] {
@@ -66,7 +77,8 @@ function drawFaults({faults, isSlow}: SearchSpace, random: Random): FaultName[] 
     CRASHES.includes(kind) ? 3 : isSlow && faultNamed(kind).needs?.includes('links') ? 1 : 2
   for (;;) {
     const drawn = faults.filter(kind => random.below(4) < quarters(kind))
-    if (faults.some(isOutage) ? drawn.some(isOutage) : drawn.length > 0) return drawn
+    const healable = (kind: FaultName): boolean => isOutage(kind) && faultNamed(kind).effect !== 'data-loss'
+    if (faults.some(healable) ? drawn.some(healable) : drawn.length > 0) return drawn
   }
 }
 
@@ -84,10 +96,12 @@ function drawLoad({fsyncs, has, isSlow}: SearchSpace, faults: readonly FaultName
 }
 
 /** Low limits, so that segments roll, snapshots are taken and the cleaner runs within seconds. */
-function drawSettings({has}: SearchSpace, load: LoadSpec, random: Random): Partial<NodeSettings> {
+function drawCluster(space: SearchSpace, load: LoadSpec, random: Random): TestCase['cluster'] {
   const settings: Partial<NodeSettings> = {}
-  if (has('disk-details') && random.below(3) === 0) settings['segment.bytes'] = 4_096
-  if (has('disk-details') && random.below(3) === 0) settings['snapshot.interval.entries'] = oneOf(random, [5, 20])
+  if (random.below(3) === 0) settings['segment.bytes'] = space.has('disk-details') ? 4_096 : 65_536
+  if (random.below(2) === 0) settings['snapshot.interval.entries'] = oneOf(random, [5, 5, 20])
   if (load.keys) settings['log.retention.check.interval.ms'] = 500
-  return settings
+  const drawn = Object.entries(space.brokerSettings).filter(() => chance(random, 0.5))
+  const brokerSettings = Object.fromEntries(drawn.map(([name, values]) => [name, oneOf(random, values)]))
+  return {nodes: space.drawnNodes, settings, brokerSettings: drawn.length > 0 ? brokerSettings : undefined}
 }

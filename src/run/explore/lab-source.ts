@@ -10,20 +10,24 @@ const STEP_MS = 30_000
 
 export function labOptions(name: string, {cluster, incidents}: TestCase): LabOptions {
   const steps = incidents.flat()
-  const settings = Object.keys(cluster.settings ?? {}).length > 0 ? cluster.settings : undefined
   return {
     name,
     proves: 'The cluster recovers from these faults and keeps its promise.',
     cluster: {
       ...cluster,
-      settings,
+      settings: unlessEmpty(cluster.settings),
+      brokerSettings: unlessEmpty(cluster.brokerSettings),
       disk: losesPower({incidents}) ? 'lossy' : cluster.disk,
-      tracesLogs: steps.some(step => step.do === 'rapid') || undefined,
+      tracesLogs: true,
     },
     damages: steps.some(isDamage) || undefined,
     survivesOneNode: losesPower({incidents}) || steps.some(isDamage) || undefined,
     withinMs: steps.reduce((ms, step) => ms + STEP_MS + (step.afterMs ?? 0), RUN_MS),
   }
+}
+
+function unlessEmpty<T extends object>(settings: T | undefined): T | undefined {
+  return Object.keys(settings ?? {}).length > 0 ? settings : undefined
 }
 
 /** A lab file that runs the test case. `header` has the lines of its first comment. */

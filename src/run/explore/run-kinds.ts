@@ -4,6 +4,12 @@ import type {SearchSpace} from './space.ts'
 
 export type RunKind = 'schedule' | 'rapid'
 
+/** The time for rapid faults, in relation to that for schedules. */
+const RAPID_WEIGHT = 0.7
+const PREFERRED_RAPID_WEIGHT = 2
+/** Stands for the duration of a run until one has ended. */
+const FIRST_RUN_MS = 10_000
+
 interface Use {
   started: number
   running: number
@@ -22,8 +28,8 @@ export class RunKinds {
   }
 
   /** Calls `run` with the kind that is next, and the number of earlier runs of that kind. */
-  async next(space: SearchSpace, run: (kind: RunKind, earlier: number) => Promise<void>): Promise<void> {
-    const kind = this.#nextKind(space)
+  async next(space: SearchSpace, prefersRapid: boolean, run: (kind: RunKind, earlier: number) => Promise<void>): Promise<void> {
+    const kind = this.#nextKind(space, prefersRapid ? PREFERRED_RAPID_WEIGHT : RAPID_WEIGHT)
     const use = this.#uses[kind]
     const beganMs = performance.now()
     use.running++
@@ -35,11 +41,16 @@ export class RunKinds {
     }
   }
 
-  #nextKind({faults, hasRapidRuns}: SearchSpace): RunKind {
+  #nextKind({faults, hasRapidRuns}: SearchSpace, rapidWeight: number): RunKind {
     if (!hasRapidRuns) return 'schedule'
     if (faults.length === 0) return 'rapid'
     const {rapid, schedule} = this.#uses
-    if (rapid.running !== schedule.running) return rapid.running < schedule.running ? 'rapid' : 'schedule'
-    return rapid.spentMs < schedule.spentMs ? 'rapid' : 'schedule'
+    return expectedMs(rapid) < rapidWeight * expectedMs(schedule) ? 'rapid' : 'schedule'
   }
+}
+
+/** The time that the runs so far will have taken when they have all ended. */
+function expectedMs({running, spentMs, started}: Use): number {
+  const ended = started - running
+  return ended > 0 ? (spentMs * started) / ended : running * FIRST_RUN_MS
 }

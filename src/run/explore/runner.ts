@@ -1,4 +1,5 @@
 import {randomBytes} from 'node:crypto'
+import {EventEmitter, once} from 'node:events'
 import {readdirSync, readFileSync, renameSync, rmSync, writeFileSync} from 'node:fs'
 import {join} from 'node:path'
 import {pathToFileURL} from 'node:url'
@@ -29,10 +30,18 @@ export interface RunResult {
   dir?: string
 }
 
+export interface RunControl {
+  /** The run folder is deleted unless this returns true. */
+  keep?(result: RunResult): boolean
+  /** Once it is aborted, no further incident begins. */
+  finish?: AbortSignal
+  /** The cluster's clock skips no time. */
+  inRealTime?: boolean
+}
+
 export interface Runner {
   readonly isInterrupted: boolean
-  /** The run folder is deleted unless `keep` returns true. Once `finish` is aborted, no further incident begins. */
-  run(testCase: TestCase, seed: string, keep?: (result: RunResult) => boolean, finish?: AbortSignal): Promise<RunResult>
+  run(testCase: TestCase, seed: string, control?: RunControl): Promise<RunResult>
   /** The command that runs a regression test against the same subject. */
   command(file: string): string
 }
@@ -45,6 +54,8 @@ export class LabRunner implements Runner {
   readonly #subject: Subject
   readonly #onWaiting: (line: HostLine) => void
   readonly #running = new Set<RunningSuite>()
+  readonly #events = new EventEmitter()
+  readonly closed = once(this.#events, 'close')
   readonly #workDir = join(runsRoot(), `.explore-${process.pid}`)
 
   constructor(subject: Subject, onWaiting: (line: HostLine) => void) {
@@ -58,12 +69,7 @@ export class LabRunner implements Runner {
     }
   }
 
-  async run(
-    testCase: TestCase,
-    seed: string,
-    keep?: (result: RunResult) => boolean,
-    finish?: AbortSignal,
-  ): Promise<RunResult> {
+  async run(testCase: TestCase, seed: string, {finish, inRealTime, keep}: RunControl = {}): Promise<RunResult> {
     const id = `${stampOf(Date.now())}-explore-${randomBytes(3).toString('hex')}`
     const [out, module, trace, permit] = ['', '.mjs', '.jsonl', '.continue'].map(extension =>
       join(this.#workDir, `${id}${extension}`),
@@ -75,7 +81,8 @@ export class LabRunner implements Runner {
     finish?.addEventListener('abort', onFinish)
     const lab = {name: 'explore', path: module, typed: join(dir, SCHEDULE_LAB)}
     const {options, ...subject} = this.#subject
-    const suite = startSuite({...subject, request: {suite: lab.typed, ...options, seed}, lab, testCase, out}, line => {
+    const request = {suite: lab.typed, ...options, ...(inRealTime && {noShortcuts: true}), seed}
+    const suite = startSuite({...subject, request, lab, testCase, out}, line => {
       if (line.say === 'waiting') this.#onWaiting(line)
     })
     this.#running.add(suite)
@@ -114,8 +121,14 @@ export class LabRunner implements Runner {
     this.isInterrupted = true
   }
 
+  /** Ends the runs as the first interruption does, however often it is called. */
+  stop(): void {
+    if (!this.isInterrupted) this.interrupt()
+  }
+
   close(): void {
     remove(this.#workDir)
+    this.#events.emit('close')
   }
 }
 

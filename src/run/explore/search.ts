@@ -2,44 +2,44 @@ import type {Limit} from '../../base/contracts/limits.ts'
 import type {WorkItem} from '../../base/contracts/work.ts'
 import type {WorkloadName} from '../../base/contracts/workload-names.ts'
 import {ChronikError, EXIT} from '../../base/errors.ts'
+import {distinct} from '../../base/lists.ts'
 import {oneLine} from '../../base/one-line.ts'
+import {count} from '../../base/plural.ts'
 import {type Random, SeededRandom} from '../../base/random.ts'
+import {incidentStepId} from '../../lab/schedule/model.ts'
 import {distinctLimits} from '../../report/limits.ts'
-import {verdictsOf} from '../../report/report.ts'
+import {type Report, verdictsOf} from '../../report/report.ts'
 import {type Concluded, concluded} from '../../report/run-work.ts'
 import {ADJUST_EVERY_MS, JobLimit, type Jobs, loadMeter} from '../batch/job-limit.ts'
 import type {Shard} from '../batch/schedule.ts'
 import {Coverage} from './coverage.ts'
 import {needsLossyDisks} from './fault-kinds.ts'
-import {type ReduceOptions, ScheduleFinding} from './finding.ts'
-import {drawTestCase, rapidTestCase} from './generate.ts'
+import type {Feature} from './features.ts'
+import type {ScheduleFinding} from './finding.ts'
+import {Findings, type FindingsOptions} from './findings.ts'
+import {drawRapidTestCase, drawSize, drawTestCase} from './generate.ts'
+import {withoutTriggers} from './known-triggers.ts'
 import {type RunKind, RunKinds} from './run-kinds.ts'
 import type {Runner, RunResult} from './runner.ts'
-import {asExecuted} from './shrink.ts'
 import {enabledFaults, RAPID, type SearchSpace} from './space.ts'
-import {byCause, leading, type Symptom} from './symptoms.ts'
 import {losesPower, type TestCase, untilLastStep} from './test-case.ts'
-import {WorkloadChoice} from './workload-choice.ts'
-import {withRate, withWorkloads} from './workloads.ts'
+import {drawWorkloads, withRate, withWorkloads} from './workloads.ts'
 
-export interface SearchOptions extends Omit<ReduceOptions, 'jobs'> {
+export interface SearchOptions extends FindingsOptions {
   jobs: Jobs
   space: SearchSpace
   /** Each run has at least one of these. Default: any that the engine supports, or none. */
   workloads?: readonly WorkloadName[]
   seed: string
-  /** No incident starts after this time. */
-  forMs: number
+  /** Most of the time goes to rapid faults until they have changed the leader so often. */
+  leaderChangesMin?: number
   runsMax: number
   shard: Shard
   failFast: boolean
   allowsPartial?: boolean
   isStrict?: boolean
-  outDir: string
-  found(run: number, finding: ScheduleFinding): void
   /** A further run has yet to confirm this failure. */
   suspected(text: string): void
-  reduced(finding: ScheduleFinding): void
   warn(text: string): void
 }
 
@@ -47,28 +47,21 @@ export interface SearchOptions extends Omit<ReduceOptions, 'jobs'> {
 const FALSE_STARTS_MAX = 3
 /** How often a schedule is repeated while its runs give no verdict. */
 const REPEATS_MAX = 2
-/** The first runs are short, to report frequent bugs early. Longer ones spend less on their start and final checks. */
-const ROUNDS_MAX = 4
 
 /** Runs random test cases, groups their failures into findings, and reduces each new finding. */
 export class Search {
   readonly coverage = new Coverage()
-  readonly findings: ScheduleFinding[] = []
   /** Why the search could not continue. */
   error: unknown
   /** The number of runs with an accepted finding. */
   accepted = 0
   readonly #runner: Runner
   readonly #o: SearchOptions
-  readonly #deferred: ScheduleFinding[] = []
-  readonly #workloads: WorkloadChoice
+  readonly #findings: Findings
   readonly #limit: JobLimit
   /** The runs of the search that are in progress, and what ends each after its current incident. */
   readonly #running = new Set<AbortController>()
   #space: SearchSpace
-  /** Findings are reduced one after another, with all jobs. No run of the search starts meanwhile. */
-  #reducing: Promise<void> = Promise.resolve()
-  #shrinkMsLeft: number
   readonly #kinds = new RunKinds()
   /** What the runs have shown as WARN about the settings. */
   readonly #warnings = new Set<string>()
@@ -81,14 +74,29 @@ export class Search {
     this.#o = options
     this.#space = options.space
     this.#limit = new JobLimit(options.jobs)
-    this.#workloads = new WorkloadChoice(options.space, options.workloads)
-    this.#shrinkMsLeft = options.shrinkMs
+    this.#findings = new Findings(runner, options, () => this.#limit.fitting)
   }
 
-  async run(): Promise<void> {
-    await this.#search()
-    for (const [at, finding] of this.#deferred.entries()) this.#reduce(finding, 1 / (this.#deferred.length - at))
-    await this.#reducing
+  /** Starts no incident after `forMs`, and then shrinks the findings. */
+  async run(forMs: number): Promise<void> {
+    const untilMs = performance.now() + forMs
+    await this.search(() => performance.now() >= untilMs)
+    await this.reduce()
+  }
+
+  /** Shrinks the findings, one after another, with all jobs. */
+  async reduce(withinMs?: number): Promise<void> {
+    await this.#findings.reduceAll(withinMs).catch(error => {
+      this.error ??= error
+    })
+  }
+
+  get findings(): readonly ScheduleFinding[] {
+    return this.#findings.all
+  }
+
+  get space(): SearchSpace {
+    return this.#space
   }
 
   get warnings(): string[] {
@@ -102,7 +110,7 @@ export class Search {
 
   /** `--for` and `--runs` both limit the search. A finding exits 1 even after Ctrl-C, which often ends a search. */
   get conclusion(): Concluded {
-    return concluded(this.#work, {
+    return concluded(this.work, {
       hasTimeLimit: true,
       allowsPartial: this.#o.allowsPartial,
       isStrict: this.#o.isStrict,
@@ -113,7 +121,7 @@ export class Search {
   }
 
   /** Each schedule that has started, as many as `--runs` asks for, and each type of fault. */
-  get #work(): WorkItem[] {
+  get work(): WorkItem[] {
     const {faults, runs} = this.coverage
     const {runsMax} = this.#o
     const notStarted = Number.isFinite(runsMax) ? runsMax - this.#kinds.started : 0
@@ -132,14 +140,11 @@ export class Search {
     ]
   }
 
-  async #search(): Promise<void> {
-    const {failFast, forMs, jobs, runsMax} = this.#o
-    const untilMs = performance.now() + forMs
+  /** Starts runs until `hasEnded`. A further call goes on with the next runs of the seed. */
+  async search(hasEnded: () => boolean): Promise<void> {
+    const {failFast, jobs, runsMax} = this.#o
     const isOver = (): boolean =>
-      this.#runner.isInterrupted ||
-      this.error !== undefined ||
-      performance.now() >= untilMs ||
-      (failFast && this.findings.length > 0)
+      this.#runner.isInterrupted || this.error !== undefined || hasEnded() || (failFast && this.findings.length > 0)
     const hasRoom = (): boolean => this.#running.size < this.#limit.current && this.#kinds.started < runsMax
     const load = loadMeter()
     let wake = (): void => undefined
@@ -147,8 +152,12 @@ export class Search {
       if (jobs.min < jobs.max) this.#limit.adjust(this.#running.size, load())
       wake()
     }, ADJUST_EVERY_MS)
-    for (; ; await this.#reducing) {
-      if (isOver()) this.#finishRuns()
+    for (;;) {
+      if (this.#running.size === 0 && !isOver())
+        await this.#findings.doUrgentWork().catch(error => {
+          this.error ??= error
+        })
+      if (isOver() || this.#findings.hasUrgentWork) this.#finishRuns()
       else while (hasRoom()) void this.#runNext().then(() => wake())
       if (this.#running.size === 0) break
       await new Promise<void>(resolve => {
@@ -168,23 +177,30 @@ export class Search {
     this.#running.add(finish)
     const run = (kind: RunKind, earlier: number): Promise<void> =>
       this.#runOne(kind, index + count * earlier, finish.signal)
-    await this.#kinds.next(this.#space, run).catch(error => {
+    const prefersRapid = this.coverage.rapidWork < (this.#o.leaderChangesMin ?? 0)
+    await this.#kinds.next(this.#space, prefersRapid, run).catch(error => {
       this.error ??= error
     })
     this.#running.delete(finish)
   }
 
-  #drawSchedule(number: number, random: Random): TestCase {
-    const drawn = drawTestCase(this.#space, random, Math.min(number, ROUNDS_MAX))
-    const paced = withRate(drawn, this.#space, random)
-    return withWorkloads(paced, this.#workloads.draw(random), this.#space, random)
+  #draw(kind: RunKind, random: Random): TestCase {
+    const {workloads: requested} = this.#o
+    const space = drawSize(this.#space, kind === 'rapid', random)
+    const faults =
+      kind === 'rapid' ? drawRapidTestCase(space, random) : withRate(drawTestCase(space, random), space, random)
+    // Rapid faults use a store through its `kv` workload.
+    const own: WorkloadName[] = kind === 'rapid' && space.has('kv') ? ['kv'] : []
+    const drawn = withWorkloads(faults, distinct([...own, ...drawWorkloads(space, random, requested)]), space, random)
+    const fixed = [...own, ...(requested?.length === 1 ? requested : [])].map((name): Feature => `workload ${name}`)
+    return withoutTriggers(drawn, this.#findings.triggers, fixed, random)
   }
 
   async #runOne(kind: RunKind, number: number, finish: AbortSignal): Promise<void> {
     const random = new SeededRandom(`${this.#o.seed} ${kind === 'rapid' ? RAPID : 'run'} ${number}`)
     const seed = random.u32().toString(16)
-    const testCase = kind === 'rapid' ? rapidTestCase(this.#space) : this.#drawSchedule(number, random)
-    const first = await this.#runner.run(testCase, seed, result => this.#keeps(result), finish)
+    const testCase = this.#draw(kind, random)
+    const first = await this.#runner.run(testCase, seed, {keep: result => this.#keeps(result), finish})
     for (const warning of first.report.cluster?.warnings ?? []) {
       if (!this.#warnings.has(warning)) this.#o.warn(`WARN  ${oneLine(warning)}`)
       this.#warnings.add(warning)
@@ -192,54 +208,11 @@ export class Search {
     // The step of one schedule may miss its moment. The counts of the triggers show what all of them have hit.
     const limits = (first.report.limits ?? []).filter(({id}) => id !== 'missed-moment')
     this.#limits = distinctLimits([...(this.#limits ?? []), ...limits])
-    if (first.report.interrupted || this.#withdrawsLossyDisks(testCase, first)) return
+    if (first.report.interrupted || this.#withdrawsLossyDisks(testCase, first) || this.#withdrawsSize(testCase, first)) return
     const result = await this.#confirmed(testCase, await this.#decided(testCase, first))
     this.coverage.add(testCase, first, result)
     if (verdictsOf(result.report).some(({accepted}) => accepted)) this.accepted++
-    if (result.symptoms.length === 0) return
-    this.#workloads.noteFailures(result.symptoms)
-    this.#record(number, testCase, result)
-  }
-
-  /** Counts a failed run for the findings that it repeats, and adds those that are new. */
-  #record(number: number, testCase: TestCase, result: RunResult): void {
-    const confirmed = this.#newSymptom(result)
-    for (const symptoms of byCause(result.symptoms)) {
-      const part = {...result, symptoms}
-      const symptom = this.#newSymptom(part)
-      if (symptom === undefined) this.#findingOf(symptoms[0])?.countRun()
-      else if (symptom.kind !== 'timeout' || symptom === confirmed) this.#add(number, testCase, part, symptom)
-    }
-  }
-
-  #add(number: number, testCase: TestCase, result: RunResult, symptom: Symptom): void {
-    const o = this.#o
-    const symptoms = [symptom, ...result.symptoms.filter(other => other !== symptom)]
-    const finding = new ScheduleFinding(
-      asExecuted(testCase, result.steps, symptom.incident),
-      {...result, symptoms},
-      this.#runner,
-      o.outDir,
-    )
-    this.findings.push(finding)
-    o.found(number, finding)
-    // Lesser findings must not use up the time in which a loss could be found.
-    if (symptom.kind === 'loss') this.#reduce(finding, 1)
-    else this.#deferred.push(finding)
-  }
-
-  /** `share`: of the time for shrinking that is left when its turn comes. */
-  #reduce(finding: ScheduleFinding, share: number): void {
-    const reduce = async (): Promise<void> => {
-      const beganMs = performance.now()
-      await finding.reduce({...this.#o, jobs: this.#limit.fitting, shrinkMs: share * this.#shrinkMsLeft})
-      this.#shrinkMsLeft = Math.max(0, this.#shrinkMsLeft - (performance.now() - beganMs))
-      this.#o.reduced(finding)
-    }
-    this.#finishRuns()
-    this.#reducing = this.#reducing.then(reduce).catch(error => {
-      this.error ??= error
-    })
+    this.#findings.record(this.coverage.runs.total, testCase, result)
   }
 
   /** Repeats a schedule, with its seed, until a run passes or has a symptom. After a finding, that changes nothing. */
@@ -249,9 +222,7 @@ export class Search {
     for (let repeats = 0; repeats < REPEATS_MAX; repeats++) {
       const hasVerdict = last.report.result === 'pass' || last.symptoms.length > 0
       if (hasVerdict || this.findings.length > 0 || this.error !== undefined || this.#runner.isInterrupted) break
-      const next = await this.#runner.run(untilLastStep(testCase, first.steps), first.report.seed, run =>
-        this.#keeps(run),
-      )
+      const next = await this.#runner.run(untilLastStep(testCase, first.steps), first.report.seed, {keep: run => this.#keeps(run)})
       if (next.report.interrupted) break
       this.#checkStarted(next)
       last = next
@@ -259,18 +230,18 @@ export class Search {
     return last
   }
 
-  /** A new timeout counts only if it is the run's only new symptom, and a second run has it too. */
+  /** A new timeout counts only if it is the run's only new symptom, and a second run in real time has it too. */
   async #confirmed(testCase: TestCase, first: RunResult): Promise<RunResult> {
-    const symptom = this.#newSymptom(first)
+    const symptom = this.#findings.newSymptom(first)
     if (symptom?.kind !== 'timeout') return first
     this.#o.suspected(symptom.text)
     const confirms = (run: RunResult): boolean => {
-      const again = this.#newSymptom(run)
+      const again = this.#findings.newSymptom(run)
       return again !== undefined && (again.key === symptom.key || again.kind !== 'timeout')
     }
     const second = this.#runner.isInterrupted
       ? undefined
-      : await this.#runner.run(untilLastStep(testCase, first.steps), first.report.seed, confirms)
+      : await this.#runner.run(untilLastStep(testCase, first.steps), first.report.seed, {keep: confirms, inRealTime: true})
     const symptoms = first.symptoms.filter(s => s.kind !== 'timeout')
     const isCleared = second?.report.result === 'pass' && symptoms.length === 0
     return second && (isCleared || confirms(second)) ? second : {...first, symptoms}
@@ -288,27 +259,32 @@ export class Search {
     if (faults.length === 0) return false
     const withdrawn = this.#space.faults.filter(kind => !faults.includes(kind))
     if (withdrawn.length > 0) this.#o.warn(`Continuing without ${withdrawn.join(', ')}. ${error.message}`)
-    this.#space = {...this.#space, faults}
+    const otherSizes = this.#space.otherSizes.map(other => ({
+      ...other,
+      faults: other.faults.filter(kind => !needsLossyDisks(kind, other.has)),
+    }))
+    this.#space = {...this.#space, faults, otherSizes}
+    return true
+  }
+
+  /** An engine file need not say with how many nodes its program works. */
+  #withdrawsSize({cluster: {nodes}}: TestCase, {report, steps}: RunResult): boolean {
+    const hasBegun = steps.length > 0 || report.steps.some(({id}) => id === incidentStepId(0))
+    if (nodes === undefined || hasBegun || report.result !== 'unknown' || this.coverage.sizes.has(nodes)) return false
+    const otherSizes = this.#space.otherSizes.filter(({drawnNodes}) => drawnNodes !== nodes)
+    if (otherSizes.length < this.#space.otherSizes.length)
+      this.#o.warn(`Continuing without clusters of ${count(nodes, 'node')}: ${whyNotStarted(report)}`)
+    this.#space = {...this.#space, otherSizes}
     return true
   }
 
   /** The first run of each finding is kept, and the first that is inconclusive. */
   #keeps(result: RunResult): boolean {
-    const symptom = this.#newSymptom(result)
+    const symptom = this.#findings.newSymptom(result)
     if (result.symptoms.length > 0 && symptom?.kind !== 'timeout') return symptom !== undefined
     if (result.report.result === 'pass' || result.report.interrupted || this.#keptInconclusive) return false
     this.#keptInconclusive = true
     return true
-  }
-
-  #newSymptom({symptoms}: RunResult): Symptom | undefined {
-    const candidates = byCause(symptoms).flatMap(leading)
-    return symptoms.find(symptom => candidates.includes(symptom) && !this.#findingOf(symptom))
-  }
-
-  /** One bug often fails several checks, and not all of them in every run. */
-  #findingOf({key}: Symptom): ScheduleFinding | undefined {
-    return this.findings.find(finding => finding.symptoms.some(symptom => symptom.key === key))
   }
 
   #checkStarted({report, steps, symptoms}: RunResult): void {
@@ -317,11 +293,14 @@ export class Search {
     const {error} = report
     if (this.#falseStarts < FALSE_STARTS_MAX && error?.exitCode !== EXIT.usage) return
     if (error) throw new ChronikError(error.code, report.exitCode, error.message, {next: error.next})
-    const cause = verdictsOf(report).find(v => v.result !== 'pass')?.seen
     throw new ChronikError(
       'CHRONIK_UNUSABLE',
       EXIT.unknown,
-      `${FALSE_STARTS_MAX} runs ended before their first fault: ${cause}`,
+      `${FALSE_STARTS_MAX} runs ended before their first fault: ${whyNotStarted(report)}`,
     )
   }
+}
+
+function whyNotStarted(report: Report): string | undefined {
+  return report.error?.message ?? verdictsOf(report).find(v => v.result !== 'pass')?.seen
 }

@@ -1,7 +1,6 @@
-import {WORKLOAD_NAMES, type WorkloadName} from '../../base/contracts/workload-names.ts'
 import {minimize} from '../../base/minimize.ts'
-import type {LoadSpec} from '../../lab/api.ts'
 import {type Incident, type ScheduleStep, type StepResult, targetOf} from '../../lab/schedule/model.ts'
+import {type Feature, featuresOf, withoutFeatures} from './features.ts'
 import {normalized, type TestCase} from './test-case.ts'
 
 export interface ShrinkOptions {
@@ -11,11 +10,16 @@ export interface ShrinkOptions {
   jobs?: number
   isOver(): boolean
   improved(testCase: TestCase): void
+  /** Every feature that is left has been tried in vain. */
+  isolated?(): void
+  /** The features of other runs with the same finding. */
+  alsoFailed?: ReadonlyArray<readonly Feature[]>
+  /** The steps of the remaining types of fault all stay. */
+  onlyFeatures?: boolean
 }
 
 /** Lists up to this length rarely survive the loss of a half, and every attempt costs a run. */
 const SHORT = 8
-const OPTIONAL_LOAD = ['background', 'transactions', 'keys', 'groups', 'producers'] as const
 
 /** What a run really did: without the incidents after its failure, and with a delay for each trigger that timed out. */
 export function asExecuted(testCase: TestCase, results: readonly StepResult[], failedIn?: number): TestCase {
@@ -37,7 +41,7 @@ export function asExecuted(testCase: TestCase, results: readonly StepResult[], f
 }
 
 /**
- * Removes incidents, steps, workloads and settings while the finding remains, largest gains first. A candidate that
+ * Removes incidents, features and steps while the finding remains, largest gains first. A candidate that
  * passed may have been lucky, so it is retried once nothing else helps; it must then fail twice in a row.
  */
 export async function shrink(original: TestCase, o: ShrinkOptions): Promise<TestCase> {
@@ -106,25 +110,23 @@ export async function shrink(original: TestCase, o: ShrinkOptions): Promise<Test
     }
   }
 
-  async function simplerSetup(): Promise<void> {
+  /** The features that other failed runs lack come first, and are tried together. */
+  async function fewerFeatures(): Promise<void> {
+    const lacking = (feature: Feature): number => o.alsoFailed?.filter(run => !run.includes(feature)).length ?? 0
+    await attempt(withoutFeatures(best, featuresOf(best).filter(lacking)))
     const setup = best
-    const options = [
-      ...OPTIONAL_LOAD.filter(name => setup.load?.[name]),
-      ...workloadsOf(setup),
-      ...Object.keys(setup.cluster.settings ?? {}),
-    ]
-    await fewer(
-      options,
-      kept =>
-        without(
-          setup,
-          options.filter(name => !kept.includes(name)),
-        ),
-      options.length,
-    )
+    const features = featuresOf(setup).sort((a, b) => lacking(b) - lacking(a))
+    const using = (kept: Feature[]): TestCase =>
+      withoutFeatures(
+        setup,
+        features.filter(feature => !kept.includes(feature)),
+      )
+    await fewer(features, using, features.length > SHORT ? Math.ceil(features.length / 4) : 1)
+    if (!o.isOver()) o.isolated?.()
   }
 
-  for (; attemptsMax <= 2; attemptsMax++)
+  if (o.onlyFeatures) await fewerFeatures()
+  for (; attemptsMax <= 2 && !o.onlyFeatures; attemptsMax++)
     for (let before: TestCase | undefined; before !== best && !o.isOver(); ) {
       before = best
       // The last incident is the one after which the failure was first seen. Otherwise, another may do alone.
@@ -132,32 +134,10 @@ export async function shrink(original: TestCase, o: ShrinkOptions): Promise<Test
       if (!(await attempt({incidents: best.incidents.slice(-1)}, alone)))
         for (const change of alone) if (ahead.has(candidateOf(change).key) && (await attempt(change))) break
       if (best.incidents.length > 1) await fewer(best.incidents, incidents => ({incidents}))
+      await fewerFeatures()
       await fewerSteps()
-      await simplerSetup()
     }
   await Promise.all(running)
   return best
 }
 
-function workloadsOf({load}: TestCase): WorkloadName[] {
-  return WORKLOAD_NAMES.filter(name => load?.workloads === 'all' || load?.workloads?.includes(name))
-}
-
-function without(testCase: TestCase, options: readonly string[]): TestCase {
-  const {cluster, incidents, load = {}} = testCase
-  const omit = <T extends object>(all: T): T =>
-    Object.fromEntries(Object.entries(all).filter(([name]) => !options.includes(name))) as T
-  const workloads = workloadsOf(testCase).filter(name => !options.includes(name))
-  const simpler: LoadSpec = {...omit(load), workloads: workloads.length > 0 ? workloads : undefined}
-  if (!simpler.transactions) delete simpler.transactionOpenMs
-  const withoutTrigger = (step: ScheduleStep): ScheduleStep => ({
-    ...step,
-    operation: simpler.background ? step.operation : undefined,
-    call: workloads.some(name => step.call?.split('.')[0] === name) ? step.call : undefined,
-  })
-  return {
-    cluster: {...cluster, settings: omit(cluster.settings ?? {})},
-    load: simpler,
-    incidents: incidents.map(steps => steps.map(withoutTrigger)),
-  }
-}

@@ -1,9 +1,9 @@
 import {slug} from '../../base/slug.ts'
 import {describeCpuShare} from '../../base/units.ts'
 import {meaningOf} from '../../checks/definitions/index.ts'
-import {kindsOf, RULES_CHECK} from '../../checks/failure-kinds.ts'
+import {errorsOf, kindsOf, RULES_CHECK} from '../../checks/failure-kinds.ts'
 import type {NumberedVerdict} from '../../lab/results.ts'
-import {incidentStepId} from '../../lab/schedule/model.ts'
+import {CATCHES_UP, HANDS_OVER, incidentStepId} from '../../lab/schedule/model.ts'
 import {failuresIn} from '../../report/findings.ts'
 import {type Report, verdictsOf} from '../../report/report.ts'
 import {checkNameOf} from '../../workloads/calls/workload-check.ts'
@@ -19,6 +19,7 @@ export interface Symptom {
   incident?: number
   /** The workload whose check found it. */
   workload?: string
+  kindOfAnomaly?: string
   verdict: NumberedVerdict
   /** The run's other symptoms count as its consequences. */
   isCause?: boolean
@@ -28,6 +29,8 @@ type Kind = Omit<Symptom, 'verdict'>
 
 /** By severity. `node`: the state or the files of a node. `timeout`: a slow machine can cause that too. */
 const KINDS = ['loss', 'crash', 'client', 'node', 'timeout'] as const
+
+const KEY_WORDS_MAX = 10
 
 const WORKLOAD = checkNameOf('')
 
@@ -41,7 +44,8 @@ export function symptomsOf(report: Report): Symptom[] {
   const all = failures
     .flatMap(verdict => {
       const symptoms = verdict.check.startsWith(WORKLOAD) ? workloadSymptoms(verdict) : [symptomOf(verdict, report)]
-      const isCause = verdict.faults?.isRapid || verdict.check === RULES_CHECK
+      const isOfRapid = verdict.faults?.isRapid && !verdict.check.startsWith(WORKLOAD)
+      const isCause = isOfRapid || verdict.check === RULES_CHECK
       return symptoms.map(symptom => ({...symptom, verdict, isCause, incident: incidentOf(verdict, report)}))
     })
     .sort((a, b) => Number(b.isCause) - Number(a.isCause) || KINDS.indexOf(a.kind) - KINDS.indexOf(b.kind))
@@ -69,7 +73,14 @@ function workloadSymptoms({anomalies, check, seen, title}: NumberedVerdict): Kin
     text: `${title}: ${shortened(text)}`,
     kind: 'client',
     workload,
+    kindOfAnomaly: kind,
   }))
+}
+
+/** Exits with different errors are different bugs. */
+function exitKeyOf(verdict: NumberedVerdict): string {
+  const [error = ''] = errorsOf(verdict)
+  return slug(`node crash ${error}`).split('-').slice(0, KEY_WORDS_MAX).join('-')
 }
 
 function incidentOf(verdict: NumberedVerdict, {steps}: Report): number | undefined {
@@ -86,7 +97,10 @@ function symptomOf(verdict: NumberedVerdict, {records}: Report): Kind {
     return {key: 'lost-records', text: lost, kind: 'loss'}
   }
   const ofCheck = {key: `fails-${check}`, text}
-  // The only assertion of a schedule that can fail is that the cluster recovers.
+  // The cluster did serve, and the machine was not busy, so these two are no mere timeouts.
+  if (title === CATCHES_UP) return {key: 'stuck-replica', text, kind: 'node'}
+  if (title === HANDS_OVER) return {key: 'no-transfer', text, kind: 'node'}
+  // The only other assertion of a schedule that can fail is that the cluster recovers.
   switch (meaningOf({check}) ?? 'unavailability') {
     case 'unavailability':
       return {key: 'no-recovery', text, kind: 'timeout'}
@@ -97,7 +111,7 @@ function symptomOf(verdict: NumberedVerdict, {records}: Report): Kind {
     case 'data loss':
       return {...ofCheck, kind: 'loss'}
     case 'crash':
-      return {key: 'node-crash', text: shortened(seen), kind: 'crash'}
+      return {key: exitKeyOf(verdict), text: shortened(seen), kind: 'crash'}
     case 'client anomaly':
       return {...ofCheck, kind: 'client'}
     case 'broken invariant':

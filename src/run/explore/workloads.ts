@@ -1,10 +1,15 @@
-// Adds a write rate and workloads to a test case. They are drawn last, so a seed's faults do not depend on them.
+// Adds a write rate, workloads and their calls to a test case. They are drawn last, so a seed's faults do not depend on
+// them.
 
-import type {WorkloadName} from '../../base/contracts/workload-names.ts'
-import {oneOf, type Random} from '../../base/random.ts'
+import {BUILT_IN_WORKLOAD_NAMES, type WorkloadName} from '../../base/contracts/workload-names.ts'
+import {UsageError} from '../../base/errors.ts'
+import {oneLine} from '../../base/one-line.ts'
+import {chance, oneOf, type Random} from '../../base/random.ts'
 import {changesNodes} from '../../cluster/faults/catalogue.ts'
+import {PATTERNS} from '../../lab/rapid/patterns/round.ts'
 import {type Incident, type ScheduleStep, targetOf} from '../../lab/schedule/model.ts'
 import {BUILT_IN_WORKLOADS} from '../../workloads/built-in.ts'
+import {killsAfterCall} from './series.ts'
 import type {SearchSpace} from './space.ts'
 import type {TestCase} from './test-case.ts'
 
@@ -15,10 +20,31 @@ const LONG_ABSENCE_SHARE = 0.5
 const LOW_RATE = 25
 const HIGH_RATE = 1_000
 const COMPACTION_MS = 100
+const WEIGHTS = [1, 4, 16]
+/** A run has so many of a workload's features, or else this share of them. */
+const FEATURES = {share: 0.6, most: 10}
+
+/** The workloads in a `--workloads` list. */
+export function parseWorkloads(list: string, {has}: SearchSpace): WorkloadName[] {
+  if (list === 'none') return []
+  const words = list.split(',')
+  const supported = BUILT_IN_WORKLOAD_NAMES.filter(name => has(name))
+  const wrong = words.find(word => !supported.some(name => name === word))
+  if (wrong === undefined) return supported.filter(name => words.includes(name))
+  const choices = supported.length > 0 ? `any of ${supported.join(',')}, or none` : 'none'
+  throw new UsageError(`--workloads: this cluster has no workload "${oneLine(wrong)}". Use ${choices}.`)
+}
+
+/** One that varies its calls is in more runs. Each run has at least one of those that the user has `requested`. */
+export function drawWorkloads(space: SearchSpace, random: Random, requested?: readonly WorkloadName[]): WorkloadName[] {
+  const names = (requested ?? BUILT_IN_WORKLOAD_NAMES).filter(name => space.has(name))
+  const drawn = names.filter(name => chance(random, space.callsOf(name).length > 0 ? 0.7 : 0.5))
+  return drawn.length === 0 && requested && names.length > 0 ? [oneOf(random, names)] : drawn
+}
 
 /** The incidents of a broker that mostly waits are long. They see enough writes at a low rate, and more runs fit. */
 export function withRate(testCase: TestCase, {has, isLightweight}: SearchSpace, random: Random): TestCase {
-  if (!has('offsets') && has('kv') && random.below(2) === 0) return saturated(testCase)
+  if (!has('offsets') && has('kv') && random.below(6) === 0) return saturated(testCase)
   return isLightweight && random.below(4) > 0 ? {...testCase, load: {...testCase.load, rate: LOW_RATE}} : testCase
 }
 
@@ -35,21 +61,53 @@ export function withWorkloads(
   random: Random,
 ): TestCase {
   // The membership workload expects its replicas to stay where it put them.
-  const movesReplicas = testCase.incidents.flat().some(changesNodes)
+  const movesReplicas = testCase.incidents.flat().some(mayChangeNodes)
   const workloads = drawn.filter(name => name !== 'membership' || !movesReplicas)
   if (workloads.length === 0) return testCase
-  const calls = workloads.flatMap(name => BUILT_IN_WORKLOADS[name].updates.map(f => `${name}.${f}`))
+  const mix = drawMix(workloads, space, random)
+  const calls = workloads.flatMap(name => updatesOf(name, mix, space))
+  const incidents = calls.length > 0 ? aimedAt(calls, testCase.incidents, space, random) : testCase.incidents
+  const hasFeatures = workloads.some(name => space.callsOf(name).length > 0)
+  return {...testCase, load: {...testCase.load, workloads, mix: hasFeatures ? mix : undefined}, incidents}
+}
+
+function mayChangeNodes(step: ScheduleStep): boolean {
+  if (step.do !== 'rapid') return changesNodes(step)
+  return typeof step.patterns === 'object' && step.patterns.some(name => PATTERNS[name].changesNodes)
+}
+
+function drawMix(workloads: readonly WorkloadName[], {callsOf}: SearchSpace, random: Random): Record<string, number> {
+  const drawn = workloads.flatMap(workload => {
+    const calls = callsOf(workload)
+    const share = Math.min(FEATURES.share, FEATURES.most / calls.length)
+    return calls.filter(() => chance(random, share)).map(call => `${workload}.${call}`)
+  })
+  return Object.fromEntries(drawn.map(name => [name, oneOf(random, WEIGHTS)]))
+}
+
+/** The calls of this run that change the broker's state. A workload that lists none may change it with any. */
+function updatesOf(workload: WorkloadName, mix: Record<string, number>, {callsOf}: SearchSpace): string[] {
+  const listed: readonly string[] = BUILT_IN_WORKLOADS[workload].updates
+  const optional = callsOf(workload)
+  return (listed.length > 0 ? listed : optional)
+    .filter(call => !optional.includes(call) || `${workload}.${call}` in mix)
+    .map(call => `${workload}.${call}`)
+}
+
+/** Lets some faults follow one of these calls. A run with kills also gets series of them, each after one kind of call. */
+function aimedAt(calls: readonly string[], incidents: readonly Incident[], space: SearchSpace, random: Random): Incident[] {
   const retimed = (incident: Incident): Incident => {
-    const absent = random.below(4) === 0 ? incident.findIndex(step => step.do === 'undo') : -1
+    const absent = random.below(8) === 0 ? incident.findIndex(step => step.do === 'undo') : -1
     return incident.map((step, at): ScheduleStep => {
       if (at === absent) return {...step, afterMs: Math.round(LONG_ABSENCE_SHARE * space.failoverMs)}
       const awaitsWrites = step.on === 'writes' || (step.on === 'acknowledged' && targetOf(step) !== 'observed')
-      if (!awaitsWrites || random.below(2) === 0) return step
+      if (!awaitsWrites || step.do === 'wait' || random.below(2) === 0) return step
       return {...step, on: 'acknowledged', operation: undefined, call: oneOf(random, calls)}
     })
   }
   // Repetitions of an incident stay equal, so that they shrink together.
-  const changed = new Map([...new Set(testCase.incidents)].map(incident => [incident, retimed(incident)]))
-  const incidents = testCase.incidents.map(incident => changed.get(incident) ?? incident)
-  return {...testCase, load: {...testCase.load, workloads}, incidents}
+  const changed = new Map([...new Set(incidents)].map(incident => [incident, retimed(incident)]))
+  const hasKills = incidents.flat().some(step => step.do === 'kill' && !step.powerLoss && !step.at)
+  const series = hasKills ? [1, 2].map(() => killsAfterCall(oneOf(random, calls), random)) : []
+  return [...series, ...incidents.map(incident => changed.get(incident) ?? incident)]
 }

@@ -54,12 +54,8 @@ export default class ReportShrink extends BaseCommand {
     try {
       const run = await this.#reproduce(runner, testCase, report)
       if (!run) return EXIT.interrupted
-      const finding = new ScheduleFinding(
-        asExecuted(testCase, run.steps, run.symptoms[0].incident),
-        run,
-        runner,
-        options.outDir,
-      )
+      const executed = asExecuted(testCase, run.steps, run.symptoms[0].incident)
+      const finding = new ScheduleFinding({...run, testCase: executed, number: 0}, runner, options.outDir)
       if (!this.asJson) this.out(`reproduced: ${oneLine(finding.summary.text)}`)
       await finding.reduce({
         ...options,
@@ -80,7 +76,7 @@ export default class ReportShrink extends BaseCommand {
     const keys = symptomsOf(report).map(symptom => symptom.key)
     for (let attempt = 1; attempt <= ATTEMPTS; attempt++) {
       showProgress(this.screen, `replaying the whole run, attempt ${attempt} of ${ATTEMPTS}`)
-      const run = await runner.run(testCase, report.seed, ({symptoms}) => symptoms.some(({key}) => keys.includes(key)))
+      const run = await runner.run(testCase, report.seed, {keep: ({symptoms}) => symptoms.some(({key}) => keys.includes(key))})
       clearLine(this.screen)
       if (runner.isInterrupted) return undefined
       const symptoms = run.symptoms.filter(symptom => keys.includes(symptom.key))

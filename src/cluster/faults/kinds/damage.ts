@@ -54,5 +54,6 @@ export const corrupt: FaultType<{do: 'corrupt'}, 'corrupt'> = {
   needs: ['damage', 'peers'],
   simulated: ['flip'],
   effect: 'data-loss',
+  isPromised: ({isReplicated}) => isReplicated,
   draw: () => ({do: 'corrupt'}),
 }

@@ -1,7 +1,6 @@
 // Deposes the leader in ways that it may not notice in time, and reads each write of its successor from it at once.
 import type {NodeId} from '../../../base/ids.ts'
 import {chance, type Random} from '../../../base/random.ts'
-import {SHIFT_MS_MAX} from '../../../cluster/faults/kinds/clock.ts'
 import type {NetworkAction} from '../../schedule/model.ts'
 import {ELECTION_WAIT} from './isolations.ts'
 import {drawMs, type ElectionTimes, isolation, leaderAndFollower, type RapidSituation, type RapidStep} from './step.ts'
@@ -11,6 +10,9 @@ const LEADERS = {isolated: 5, withClockSetBack: 2, paused: 2}
 const FIRST_CUT: ElectionTimes = {min: 1.2, max: 2}
 /** How long the old leader is read once its successor has been seen. */
 const READS: ElectionTimes = {min: 0.1, max: 0.4}
+const SET_BACK: ElectionTimes = {min: 4, max: 8}
+/** Timers on the wall clock stand still for as long, and no broker promises to recover in time from more. */
+const SET_BACK_MS_MAX = 5_000
 /** A leader needs the time to commit an entry, and to get a lease. */
 const SETTLING: ElectionTimes = {min: 0.4, max: 0.6}
 
@@ -36,7 +38,7 @@ export function* clocksSetBack(situation: () => RapidSituation, random: Random):
   for (let drawn = 0; drawn < LEADERS.withClockSetBack; drawn++) {
     yield healed(situation(), random)
     const [leader] = leaderAndFollower(situation(), random)
-    const byMs = -Math.round(SHIFT_MS_MAX / 2 + random.below(SHIFT_MS_MAX / 2))
+    const byMs = -Math.min(SET_BACK_MS_MAX, drawMs(random, SET_BACK, situation().electionMs))
     const step = deposing(leader, situation(), random)
     yield {...step, actions: [{do: 'clock', who: {nodes: [leader]}, byMs, name: 'clock'}]}
     yield {healsEarlier: true, faults: [], actions: [{do: 'undo', step: 'clock'}], lastsMs: 0}

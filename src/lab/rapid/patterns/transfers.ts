@@ -1,7 +1,7 @@
 // Asks leaders to hand over their leadership: first while they are isolated, and then on a recovered cluster.
 import type {NodeId} from '../../../base/ids.ts'
 import type {Random} from '../../../base/random.ts'
-import type {ScheduleStep} from '../../schedule/model.ts'
+import {HANDS_OVER, type ScheduleStep} from '../../schedule/model.ts'
 import {ELECTION_WAIT} from './isolations.ts'
 import {
   drawMs,
@@ -44,7 +44,7 @@ export function* requiredTransfers(situation: () => RapidSituation, random: Rand
     for (let attempts = 0; situation().leader === leader; attempts++) {
       if (attempts === ATTEMPTS)
         return {
-          title: 'a leader hands over its leadership',
+          title: HANDS_OVER,
           expected: 'another node leads after a transfer on a healthy cluster',
           seen: `n${leader} still leads after it has accepted ${ATTEMPTS} requests`,
         }

@@ -1,0 +1,137 @@
+// The findings of a search. It decides which failures are new, and divides the time for shrinking among them.
+import {meetsNeeds} from './features.ts'
+import {type FailedRun, type ReduceOptions, ScheduleFinding} from './finding.ts'
+import type {KnownTrigger} from './known-triggers.ts'
+import type {Runner, RunResult} from './runner.ts'
+import {asExecuted} from './shrink.ts'
+import {byCause, leading, type Symptom} from './symptoms.ts'
+import type {TestCase} from './test-case.ts'
+
+export interface FindingsOptions extends Omit<ReduceOptions, 'jobs'> {
+  outDir: string
+  /** A loss is shrunk completely as soon as it is found, because it matters more than further findings. */
+  reducesLossFirst: boolean
+  found(run: number, finding: ScheduleFinding): void
+  reduced(finding: ScheduleFinding): void
+}
+
+/** After so many runs with one finding, the search finds out what it needs, to go on without that. */
+const FREQUENT_RUNS = 3
+/** That may take this share of the time that is left for shrinking. */
+const ISOLATION_SHARE = 0.25
+
+export class Findings {
+  readonly all: ScheduleFinding[] = []
+  readonly #runner: Runner
+  readonly #o: FindingsOptions
+  readonly #jobs: () => number
+  readonly #reduced = new Set<ScheduleFinding>()
+  readonly #urgent: Array<() => Promise<void>> = []
+  #shrinkMsLeft: number
+
+  constructor(runner: Runner, options: FindingsOptions, jobs: () => number) {
+    this.#runner = runner
+    this.#o = options
+    this.#jobs = jobs
+    this.#shrinkMsLeft = options.shrinkMs
+  }
+
+  get triggers(): KnownTrigger[] {
+    return this.all.flatMap(({suspects, symptoms: [{kind}]}) => (suspects ? {needs: suspects, kind} : []))
+  }
+
+  /** Is there shrinking that should come before the next run? */
+  get hasUrgentWork(): boolean {
+    return this.#urgent.length > 0
+  }
+
+  /** The most severe symptom of a run that no finding has. */
+  newSymptom({symptoms}: Pick<RunResult, 'symptoms'>): Symptom | undefined {
+    const candidates = byCause(symptoms).flatMap(leading)
+    return symptoms.find(symptom => candidates.includes(symptom) && !this.#findingOf(symptom))
+  }
+
+  /** Counts a failed run for the findings that it repeats, and adds those that are new. */
+  record(number: number, testCase: TestCase, result: RunResult): void {
+    const confirmed = this.newSymptom(result)
+    for (const related of byCause(result.symptoms))
+      for (const symptom of leading(related)) {
+        const symptoms = [symptom, ...related.filter(other => other !== symptom && isSameBug(symptom, other))]
+        const run = {...result, symptoms, testCase: asExecuted(testCase, result.steps, symptom.incident), number}
+        const known = this.#findingOf(symptom)
+        if (known) this.#count(known, run)
+        else if (symptom.kind !== 'timeout' || symptom === confirmed) this.#add(run)
+      }
+  }
+
+  async doUrgentWork(): Promise<void> {
+    for (let work = this.#urgent.shift(); work; work = this.#urgent.shift()) await work()
+  }
+
+  /** `withinMs` limits the time that is left for it. */
+  async reduceAll(withinMs = Number.POSITIVE_INFINITY): Promise<void> {
+    this.#shrinkMsLeft = Math.min(this.#shrinkMsLeft, withinMs)
+    await this.doUrgentWork()
+    for (const finding of this.all) {
+      if (this.#reduced.has(finding)) continue
+      const share = 1 / (this.all.length - this.#reduced.size)
+      await this.#reduce(finding, finding.hasVariedRuns ? share / 2 : share)
+      await this.#separateCauses(finding, share / 2)
+    }
+    for (const finding of this.all) await this.#separateCauses(finding, 1)
+    for (const finding of this.all) if (!this.#reduced.has(finding)) await this.#reduce(finding, 1)
+  }
+
+  #add(run: FailedRun): void {
+    const finding = new ScheduleFinding(run, this.#runner, this.#o.outDir)
+    this.all.push(finding)
+    this.#o.found(run.number, finding)
+    if (this.#o.reducesLossFirst && run.symptoms[0].kind === 'loss') this.#urgent.push(() => this.#reduce(finding, 1))
+  }
+
+  #count(finding: ScheduleFinding, run: FailedRun): void {
+    if (run.number === finding.lastRun) return
+    finding.countRun(run)
+    if (finding.summary.runs === FREQUENT_RUNS && !finding.needs)
+      this.#urgent.push(() => this.#spend(ISOLATION_SHARE, options => finding.isolate(options)))
+  }
+
+  async #reduce(finding: ScheduleFinding, share: number): Promise<void> {
+    this.#reduced.add(finding)
+    await this.#spend(share, options => finding.reduce(options))
+    this.#o.reduced(finding)
+  }
+
+  /** A run that has the symptom without the finding's needs may have another cause. Its own needs show that. */
+  async #separateCauses(finding: ScheduleFinding, share: number): Promise<void> {
+    const {key} = finding.symptoms[0]
+    const known = this.all.flatMap(({needs, symptoms}) => (needs && symptoms[0].key === key ? [needs] : []))
+    const run = finding.takeUnexplainedRun(known)
+    if (!run || this.#shrinkMsLeft === 0) return
+    const other = new ScheduleFinding(run, this.#runner)
+    await this.#spend(share, options => other.isolate(options))
+    const {needs} = other
+    if (!needs || known.some(some => meetsNeeds(some, needs) || meetsNeeds(needs, some))) return
+    finding.uncountRun()
+    other.writeTo(this.#o.outDir)
+    this.all.push(other)
+    this.#o.found(run.number, other)
+  }
+
+  /** `share`: of the time that is left for shrinking. */
+  async #spend(share: number, work: (options: ReduceOptions) => Promise<void>): Promise<void> {
+    const beganMs = performance.now()
+    await work({...this.#o, jobs: this.#jobs(), shrinkMs: share * this.#shrinkMsLeft})
+    this.#shrinkMsLeft = Math.max(0, this.#shrinkMsLeft - (performance.now() - beganMs))
+  }
+
+  /** One bug often fails several checks, and not all of them in every run. */
+  #findingOf({key}: Symptom): ScheduleFinding | undefined {
+    return this.all.find(finding => finding.symptoms.some(symptom => symptom.key === key))
+  }
+}
+
+/** Each kind of a workload's anomalies is a finding of its own, unless something worse explains it. */
+function isSameBug(symptom: Symptom, other: Symptom): boolean {
+  return symptom.workload === undefined || other.workload === undefined || symptom.isCause === true
+}
