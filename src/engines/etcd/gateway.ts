@@ -1,6 +1,6 @@
 // Keys, values and errors as etcd's JSON gateway has them.
 import {systemCode} from '../../base/errors.ts'
-import type {Rejected} from '../api.ts'
+import type {KeyChange, Rejected} from '../api.ts'
 
 export interface KeyValue {
   key: string
@@ -22,7 +22,15 @@ export function decode(base64 = ''): string {
   return Buffer.from(base64, 'base64').toString()
 }
 
-/** Keys are ASCII, so all that have the prefix sort below this end. */
 export function keysUnder(prefix: string): {key: string; range_end: string} {
-  return {key: encode(prefix), range_end: encode(`${prefix}\x7f`)}
+  return {key: encode(prefix), range_end: encode(endOfPrefix(prefix))}
+}
+
+/** Keys are ASCII, so all that have the prefix sort below this end. */
+export function endOfPrefix(prefix: string): string {
+  return `${prefix}\x7f`
+}
+
+export function changeOf(key: string, padded: string): KeyChange {
+  return {key, value: padded.trimEnd(), bytes: padded.length}
 }

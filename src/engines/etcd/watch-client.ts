@@ -1,8 +1,10 @@
 import {messageOf} from '../../base/errors.ts'
-import type {Broker, Committed, KeyChange, Rejected, WatchClient} from '../api.ts'
-import {encode, type KeyValue, keysUnder, rejection} from './gateway.ts'
-import {call} from './http.ts'
-import {entryOf, WatchStream} from './watch-stream.ts'
+import type {Broker, Committed, KeyChange, Rejected, WatchClient, WatchRequest} from '../api.ts'
+import {changeOf, decode, encode, type KeyValue, keysUnder, rejection} from './gateway.ts'
+import {asUser, call} from './http.ts'
+import {disableAuthentication, enableAuthentication, setPermission} from './permissions.ts'
+import {ROOT} from './tokens.ts'
+import {WatchStream} from './watch-stream.ts'
 
 interface Response {
   header: {revision: string}
@@ -10,38 +12,47 @@ interface Response {
 
 /** A year. */
 const LEASE_SECONDS = 31_536_000
-const NO_SUCH_REVISION = /required revision (has been compacted|is a future revision)/
+/** Each node decides these when it applies a request, before it changes anything. */
+const REFUSALS = /required revision (has been compacted|is a future revision)|permission denied|lease not found/
 
 export function connectWatch([node]: readonly Broker[]): WatchClient {
-  let stream: WatchStream | undefined
+  let current: {name: string; stream: WatchStream} | undefined
   const closeStream = (): void => {
-    stream?.close()
-    stream = undefined
+    current?.stream.close()
+    current = undefined
   }
-  const commit = (method: string, body: object, signal: AbortSignal): Promise<Committed | Rejected> =>
-    call<Response>(node, method, body, signal).then(({header}) => ({revision: Number(header.revision)}), rejection)
+  const streamFor = async (request: WatchRequest, signal: AbortSignal): Promise<WatchStream> => {
+    const name = request.stream ?? request.watcher
+    if (current?.name === name && !current.stream.isEmpty) return current.stream
+    return asUser(node, ROOT, signal, async token => {
+      closeStream()
+      signal.throwIfAborted()
+      const stream = new WatchStream(node, request, token)
+      current = {name, stream}
+      await stream.opened
+      return stream
+    })
+  }
+  const send = (method: string, body: object, signal: AbortSignal, user?: string): Promise<Committed> =>
+    call<Response>(node, method, body, signal, user).then(({header}) => ({revision: Number(header.revision)}))
   return {
-    write: ({change, lease}, {signal}) =>
-      commit(change.value === null ? 'kv/deleterange' : 'kv/put', {...bodyOf(change), lease}, signal),
-    transact({changes}, {signal}) {
-      const success = changes.map(one => ({[one.value === null ? 'request_delete_range' : 'request_put']: bodyOf(one)}))
-      return commit('kv/txn', {success}, signal)
+    write({bucket, change, lease, asUser: isUser}, {signal}) {
+      const method = change.value === null ? 'kv/deleterange' : 'kv/put'
+      return send(method, {...bodyOf(change), lease}, signal, isUser ? bucket : ROOT).catch(refusal)
     },
-    deleteRange: ({prefix}, {signal}) => commit('kv/deleterange', keysUnder(prefix), signal),
+    transact({changes, readAt}, {signal}) {
+      const reads = readAt === undefined ? [] : [{request_range: {key: encode(changes[0].key), revision: readAt}}]
+      const writes = changes.map(one => ({[one.value === null ? 'request_delete_range' : 'request_put']: bodyOf(one)}))
+      return send('kv/txn', {success: [...reads, ...writes]}, signal).catch(refusal)
+    },
+    deleteRange: ({prefix}, {signal}) => send('kv/deleterange', keysUnder(prefix), signal).catch(rejection),
     grantLease: (_, {signal}) =>
       call<{ID: string}>(node, 'lease/grant', {TTL: LEASE_SECONDS}, signal).then(({ID}) => ({lease: ID}), rejection),
     revokeLease: ({lease}, {signal}) =>
-      commit('lease/revoke', {ID: lease}, signal).catch((error: unknown) => {
-        if (messageOf(error).includes('requested lease not found')) return {}
-        throw error
-      }),
-    async watch(request) {
-      if (stream?.watcher !== request.watcher) closeStream()
-      stream ??= new WatchStream(node, request)
-      const taken = await stream.take()
-      if ('oldest' in taken) closeStream()
-      return taken
-    },
+      send('lease/revoke', {ID: lease}, signal).catch((error: unknown) =>
+        messageOf(error).includes('requested lease not found') ? {} : rejection(error),
+      ),
+    watch: async (request, {signal}) => (await streamFor(request, signal)).take(request),
     read: ({prefix, at}, {signal}) =>
       call<Response & {kvs?: KeyValue[]}>(
         node,
@@ -49,16 +60,19 @@ export function connectWatch([node]: readonly Broker[]): WatchClient {
         {...keysUnder(prefix), revision: at, serializable: true},
         signal,
       ).then(
-        ({header, kvs = []}) => ({revision: at ?? Number(header.revision), entries: kvs.map(entryOf)}),
-        revisionRejection,
+        ({header, kvs = []}) => ({
+          revision: at ?? Number(header.revision),
+          entries: kvs.map(kv => changeOf(decode(kv.key), decode(kv.value))),
+        }),
+        refusal,
       ),
     // `physical` waits until the revisions are gone from the database, so that a defragmentation frees their pages.
     compact: ({revision}, {signal}) =>
-      call(node, 'kv/compaction', {revision, physical: revision % 2 === 0}, signal).then(
-        () => undefined,
-        revisionRejection,
-      ),
+      call(node, 'kv/compaction', {revision, physical: revision % 2 === 0}, signal).then(() => undefined, refusal),
     defragment: (_, {signal}) => call(node, 'maintenance/defragment', {}, signal).then(() => undefined, rejection),
+    setAuthentication: ({bucket, isOn}, {signal}) =>
+      isOn ? enableAuthentication(node, bucket, signal) : disableAuthentication(node, signal),
+    setPermission: (request, {signal}) => setPermission(node, request, signal).catch(rejection),
     close: closeStream,
   }
 }
@@ -67,6 +81,6 @@ function bodyOf({key, value, bytes}: KeyChange): object {
   return {key: encode(key), ...(value !== null && {value: encode(value.padEnd(bytes))})}
 }
 
-function revisionRejection(error: unknown): Rejected {
-  return NO_SUCH_REVISION.test(messageOf(error)) ? {rejected: messageOf(error)} : rejection(error)
+function refusal(error: unknown): Rejected {
+  return REFUSALS.test(messageOf(error)) ? {rejected: messageOf(error)} : rejection(error)
 }

@@ -1,77 +1,104 @@
-import type {IncomingMessage} from 'node:http'
-import {LineReader} from '../../base/line-reader.ts'
-import type {Address, KeyChange, WatchEvent, WatchRequest} from '../api.ts'
-import {decode, type KeyValue, keysUnder} from './gateway.ts'
-import {open} from './http.ts'
+import {setImmediate as nextTurn} from 'node:timers/promises'
+import type {ProgressNotice, WatchEvent, WatchRequest} from '../api.ts'
+import {GrpcStream} from './grpc-stream.ts'
+import type {Endpoint} from './http.ts'
+import {createRequest, progressRequest, responseOf, type WatchResponse} from './watch-messages.ts'
 
-interface WatchResponse {
-  result?: {
-    events?: Array<{type?: 'DELETE'; kv: KeyValue}>
-    canceled?: boolean
-    cancel_reason?: string
-    compact_revision?: string
-  }
-  error?: {message: string}
+const WINDOW_BYTES = {usual: 1 << 20, slow: 1 << 14}
+
+interface Watch {
+  id: number
+  events: WatchEvent[]
+  notices: ProgressNotice[]
+  isCreated: boolean
+  /** It was added after a request for progress, so a notice for the whole stream may not apply to it. */
+  isLate: boolean
+  /** The revision of the compaction that has ended it. */
+  oldest?: number
 }
 
-/** One watch. The gateway sends each response as a line, and a response has all events of its revisions. */
+/** The watches of one gRPC stream. A response has all events of its revisions. */
 export class WatchStream {
-  readonly watcher: string
-  readonly #closed = new AbortController()
-  readonly #events: WatchEvent[] = []
-  readonly #opened: Promise<IncomingMessage>
-  #end: {oldest: number} | {error: unknown} | undefined
+  /** Resolves when the node has accepted the first watch. */
+  readonly opened: Promise<void>
+  readonly #grpc: GrpcStream
+  readonly #watches = new Map<string, Watch>()
+  #onCreated = (): void => undefined
+  #lastId = 0
+  #hasAskedForProgress = false
+  #end: {error: unknown} | undefined
 
-  constructor(node: Pick<Address, 'host' | 'port'>, {watcher, prefix, after}: WatchRequest) {
-    this.watcher = watcher
-    const body = JSON.stringify({create_request: {...keysUnder(prefix), start_revision: after + 1}})
-    this.#opened = open(node, '/v3/watch', this.#closed.signal, body)
-    this.#receive().then(
-      oldest => {
-        this.#end = {oldest}
+  constructor(node: Endpoint, first: WatchRequest, token?: string) {
+    let onEnd: (error: unknown) => void
+    this.opened = new Promise((resolve, reject) => {
+      this.#onCreated = resolve
+      onEnd = reject
+    })
+    this.#grpc = new GrpcStream(node, '/etcdserverpb.Watch/Watch', {
+      token,
+      windowBytes: first.isSlow ? WINDOW_BYTES.slow : WINDOW_BYTES.usual,
+      onMessage: message => this.#receive(responseOf(message)),
+      onEnd: error => {
+        this.#end ??= {error}
+        onEnd(error)
       },
-      (error: unknown) => {
-        this.#end = {error}
-      },
-    )
+    })
+    this.#add(first)
   }
 
-  /** The events that have arrived. After the last of them, why the watch has ended. */
-  async take(): Promise<{events: WatchEvent[]} | {oldest: number}> {
-    await this.#opened
-    if (this.#events.length > 0 || !this.#end) return {events: this.#events.splice(0)}
-    if ('error' in this.#end) throw this.#end.error
-    return this.#end
+  /** What has arrived for a watch, which is added if it is new. After its last event, why it has ended. */
+  async take(request: WatchRequest): Promise<{events: WatchEvent[]; notices?: ProgressNotice[]} | {oldest: number}> {
+    const watch = this.#watches.get(request.watcher) ?? this.#add(request)
+    if (request.progress === 'now') {
+      this.#hasAskedForProgress = true
+      this.#grpc.send(progressRequest())
+    }
+    this.#grpc.resume()
+    if (request.isSlow) await nextTurn().then(() => this.#grpc.pause())
+    const [events, notices] = [watch.events.splice(0), watch.notices.splice(0)]
+    if (notices.length > 0) return {events, notices}
+    if (events.length > 0) return {events}
+    if (watch.oldest !== undefined) {
+      this.#watches.delete(request.watcher)
+      return {oldest: watch.oldest}
+    }
+    if (this.#end) throw this.#end.error
+    return {events}
+  }
+
+  get isEmpty(): boolean {
+    return this.#watches.size === 0
   }
 
   close(): void {
-    this.#closed.abort()
+    this.#grpc.close()
   }
 
-  /** Returns the revision of the compaction that has ended it. */
-  async #receive(): Promise<number> {
-    for await (const line of linesOf(await this.#opened)) {
-      const {result, error} = JSON.parse(line) as WatchResponse
-      if (!result) throw new Error(error?.message)
-      if (result.compact_revision) return Number(result.compact_revision)
-      if (result.canceled) throw new Error(`the watch was cancelled: ${result.cancel_reason}`)
-      for (const {type, kv} of result.events ?? [])
-        this.#events.push({...entryOf(kv), ...(type === 'DELETE' && {value: null}), revision: Number(kv.mod_revision)})
+  #add(request: WatchRequest): Watch {
+    const watch = {id: ++this.#lastId, events: [], notices: [], isCreated: false, isLate: this.#hasAskedForProgress}
+    this.#watches.set(request.watcher, watch)
+    this.#grpc.send(createRequest(watch.id, request))
+    return watch
+  }
+
+  #receive(response: WatchResponse): void {
+    if (response.is === 'cancelled') throw new Error(`the watch was cancelled: ${reasonOf(response.reason)}`)
+    for (const watch of this.#watches.values()) {
+      const isAddressed = response.id === undefined ? watch.isCreated && !watch.isLate : response.id === watch.id
+      if (!isAddressed || watch.oldest !== undefined) continue
+      if (response.is === 'compacted') watch.oldest = response.oldest
+      else if (response.is === 'events') watch.events = watch.events.concat(response.events)
+      else if (response.is === 'progress')
+        watch.notices.push({revision: response.revision, afterEvents: watch.events.length})
+      else {
+        watch.isCreated = true
+        this.#onCreated()
+      }
     }
-    throw new Error('the watch has ended')
   }
 }
 
-async function* linesOf(response: IncomingMessage): AsyncIterable<string> {
-  const lines: string[] = []
-  const reader = new LineReader(line => lines.push(line), Infinity)
-  for await (const chunk of response) {
-    reader.push(chunk)
-    yield* lines.splice(0)
-  }
-}
-
-export function entryOf({key, value}: KeyValue): KeyChange {
-  const padded = decode(value)
-  return {key: decode(key), value: padded.trimEnd(), bytes: padded.length}
+/** Root may watch any key. Early releases of 3.5 give this reason for every problem with a token. */
+function reasonOf(reason: string): string {
+  return reason.includes('permission denied') ? 'invalid auth token' : reason
 }

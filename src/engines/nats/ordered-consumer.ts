@@ -1,4 +1,5 @@
-// An ephemeral push consumer without acknowledgements, as NATS's libraries create for a watch.
+// An ephemeral push consumer without acknowledgements, as NATS's libraries create for a watch. That of a slow reader
+// has acknowledgements, so that the server holds messages back.
 import {createInbox, type Msg, type NatsConnection, nanos, nuid, type Subscription} from '@nats-io/transport-node'
 import type {WatchEvent, WatchRequest} from '../api.ts'
 import {streamFor} from './names.ts'
@@ -9,21 +10,23 @@ const SILENCE_MS = 4 * HEARTBEAT_MS
 const INACTIVE_MS = 5_000
 /** A server that is down may be chosen for the consumer. Then there is no response. */
 const CREATE_MS = 2_000
+const SLOW_READER = {ack_policy: 'all', max_ack_pending: 64, ack_wait: nanos(3_600_000)}
 
 /** A delivery may be dropped on its way. That shows in the consumer's own sequence, and ends the subscription. */
 export class OrderedConsumer {
-  readonly watcher: string
+  readonly #isSlow: boolean
   readonly #after: number
   readonly #inbox: Subscription
   readonly #created: Promise<void>
   readonly #events: WatchEvent[] = []
+  #unacknowledged: Msg | undefined
   #delivered = 0
   #hasReachedStart = false
   #heardAtMs = Infinity
   #error: Error | undefined
 
   constructor(connection: NatsConnection, request: WatchRequest) {
-    this.watcher = request.watcher
+    this.#isSlow = request.isSlow === true
     this.#after = request.after
     this.#inbox = connection.subscribe(createInbox(), {
       callback: (error, message) => {
@@ -36,6 +39,8 @@ export class OrderedConsumer {
   /** The events that have arrived. Throws after the last of them if the subscription has ended. */
   async take(): Promise<WatchEvent[]> {
     await this.#created
+    this.#unacknowledged?.respond('+ACK')
+    this.#unacknowledged = undefined
     if (this.#events.length > 0) return this.#events.splice(0)
     if (performance.now() - this.#heardAtMs > SILENCE_MS) this.#error ??= new Error('the consumer sends no heartbeats')
     if (this.#error) throw this.#error
@@ -61,6 +66,7 @@ export class OrderedConsumer {
       inactive_threshold: nanos(INACTIVE_MS),
       num_replicas: 1,
       mem_storage: true,
+      ...(this.#isSlow && SLOW_READER),
     }
     const body = JSON.stringify({stream_name: stream, config})
     const response = await connection.request(`$JS.API.CONSUMER.CREATE.${stream}.${name}`, body, {timeout: CREATE_MS})
@@ -81,6 +87,7 @@ export class OrderedConsumer {
     const [revision, delivery] = tokens.slice(tokens.length > 9 ? 7 : 5).map(Number)
     if (delivery !== ++this.#delivered)
       return new Error(`expected delivery ${this.#delivered}, and received ${delivery}`)
+    if (this.#isSlow) this.#unacknowledged = message
     // Before 2.11, a replica that lags lowers the start to its own end (selectStartingSeqNo in consumer.go).
     this.#hasReachedStart ||= revision > this.#after
     if (!this.#hasReachedStart) return undefined

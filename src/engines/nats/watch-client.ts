@@ -13,7 +13,8 @@ export const connectWatch: ClientFactory<WatchClient> = async brokers => {
   const client = await connectStreams(brokers)
   const {connection, jetstream} = client
   const hasBatches = !isOlder(connection.info?.version ?? '0', HAS_BATCHES)
-  let consumer: OrderedConsumer | undefined
+  const consumers = new Map<string, OrderedConsumer>()
+  let stream: string | undefined
 
   async function publish(change: KeyChange, extra: MsgHdrs): Promise<Committed> {
     const {seq} = await jetstream.publish(change.key, payloadOf(change), {headers: extra, retries: 1})
@@ -45,10 +46,13 @@ export const connectWatch: ClientFactory<WatchClient> = async brokers => {
     write: ({change}) => publish(change, headersOf(change)).catch(rejection),
     ...(hasBatches && {transact}),
     async watch(request) {
-      if (consumer?.watcher !== request.watcher) {
-        consumer?.close()
-        consumer = new OrderedConsumer(connection, request)
+      if (stream !== (request.stream ?? request.watcher)) {
+        for (const consumer of consumers.values()) consumer.close()
+        consumers.clear()
+        stream = request.stream ?? request.watcher
       }
+      const consumer = consumers.get(request.watcher) ?? new OrderedConsumer(connection, request)
+      consumers.set(request.watcher, consumer)
       return {events: await consumer.take()}
     },
     close: () => client.close(),

@@ -56,7 +56,7 @@ function missingLeases({steps, marker}: StoreHistory, calls: readonly WatchCall[
   })
 }
 
-function stalled(watches: readonly Watch[], faults: FaultEffects): WatchAnomaly[] {
+export function stalled(watches: readonly Watch[], faults: FaultEffects): WatchAnomaly[] {
   return watches.flatMap((call): WatchAnomaly | [] => {
     const {watcher, after, isOverdue} = call.request
     if (!isOverdue || call.result !== 'ok' || nextRequest(call).after > after) return []
@@ -95,20 +95,22 @@ function whyUnknown({marker}: StoreHistory, {ranges}: Events, reads: readonly Re
 }
 
 function summary({steps}: StoreHistory, {ranges}: Events, calls: readonly WatchCall[]): string {
-  const succeeded = (f: WatchCall['f'], noun: string): string[] => {
-    const times = calls.filter(call => call.f === f && call.result === 'ok').length
-    return times > 0 ? [count(times, noun)] : []
-  }
   const eventsIn = (some: readonly WatchedRange[]): number => some.reduce((sum, {seen}) => sum + seen.size, 0)
   const mirrored = ranges.filter(({calls: [first]}) => first?.request.mirror !== undefined)
   return [
     count(steps.filter(step => step.proof).length, 'write'),
-    ...succeeded('transact', 'transaction'),
-    ...succeeded('revokeLease', 'revocation'),
+    ...succeeded(calls, 'transact', 'transaction'),
+    ...succeeded(calls, 'revokeLease', 'revocation'),
     count(eventsIn(ranges), 'event'),
     ...(mirrored.length > 0 ? [`${formatCount(eventsIn(mirrored))} of them from a mirror`] : []),
-    ...succeeded('read', 'read'),
-    ...succeeded('compact', 'compaction'),
-    ...succeeded('defragment', 'defragmentation'),
+    ...succeeded(calls, 'read', 'read'),
+    ...succeeded(calls, 'compact', 'compaction'),
+    ...succeeded(calls, 'defragment', 'defragmentation'),
   ].join(', ')
+}
+
+/** The number of acknowledged calls of a method in words, unless it is 0. */
+export function succeeded(calls: readonly WatchCall[], f: WatchCall['f'], noun: string): string[] {
+  const times = calls.filter(call => call.f === f && call.result === 'ok').length
+  return times > 0 ? [count(times, noun)] : []
 }

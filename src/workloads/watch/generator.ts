@@ -1,16 +1,15 @@
 // Beside the writers run a watcher for each node, one for the mirror, a series of watchers that begin in the past, a
 // reader and an operator.
 
-import type {NodeId} from '../../base/ids.ts'
 import {timeoutClock} from '../../base/io/node/timeout-clock.ts'
 import {oneOf} from '../../base/random.ts'
 import {mirrorOf} from './bucket.ts'
 import type {WatchRequest} from './client.ts'
 import {type Context, LANES, lanePrefix} from './keys.ts'
-import {nextRequest, patienceMs} from './subscription.ts'
+import {WATCH_EVERY_MS, watchNode} from './node-watcher.ts'
+import {nextRequest} from './subscription.ts'
 import {LaneWriter, type Recent} from './writer.ts'
 
-const WATCH_EVERY_MS = 200
 const READ_EVERY_MS = 150
 /** These begin short, for a run of a few seconds, and double. Then most faults end before the next compaction. */
 const LATE_WATCHER_MS = {first: 1_000, max: 4_000}
@@ -27,22 +26,6 @@ export async function generate(context: Context): Promise<void> {
     read(context, recent),
     maintain(context, recent),
   ])
-}
-
-/** Its subscription lasts until it breaks. The final read opens a new one, so only this can see one that is silent. */
-async function watchNode(context: Context, recent: readonly Recent[], node: NodeId, prefix: string): Promise<void> {
-  const {prefix: bucket, isHealed, isUp, now, pause, process, signal} = context
-  let request: WatchRequest = {bucket, watcher: `watcher-n${node}`, prefix, after: 0}
-  const client = process(request.watcher, {node})
-  for (let sinceMs = now(); !signal.aborted; await pause(WATCH_EVERY_MS)) {
-    const isDue = recent.some(({group, revision}) => revision > request.after && group.startsWith(prefix))
-    if (!isDue || !isHealed() || !isUp(node) || !context.brokers().includes(node)) sinceMs = now()
-    const isOverdue = timeoutClock.leftOf(patienceMs(context), sinceMs) <= 0
-    const call = await client.call('watch', isOverdue ? {...request, isOverdue} : request)
-    const next = nextRequest(call)
-    if (isOverdue || call.result !== 'ok' || next.after > request.after) sinceMs = now()
-    request = next
-  }
 }
 
 async function watchMirror(context: Context): Promise<void> {

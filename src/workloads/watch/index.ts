@@ -6,11 +6,20 @@ import {checkWatches} from './check.ts'
 import type {WatchClient} from './client.ts'
 import {finalRead} from './final-read.ts'
 import {generate} from './generator.ts'
+import {checkMixed} from './mixed/check.ts'
+import {FEATURES} from './mixed/features.ts'
+import {finalReadMixed} from './mixed/final-read.ts'
+import {generateMixed, setupMixed} from './mixed/generator.ts'
+import {hasSharedKeys} from './mixed/shared-keys.ts'
 
 const natural = z.int().check(z.minimum(0))
 const revision = z.int().check(z.minimum(1))
 const committed = z.object({revision})
 const change = {key: z.string(), value: z.nullable(z.string()), bytes: natural}
+const received = z.strictObject({
+  events: z.array(z.object({...change, revision})),
+  notices: z.optional(z.array(z.object({revision: natural, afterEvents: natural}))),
+})
 
 export const watch: BuiltInWorkload<WatchClient> = {
   name: 'watch',
@@ -19,7 +28,8 @@ export const watch: BuiltInWorkload<WatchClient> = {
   description:
     'Each watcher receives the committed changes to its keys once, in order and at their revisions, unless compaction has removed them. A read returns the state at its revision, with all of a transaction or none. Leases keep their keys, and no revision is used twice.',
   required: ['write', 'watch'],
-  updates: ['write'],
+  updates: ['write', 'transact', 'deleteRange', 'revokeLease', 'compact', 'defragment', 'setPermission'],
+  features: FEATURES,
   deadlinesMs: {create: 15_000, createMirror: 15_000, watch: 6_000, read: 6_000, compact: 10_000, defragment: 10_000},
   results: {
     write: committed,
@@ -27,11 +37,11 @@ export const watch: BuiltInWorkload<WatchClient> = {
     deleteRange: committed,
     grantLease: z.object({lease: z.string()}),
     revokeLease: z.object({revision: z.optional(revision)}),
-    watch: z.union([z.strictObject({events: z.array(z.object({...change, revision}))}), z.object({oldest: revision})]),
+    watch: z.union([received, z.object({oldest: revision})]),
     read: z.object({revision: natural, entries: z.array(z.object(change))}),
   },
-  setup,
-  run: generate,
-  finalRead,
-  check: checkWatches,
+  setup: context => (context.mix ? setupMixed : setup)(context),
+  run: context => (context.mix ? generateMixed : generate)(context),
+  finalRead: context => (hasSharedKeys(context.calls) ? finalReadMixed : finalRead)(context),
+  check: (calls, about, faults) => (hasSharedKeys(calls) ? checkMixed : checkWatches)(calls, about, faults),
 }

@@ -1,6 +1,6 @@
 // The names of keys: `BUCKET.LANE.GROUP.NAME`. Each lane has one writer, which changes one group at a time.
 import type {CallOf, WorkloadContext} from '../calls/definition.ts'
-import type {WatchClient} from './client.ts'
+import type {KeyChange, WatchClient} from './client.ts'
 
 export type Context = WorkloadContext<WatchClient>
 export type WatchCall = CallOf<WatchClient>
@@ -19,4 +19,8 @@ export function groupOf(key: string): string {
 /** The final read writes it, perhaps repeatedly. A watcher that has seen it has passed all acknowledged writes. */
 export function markerOf(bucket: string): string {
   return `${lanePrefix(bucket)}final.marker`
+}
+
+export function markerChange(bucket: string): KeyChange {
+  return {key: markerOf(bucket), value: 'final', bytes: 'final'.length}
 }

@@ -61,6 +61,6 @@ export class Losses {
 }
 
 /** A write with an unknown outcome may have been stored as soon as it was sent. */
-function storedBy(call: WatchCall): LostWrite['write'] {
+export function storedBy(call: WatchCall): LostWrite['write'] {
   return call.result === 'ok' ? call : {endedAtMs: call.invokedAtMs}
 }

@@ -3,12 +3,17 @@ import type {WatchAnomaly} from './anomaly.ts'
 import type {Step} from './group.ts'
 import type {WatchCall} from './keys.ts'
 
-export interface Reuse extends WatchAnomaly {
-  step: Step
+type Numbered = Pick<Step, 'by' | 'call' | 'proof'>
+
+export interface Reuse<Write extends Numbered = Step> extends WatchAnomaly {
+  step: Write
 }
 
 /** The first of each anomaly's calls is the earliest that had returned the revision, or a later one. */
-export function reusedRevisions(steps: readonly Step[], calls: readonly WatchCall[]): Reuse[] {
+export function reusedRevisions<Write extends Numbered>(
+  steps: readonly Write[],
+  calls: readonly WatchCall[],
+): Array<Reuse<Write>> {
   const rises: Array<{revision: number; call: WatchCall}> = []
   for (const call of calls.toSorted((a, b) => a.endedAtMs - b.endedAtMs)) {
     const revision = revisionOf(call)
@@ -16,7 +21,7 @@ export function reusedRevisions(steps: readonly Step[], calls: readonly WatchCal
   }
   const committed = steps.filter(step => step.proof).sort((a, b) => a.by - b.by)
   let next = 0
-  return committed.flatMap((step): Reuse | [] => {
+  return committed.flatMap((step): Reuse<Write> | [] => {
     const {by, call, proof = call} = step
     while (rises[next]?.revision < by) next++
     const first = rises[next]
@@ -28,6 +33,6 @@ export function reusedRevisions(steps: readonly Step[], calls: readonly WatchCal
 
 function revisionOf({f, value}: WatchCall): number {
   if (f === 'watch') return value && 'events' in value ? (value.events.at(-1)?.revision ?? 0) : 0
-  if (f === 'create' || f === 'createMirror' || f === 'grantLease' || f === 'compact' || f === 'defragment') return 0
-  return value?.revision ?? 0
+  const hasRevision = f === 'write' || f === 'transact' || f === 'deleteRange' || f === 'revokeLease' || f === 'read'
+  return hasRevision ? (value?.revision ?? 0) : 0
 }

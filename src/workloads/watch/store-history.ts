@@ -45,6 +45,6 @@ export class StoreHistory {
   }
 }
 
-function isWrite(call: WatchCall): call is Write {
+export function isWrite(call: WatchCall): call is Write {
   return call.f === 'write' || call.f === 'transact' || call.f === 'deleteRange' || call.f === 'revokeLease'
 }

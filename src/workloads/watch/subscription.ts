@@ -1,8 +1,12 @@
 import type {CallOf} from '../calls/definition.ts'
-import type {WatchClient, WatchRequest} from './client.ts'
+import type {WatchClient, WatchEvent, WatchRequest} from './client.ts'
 import type {Context} from './keys.ts'
 
 export type Watch = CallOf<WatchClient, 'watch'>
+
+export function eventsOf({value}: Watch): WatchEvent[] {
+  return value && 'events' in value ? value.events : []
+}
 
 /** The request that continues after this call. */
 export function nextRequest({request: {isOverdue: _, ...request}, value}: Watch): WatchRequest {

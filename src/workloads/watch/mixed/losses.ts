@@ -1,0 +1,72 @@
+// Finds a write whose loss the faults permit, and that explains a symptom.
+import type {LostWrite} from '../../../checks/promise/lost-write.ts'
+import type {FaultEffects} from '../../calls/definition.ts'
+import type {WatchCall} from '../keys.ts'
+import {storedBy} from '../losses.ts'
+import type {Change} from './changes.ts'
+import {countBelow} from './sorted.ts'
+
+/** So many of the changes that had a revision or a later one are tried. */
+const PREDECESSORS_MAX = 8
+
+export class Losses {
+  readonly #changes: readonly Change[]
+  readonly #faults: FaultEffects
+  readonly #lastSeenBy: ReadonlyMap<Change, WatchCall>
+  readonly #renumberings = new Map<Change, LostWrite | undefined>()
+
+  /** `lastSeenBy`: the first call of the latest subscription that has received each change. */
+  constructor(changes: readonly Change[], lastSeenBy: ReadonlyMap<Change, WatchCall>, faults: FaultEffects) {
+    this.#changes = changes
+    this.#lastSeenBy = lastSeenBy
+    this.#faults = faults
+  }
+
+  /** What `call` wrote or saw was lost before `missedBy` ended. */
+  between(call: WatchCall, missedBy: WatchCall, lastSeenBy?: WatchCall): LostWrite | undefined {
+    const loss = {write: storedBy(call), missedBy, lastSeenBy, topic: call.request.bucket}
+    return loss.write.endedAtMs < missedBy.endedAtMs && this.#faults.lossPeriods(loss).length > 0 ? loss : undefined
+  }
+
+  /** The change was lost before this call ended. */
+  of(change: Change, missedBy: WatchCall): LostWrite | undefined {
+    // A deletion may be seen because another one got its revision.
+    const lastSeenBy = change.value === null ? undefined : this.#lastSeenBy.get(change)
+    return firstOf(change.writes, write => this.between(write, missedBy, lastSeenBy))
+  }
+
+  /** The change got a revision that a lost one had reached. */
+  before(change: Change): LostWrite | undefined {
+    if (!this.#renumberings.has(change)) {
+      const {first, proof, writes} = change
+      const isEarlier = (other: Change): boolean =>
+        other.writes.some(write => write !== writes[0] && storedBy(write).endedAtMs < proof.endedAtMs)
+      const later = this.#changes.slice(countBelow(this.#changes, first, ({last}) => last))
+      const predecessors = later.filter(other => other !== change && isEarlier(other)).slice(0, PREDECESSORS_MAX)
+      this.#renumberings.set(
+        change,
+        firstOf(predecessors, other => this.of(other, proof)),
+      )
+    }
+    return this.#renumberings.get(change)
+  }
+}
+
+export function firstOf<T>(all: readonly T[], lossOf: (one: T) => LostWrite | undefined): LostWrite | undefined {
+  for (const one of all) {
+    const loss = lossOf(one)
+    if (loss) return loss
+  }
+  return undefined
+}
+
+/** A loss for each, or else none. */
+export function allOrNone<T>(all: readonly T[], lossOf: (one: T) => LostWrite | undefined): LostWrite[] {
+  const losses: LostWrite[] = []
+  for (const one of all) {
+    const loss = lossOf(one)
+    if (!loss) return []
+    losses.push(loss)
+  }
+  return losses
+}
