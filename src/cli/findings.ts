@@ -53,7 +53,17 @@ export function findingParagraphs({summary, stored}: ScheduleFinding): Array<[te
   ]
 }
 
-function findingText({faults, key, kills, lab, markdown, needs, originalFaults, replays, steps}: FindingSummary): string {
+function findingText({
+  faults,
+  key,
+  kills,
+  lab,
+  markdown,
+  needs,
+  originalFaults,
+  replays,
+  steps,
+}: FindingSummary): string {
   const rate = replays.total > 0 ? `fails ${replays.failed} of ${count(replays.total, 'replay')}` : 'not replayed'
   return [
     `${key}: ${count(originalFaults, 'fault')} -> ${faults}, ${rate}`,

@@ -2,8 +2,8 @@ import * as z from 'zod'
 import {SELECTOR_ROLES} from '../base/contracts/action.ts'
 import {NEED_NAMES} from '../base/contracts/capabilities.ts'
 import {DEFAULT_SETTINGS} from '../base/contracts/node-config.ts'
-import {RESTARTS} from '../base/contracts/restart-case.ts'
 import {RAPID_PATTERNS} from '../base/contracts/rapid-faults.ts'
+import {RESTARTS} from '../base/contracts/restart-case.ts'
 import {BUILT_IN_WORKLOAD_NAMES, SHARED_WORKLOAD_NAMES} from '../base/contracts/workload-names.ts'
 import {NEMESIS_FAULTS} from '../cluster/faults/nemesis.ts'
 import {OPERATION_TYPES} from '../workloads/background/operation-types.ts'
@@ -378,7 +378,13 @@ const context: Omit<Rules<LabContext>, 'check'> = {
   },
   rapidFaults: {
     spec: z.strictObject(
-      {leaderChanges: some, atLeastMs: ms.optional(), rounds: some.optional(), patterns: patterns.optional(), isOver: call.optional()},
+      {
+        leaderChanges: some,
+        atLeastMs: ms.optional(),
+        rounds: some.optional(),
+        patterns: patterns.optional(),
+        isOver: call.optional(),
+      },
       'must be {leaderChanges: N}',
     ),
   },

@@ -279,12 +279,14 @@ export class LabRun extends StepRecorder implements LabContext {
     const result = await this.#allIncidents().run(steps, listener)
     if (!result.isHealthy) return result
     this.check.that(RECOVERS, true, {expected: recoveryWords(this.cluster)})
-    if (result.damaged.length === 0) await this.check('no-unexpected-exit', 'term-monotonic', 'vote-kept', 'commit-monotonic')
+    if (result.damaged.length === 0)
+      await this.check('no-unexpected-exit', 'term-monotonic', 'vote-kept', 'commit-monotonic')
     return result
   }
 
   #allIncidents(): Incidents {
-    if (this.load.progress().length === 0) throw new ChronikError('CHRONIK_LAB', EXIT.usage, 'this call needs load.start()')
+    if (this.load.progress().length === 0)
+      throw new ChronikError('CHRONIK_LAB', EXIT.usage, 'this call needs load.start()')
     this.#incidents ??= this.#newIncidents?.()
     if (!this.#incidents) throw lacks('an incident needs a cluster')
     return this.#incidents

@@ -32,14 +32,18 @@ interface Met {
 }
 
 /** The grouping is only for the reader. Each finding keeps its verdict, and needs its own entry to be accepted. */
-export function distinctFailures(reports: readonly Report[], explored: readonly ExploredFailure[] = []): DistinctFailure[] {
+export function distinctFailures(
+  reports: readonly Report[],
+  explored: readonly ExploredFailure[] = [],
+): DistinctFailure[] {
   const all: Met[] = [
     ...explored.map(one => ({verdict: one.verdict, report: one.report, keys: keysOf(one.verdict), explored: one})),
     ...reports.flatMap(report => leadingFailures(report).map(verdict => ({verdict, report, keys: keysOf(verdict)}))),
   ]
   const groups: Met[][] = []
   // The failure that says the most heads its entry: a diagnosis, or else a finding, which has a regression test.
-  const rankOf = ({explored, verdict}: Met): number => (verdict.crash?.cause ? 0 : explored || findingOf(verdict) ? 1 : 2)
+  const rankOf = ({explored, verdict}: Met): number =>
+    verdict.crash?.cause ? 0 : explored || findingOf(verdict) ? 1 : 2
   for (const met of all.toSorted((a, b) => rankOf(a) - rankOf(b))) {
     // `explore` has told its own findings apart.
     const open = groups.filter(some => !met.explored || !some.some(({explored}) => explored))

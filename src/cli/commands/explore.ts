@@ -171,7 +171,12 @@ export default class Explore extends BaseCommand {
         reach,
       })
     this.#print(coverageText(search, enabledFaults(space)))
-    if (!this.asJson) for (const line of reachLines(reach.filter(row => !row.isReached), terminalColumns())) this.verbatim(line)
+    if (!this.asJson)
+      for (const line of reachLines(
+        reach.filter(row => !row.isReached),
+        terminalColumns(),
+      ))
+        this.verbatim(line)
     const counts = `${totals(search)} in ${formatDuration(elapsedMs())}${runner.isInterrupted ? ' (interrupted)' : ''}`
     const limits = conclusion.result === 'fail' ? undefined : limitWords(search.limits)
     const open = conclusion.result === 'unknown' && conclusion.open.length > 0 && openWorkWords(conclusion)

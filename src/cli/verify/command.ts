@@ -1,13 +1,13 @@
 import {ChronikError, EXIT, type ExitCode, UsageError} from '../../base/errors.ts'
 import {oneLine} from '../../base/one-line.ts'
 import {hanging} from '../../base/wrap.ts'
-import type {ScheduleFinding} from '../../run/explore/finding.ts'
 import {type ClusterPlace, notUp, readCluster} from '../../cluster/supervisor/registry.ts'
 import {fileSummary} from '../../engines/settings.ts'
 import {failureLines, repeatWords} from '../../report/distinct-failures.ts'
 import {reachLines} from '../../report/reach.ts'
 import type {SummaryReport} from '../../report/report.ts'
 import {totalsLine} from '../../run/batch/summary.ts'
+import type {ScheduleFinding} from '../../run/explore/finding.ts'
 import {isOfEngine} from '../../run/promise.ts'
 import {clearLine} from '../progress.ts'
 import {tildePath} from '../status-table.ts'
@@ -102,7 +102,8 @@ export abstract class VerifyCommand extends RunCommand {
         this.note(text)
       },
       who: this.requester,
-      explores: runner => this.track({done: runner.closed, interrupt: () => runner.stop(), kill: () => runner.interrupt()}),
+      explores: runner =>
+        this.track({done: runner.closed, interrupt: () => runner.stop(), kill: () => runner.interrupt()}),
       found: finding => this.#printFinding(finding),
       run: (run, {beside, ...control}) => this.runOne(this.resolved(run, flags), {several: true, beside}, control),
     })
@@ -116,7 +117,7 @@ export abstract class VerifyCommand extends RunCommand {
 
   #printFinding({first, summary}: ScheduleFinding): void {
     this.addFailure(first.report)
-    if (this.asJson) return this.json({finding: summary})
+    if (this.asJson) return
     clearLine(this.screen)
     for (const line of hanging('FAIL  ', oneLine(`explore: ${summary.text}`), terminalColumns())) this.verbatim(line)
     this.out(`      Its bug report is ${tildePath(summary.markdown)}. To repeat it:`, summary.command)

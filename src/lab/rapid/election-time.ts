@@ -6,8 +6,8 @@ import {actionArguments} from '../../cluster/faults/catalogue.ts'
 import type {PartitionAction} from '../../cluster/faults/kinds/partition.ts'
 import type {LabCluster} from '../cluster.ts'
 import type {LeaderWatch} from '../schedule/leader-watch.ts'
-import {ELECTION_MS_MIN} from './pace.ts'
 import type {Timeline} from '../schedule/timeline.ts'
+import {ELECTION_MS_MIN} from './pace.ts'
 
 const POLL_MS = 10
 /** How long writes through every node get to show that only one node accepts them. */

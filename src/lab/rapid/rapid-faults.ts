@@ -46,7 +46,8 @@ export class RapidFaults {
 
   constructor(context: RapidContext) {
     const {cluster, incidents, load, run, throttle} = context
-    const isUp = (node: number): boolean => cluster.snapshot().nodes.some(({id, state}) => id === node && state === 'up')
+    const isUp = (node: number): boolean =>
+      cluster.snapshot().nodes.some(({id, state}) => id === node && state === 'up')
     this.#context = context
     this.#random = new SeededRandom(`${run.seed} rapid ${run.rapidRuns.length}`)
     this.#pace = new Pace(ASSUMED_ELECTION_MS, cluster.failoverTimeoutMs)
@@ -78,7 +79,9 @@ export class RapidFaults {
     const {electionMs, faults, leaderChanges} = this.counts
     const changes = leaderChanges === undefined ? 'no leader is visible' : count(leaderChanges, 'leader change')
     if (faults > 0)
-      this.#context.run.note(`${count(faults, 'fault')}, ${changes}, paced for elections of ${formatDuration(electionMs)}`)
+      this.#context.run.note(
+        `${count(faults, 'fault')}, ${changes}, paced for elections of ${formatDuration(electionMs)}`,
+      )
     return {...this.counts, isHealthy: outcome.isHealthy, acceptsWrites: outcome.acceptsWrites}
   }
 
@@ -109,7 +112,8 @@ export class RapidFaults {
     const names = this.#patternsOf(patterns)
     const untilMs = realMs() + atLeastMs
     let rounds = 0
-    const isComplete = (): boolean => (rapidWorkOf(this.counts) >= wanted && rounds >= roundsMin) || isCalledOff?.() === true
+    const isComplete = (): boolean =>
+      (rapidWorkOf(this.counts) >= wanted && rounds >= roundsMin) || isCalledOff?.() === true
     const isOver = (): boolean => (isComplete() && realMs() >= untilMs) || leftMs() <= 0
     let roundsWithoutChange = 0
     do {

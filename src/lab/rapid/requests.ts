@@ -1,10 +1,10 @@
 // Decides which node gets how many requests under rapid faults.
 import type {NodeId} from '../../base/ids.ts'
-import type {RequestPlan} from './patterns/step.ts'
 import {after} from '../../workloads/after.ts'
 import type {EveryNode} from '../../workloads/every-node/pace.ts'
 import type {Throttle} from '../../workloads/throttle.ts'
 import type {LeaderWatch} from '../schedule/leader-watch.ts'
+import type {RequestPlan} from './patterns/step.ts'
 
 /** A node that may lead gets between so many writes and reads in the time of an election. */
 const PER_ELECTION = {min: 5, max: 12}
@@ -88,7 +88,9 @@ export class RapidRequests {
       oldLeader: () => this.#plan.oldLeader,
       writing: node => watch.writing(node),
       everyMs: () =>
-        awaitsSuccessor() ? Math.max(FOR_SUCCESSOR.everyMsMin, electionMs() / FOR_SUCCESSOR.perElection) : this.#everyMs,
+        awaitsSuccessor()
+          ? Math.max(FOR_SUCCESSOR.everyMsMin, electionMs() / FOR_SUCCESSOR.perElection)
+          : this.#everyMs,
       writesAtOnce: node => {
         const {hasBurst, oldLeader, writesOnlyTo} = this.#plan
         if (writesOnlyTo) return writesOnlyTo.includes(node) ? 1 : 0

@@ -10,7 +10,6 @@ import type {ClusterState, Condition, LabContext} from '../api.ts'
 import type {LabCluster} from '../cluster.ts'
 import {CATCHES_UP, RECOVERS} from './model.ts'
 
-
 /** The limit of each wait, in failover timeouts. */
 const FAILOVERS = 2
 const WRITES = 3
@@ -93,7 +92,8 @@ class RecoveryWait {
     if (this.#hasExit) return 'exit'
     const isLate = timeoutClock.countedSince(this.#beganMs) > LEADERS_COMMIT_SHARE * this.#withinMs
     const isCurrent =
-      this.#haveCaughtUp(state) || (isLate && [...this.#behind.keys()].every(id => cluster.isLevelWithLeaders(id, state)))
+      this.#haveCaughtUp(state) ||
+      (isLate && [...this.#behind.keys()].every(id => cluster.isLevelWithLeaders(id, state)))
     if (!isCurrent) this.#listedAtMs = now()
     else if (!this.#lacksPartition(state)) return 'caught up'
     return timeoutClock.countedSince(this.#listedAtMs) > UNLISTED_SHARE * this.#withinMs ? 'unlisted' : undefined
@@ -122,7 +122,10 @@ class RecoveryWait {
   /** An exit and a lost partition fail their own checks. */
   #unknown(seen: string): Recovery {
     const {check, cluster} = this.#context
-    return {acceptsWrites: false, reportProblem: () => check.that(RECOVERS, undefined, {expected: recoveryWords(cluster), seen})}
+    return {
+      acceptsWrites: false,
+      reportProblem: () => check.that(RECOVERS, undefined, {expected: recoveryWords(cluster), seen}),
+    }
   }
 
   #failure(title: string, seen: string, excuse?: string): Recovery {

@@ -83,7 +83,8 @@ async function checkHistory(context: LabContext, spec: LoadSpec, last: IncidentR
   if (last.isHealthy) {
     // The faults may have left every earlier operation without a response.
     if (spec.transactions && cluster.has('transactions')) await load.committed(1, within)
-    if (spec.background && load.operationTypes.includes('topic')) await load.after('topic', async () => undefined, within)
+    if (spec.background && load.operationTypes.includes('topic'))
+      await load.after('topic', async () => undefined, within)
   }
   const history = await load.stop()
   if (last.damaged.length === 0) {

@@ -36,7 +36,8 @@ function stepError(step: ScheduleStep, earlier: Incident, partitions: number): s
     return 'leaderChanges must be a positive integer'
   if (step.do === 'rapid' && typeof step.patterns === 'object' && !step.patterns.every(n => RAPID_PATTERNS.includes(n)))
     return `patterns must be "all", or some of ${RAPID_PATTERNS.join(' ')}`
-  if (step.do === 'network' && !Array.isArray(step.faults)) return 'faults must be an array of partitions and link faults'
+  if (step.do === 'network' && !Array.isArray(step.faults))
+    return 'faults must be an array of partitions and link faults'
   if (!Number.isFinite(afterMs) || afterMs < 0) return 'afterMs must be a number of milliseconds'
   if (!Number.isInteger(partition) || partition < 0 || partition >= partitions)
     return `partition must be from 0 to ${partitions - 1}`

@@ -61,7 +61,9 @@ export class Exploration {
     return [
       item('the runs of explore', hasShare, `${formatDuration(this.#searchedMs)} of ${formatDuration(requiredMs)}`),
       ...(space.hasRapidRuns ? [item(LEADER_CHANGES, !this.#lacksLeaderChanges, changes)] : []),
-      ...work.flatMap(one => (one.kind === 'run' && one.result !== 'pass' ? {...one, name: `explore: ${one.name}`} : [])),
+      ...work.flatMap(one =>
+        one.kind === 'run' && one.result !== 'pass' ? {...one, name: `explore: ${one.name}`} : [],
+      ),
       ...(error === undefined ? [] : [{kind: 'run', name: 'explore', result: 'open', reason: 'no verdict'} as const]),
     ]
   }
@@ -83,10 +85,19 @@ export class Exploration {
     const {leaderChanges, rapidWork, runs} = coverage
     if (rapidWork > 0) {
       const what = leaderChanges > 0 ? count(leaderChanges, 'leader change') : 'no leader is visible'
-      rows.push({of: 'leaders', isReached: true, what: [`${what} under ${count(coverage.faults.rapid ?? 0, 'rapid fault')}`]})
+      rows.push({
+        of: 'leaders',
+        isReached: true,
+        what: [`${what} under ${count(coverage.faults.rapid ?? 0, 'rapid fault')}`],
+      })
     }
     if (this.#lacksLeaderChanges)
-      rows.push({of: 'leaders', isReached: false, what: [`the required ${REQUIRED_LEADER_CHANGES} ${LEADER_CHANGES}`], why: noTime})
+      rows.push({
+        of: 'leaders',
+        isReached: false,
+        what: [`the required ${REQUIRED_LEADER_CHANGES} ${LEADER_CHANGES}`],
+        why: noTime,
+      })
     if (runs.total === 0) return [...rows, {of: 'explore', isReached: false, what: ['any run'], why: noTime}]
     const undecided = Object.keys(coverage.reasons).join('; ')
     const ofRuns: ReachRow[] = [{of: 'explore', isReached: true, what: [count(runs.passed + runs.failed, 'run')]}]

@@ -120,7 +120,9 @@ function eventRows(coverage: CrashCoverage | undefined, noTime: string): ReachRo
 
 function faultRows(runs: TimedRuns, coverage: CrashCoverage | undefined, noTime: string): ReachRow[] {
   const kinds = new Set([...runs.reports.flatMap(report => report.faults ?? []), ...(runs.exploredFaults ?? [])])
-  const lacks = new Map(unmetNeeds(runs).map(({need, reason}) => [need, remedyOf({need, reason}, runs.hasEngineFile) ?? reason]))
+  const lacks = new Map(
+    unmetNeeds(runs).map(({need, reason}) => [need, remedyOf({need, reason}, runs.hasEngineFile) ?? reason]),
+  )
   const wasShort = runs.late.length > 0 || runs.reports.some(isCutShort)
   const rows = FAULTS.map(({name, kinds: own, events = [], needs = []}) => {
     const limit = coverage?.usesAio && needs.includes('power-loss') ? AIO_WORDS : undefined

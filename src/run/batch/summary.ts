@@ -99,8 +99,13 @@ export function engineTables(runs: readonly FinishedRun[]): SideBySide[] {
 /** `FAIL: 36 runs: 35 passed, 1 failed, 0 unknown`. `ruledOut`: suites that were known not to apply. */
 export function totalsLine(summary: SummaryReport, ruledOut = 0, columns?: number): string {
   const {runs, missing, coverage, explored, requiredDoneMs} = summary
-  const ofExplore: Partial<Record<Outcome, number>> = {pass: explored?.passed, fail: explored?.failed, unknown: explored?.unknown}
-  const of = (outcome: Outcome): number => runs.filter(run => outcomeOf(run) === outcome).length + (ofExplore[outcome] ?? 0)
+  const ofExplore: Partial<Record<Outcome, number>> = {
+    pass: explored?.passed,
+    fail: explored?.failed,
+    unknown: explored?.unknown,
+  }
+  const of = (outcome: Outcome): number =>
+    runs.filter(run => outcomeOf(run) === outcome).length + (ofExplore[outcome] ?? 0)
   const total = Object.values(ofExplore).reduce((sum, some) => sum + (some ?? 0), runs.length)
   const ifAny = (outcome: Outcome, words: string): string[] => (of(outcome) > 0 ? [`${of(outcome)} ${words}`] : [])
   const isComplete = summary.result === 'pass' && requiredDoneMs !== undefined

@@ -296,7 +296,13 @@ export class LabParts {
 
   #newRapidFaults(incidents: Incidents): RapidFaults {
     const {rules} = this.opened
-    return new RapidFaults({...this.#incidentContext(), run: this.context, rules, incidents, leftMs: () => this.#leftMs})
+    return new RapidFaults({
+      ...this.#incidentContext(),
+      run: this.context,
+      rules,
+      incidents,
+      leftMs: () => this.#leftMs,
+    })
   }
 
   #newContext(): LabRun {

@@ -36,7 +36,11 @@ export function filesOf({name, testCase, report, cause, needs, replays}: Parts):
   const others = failuresIn(verdicts).flatMap(([first]) =>
     first.check === cause.check && first.title === cause.title ? [] : first,
   )
-  const settings = Object.entries({...testCase.cluster.settings, ...testCase.cluster.brokerSettings, ...cluster?.settings}).map(pair => pair.join('='))
+  const settings = Object.entries({
+    ...testCase.cluster.settings,
+    ...testCase.cluster.brokerSettings,
+    ...cluster?.settings,
+  }).map(pair => pair.join('='))
   return {
     test: labSource(name, {...testCase, cluster: {...testCase.cluster, nodes}}, [], report.seed),
     report: {
@@ -83,7 +87,9 @@ function workload({load = {}}: TestCase): string {
   return [
     `clients write unique values, which are read back at the end`,
     (load.partitions ?? 1) > 1 && `they use ${load.partitions} partitions`,
-    load.mix && Object.keys(load.mix).length > 0 && `further clients make these calls: ${Object.keys(load.mix).join(', ')}`,
+    load.mix &&
+      Object.keys(load.mix).length > 0 &&
+      `further clients make these calls: ${Object.keys(load.mix).join(', ')}`,
     load.groups && 'a consumer group commits offsets',
     load.transactions && 'transactional producers copy the records',
     load.keys && 'keys of a compacted topic are overwritten',

@@ -251,7 +251,14 @@ export class ScheduleFinding {
     const inRun = this.#stored?.verdict.faults?.dir
     for (const dir of [this.#dir, ...(this.#stored && inRun ? [join(this.#stored.dir, inRun)] : [])]) {
       const {needs} = this.summary
-      const files = filesOf({name: basename(dir), testCase: this.#testCase, report, cause, needs, replays: this.#replays})
+      const files = filesOf({
+        name: basename(dir),
+        testCase: this.#testCase,
+        report,
+        cause,
+        needs,
+        replays: this.#replays,
+      })
       writeFinding(dir, files, {rerun: lab => this.#runner.command(lab)})
     }
   }

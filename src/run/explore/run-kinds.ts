@@ -28,7 +28,11 @@ export class RunKinds {
   }
 
   /** Calls `run` with the kind that is next, and the number of earlier runs of that kind. */
-  async next(space: SearchSpace, prefersRapid: boolean, run: (kind: RunKind, earlier: number) => Promise<void>): Promise<void> {
+  async next(
+    space: SearchSpace,
+    prefersRapid: boolean,
+    run: (kind: RunKind, earlier: number) => Promise<void>,
+  ): Promise<void> {
     const kind = this.#nextKind(space, prefersRapid ? PREFERRED_RAPID_WEIGHT : RAPID_WEIGHT)
     const use = this.#uses[kind]
     const beganMs = performance.now()

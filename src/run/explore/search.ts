@@ -208,7 +208,8 @@ export class Search {
     // The step of one schedule may miss its moment. The counts of the triggers show what all of them have hit.
     const limits = (first.report.limits ?? []).filter(({id}) => id !== 'missed-moment')
     this.#limits = distinctLimits([...(this.#limits ?? []), ...limits])
-    if (first.report.interrupted || this.#withdrawsLossyDisks(testCase, first) || this.#withdrawsSize(testCase, first)) return
+    if (first.report.interrupted || this.#withdrawsLossyDisks(testCase, first) || this.#withdrawsSize(testCase, first))
+      return
     const result = await this.#confirmed(testCase, await this.#decided(testCase, first))
     this.coverage.add(testCase, first, result)
     if (verdictsOf(result.report).some(({accepted}) => accepted)) this.accepted++
@@ -222,7 +223,9 @@ export class Search {
     for (let repeats = 0; repeats < REPEATS_MAX; repeats++) {
       const hasVerdict = last.report.result === 'pass' || last.symptoms.length > 0
       if (hasVerdict || this.findings.length > 0 || this.error !== undefined || this.#runner.isInterrupted) break
-      const next = await this.#runner.run(untilLastStep(testCase, first.steps), first.report.seed, {keep: run => this.#keeps(run)})
+      const next = await this.#runner.run(untilLastStep(testCase, first.steps), first.report.seed, {
+        keep: run => this.#keeps(run),
+      })
       if (next.report.interrupted) break
       this.#checkStarted(next)
       last = next
@@ -241,7 +244,10 @@ export class Search {
     }
     const second = this.#runner.isInterrupted
       ? undefined
-      : await this.#runner.run(untilLastStep(testCase, first.steps), first.report.seed, {keep: confirms, inRealTime: true})
+      : await this.#runner.run(untilLastStep(testCase, first.steps), first.report.seed, {
+          keep: confirms,
+          inRealTime: true,
+        })
     const symptoms = first.symptoms.filter(s => s.kind !== 'timeout')
     const isCleared = second?.report.result === 'pass' && symptoms.length === 0
     return second && (isCleared || confirms(second)) ? second : {...first, symptoms}

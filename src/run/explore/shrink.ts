@@ -140,4 +140,3 @@ export async function shrink(original: TestCase, o: ShrinkOptions): Promise<Test
   await Promise.all(running)
   return best
 }
-

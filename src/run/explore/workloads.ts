@@ -95,7 +95,12 @@ function updatesOf(workload: WorkloadName, mix: Record<string, number>, {callsOf
 }
 
 /** Lets some faults follow one of these calls. A run with kills also gets series of them, each after one kind of call. */
-function aimedAt(calls: readonly string[], incidents: readonly Incident[], space: SearchSpace, random: Random): Incident[] {
+function aimedAt(
+  calls: readonly string[],
+  incidents: readonly Incident[],
+  space: SearchSpace,
+  random: Random,
+): Incident[] {
   const retimed = (incident: Incident): Incident => {
     const absent = random.below(8) === 0 ? incident.findIndex(step => step.do === 'undo') : -1
     return incident.map((step, at): ScheduleStep => {

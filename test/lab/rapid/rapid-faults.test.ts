@@ -1,11 +1,11 @@
 import {once} from 'node:events'
 import {describe, expect, it} from 'vitest'
 import {ChronikError, EXIT} from '../../../src/base/errors.ts'
-import type {RapidStep} from '../../../src/lab/rapid/patterns/step.ts'
 import {RapidInjector} from '../../../src/lab/rapid/injector.ts'
-import {type LeaderSource, LeaderWatch} from '../../../src/lab/schedule/leader-watch.ts'
 import {Pace} from '../../../src/lab/rapid/pace.ts'
+import type {RapidStep} from '../../../src/lab/rapid/patterns/step.ts'
 import {RapidRequests} from '../../../src/lab/rapid/requests.ts'
+import {type LeaderSource, LeaderWatch} from '../../../src/lab/schedule/leader-watch.ts'
 import type {EveryNode} from '../../../src/workloads/every-node/pace.ts'
 import {Throttle} from '../../../src/workloads/throttle.ts'
 

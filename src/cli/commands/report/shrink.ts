@@ -76,7 +76,9 @@ export default class ReportShrink extends BaseCommand {
     const keys = symptomsOf(report).map(symptom => symptom.key)
     for (let attempt = 1; attempt <= ATTEMPTS; attempt++) {
       showProgress(this.screen, `replaying the whole run, attempt ${attempt} of ${ATTEMPTS}`)
-      const run = await runner.run(testCase, report.seed, {keep: ({symptoms}) => symptoms.some(({key}) => keys.includes(key))})
+      const run = await runner.run(testCase, report.seed, {
+        keep: ({symptoms}) => symptoms.some(({key}) => keys.includes(key)),
+      })
       clearLine(this.screen)
       if (runner.isInterrupted) return undefined
       const symptoms = run.symptoms.filter(symptom => keys.includes(symptom.key))

@@ -4,15 +4,7 @@ import type {DirectedLink} from '../../../base/contracts/faults.ts'
 import type {NodeId} from '../../../base/ids.ts'
 import {chance, oneOf, type Random} from '../../../base/random.ts'
 import type {NetworkAction, ScheduleStep} from '../../schedule/model.ts'
-import {
-  allLinks,
-  drawMs,
-  type ElectionTimes,
-  LATE,
-  type RapidSituation,
-  type RapidStep,
-  shaped,
-} from './step.ts'
+import {allLinks, drawMs, type ElectionTimes, LATE, type RapidSituation, type RapidStep, shaped} from './step.ts'
 
 type Draw = (situation: RapidSituation, victim: NodeId, random: Random) => Omit<RapidStep, 'lastsMs'>
 
@@ -29,7 +21,10 @@ const KINDS: ReadonlyArray<{percent: number; draw: Draw}> = [
   {percent: 10, draw: addJitter},
   {percent: 17, draw: () => ({healsEarlier: true, faults: []})},
   {percent: 4, draw: resetConnections},
-  {percent: 15, draw: (_, victim) => ({healsEarlier: false, faults: [], actions: [{do: 'bounce', who: {nodes: [victim]}}]})},
+  {
+    percent: 15,
+    draw: (_, victim) => ({healsEarlier: false, faults: [], actions: [{do: 'bounce', who: {nodes: [victim]}}]}),
+  },
 ]
 
 const DRAWS: readonly Draw[] = KINDS.flatMap(({percent, draw}) => Array<Draw>(percent).fill(draw))

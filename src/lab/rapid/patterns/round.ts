@@ -28,7 +28,11 @@ export const PATTERNS: Readonly<Record<RapidPattern, PatternKind>> = {
   mixed: {overlapping: mixedFaults},
   bridges: {overlapping: bridges},
   'deposed-leaders': {overlapping: deposedLeaders},
-  replacements: {needs: 'members', changesNodes: true, separate: [replacementWithLateResponses, replacementWithElection]},
+  replacements: {
+    needs: 'members',
+    changesNodes: true,
+    separate: [replacementWithLateResponses, replacementWithElection],
+  },
   additions: {needs: 'members', changesNodes: true, separate: [additionsAndRemovals]},
   transfers: {needs: 'transfer', overlapping: transfersWhileIsolated, separate: [requiredTransfers]},
   clocks: {needs: 'clock', overlapping: clocksSetBack},

@@ -49,7 +49,7 @@ export interface Shortfall {
 }
 
 /** Draws a sequence of steps. It asks for the situation before each, because the leader changes in between. */
-export type Pattern = (situation: () => RapidSituation, random: Random) => Iterable<RapidStep, Shortfall | void>
+export type Pattern = (situation: () => RapidSituation, random: Random) => Iterable<RapidStep, Shortfall | undefined>
 
 /** A duration in election times. */
 export interface ElectionTimes {

@@ -35,7 +35,10 @@ export function* transfersWhileIsolated(situation: () => RapidSituation, random:
 }
 
 /** A leader that accepts every request, and still leads, falls short. */
-export function* requiredTransfers(situation: () => RapidSituation, random: Random): Iterable<RapidStep, Shortfall | void> {
+export function* requiredTransfers(
+  situation: () => RapidSituation,
+  random: Random,
+): Iterable<RapidStep, Shortfall | undefined> {
   for (let drawn = 0; drawn < TRANSFERS.required; drawn++) {
     const {electionMs, leader} = situation()
     if (leader === undefined) return
