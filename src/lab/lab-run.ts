@@ -418,6 +418,8 @@ export class LabRun extends StepRecorder implements LabContext {
     this.#judgeWaits()
     this.#judgeUncheckedLoss()
     this.#judgeUncheckedStates()
+    // A node may exit after the lab's last check of exits.
+    if (!this.signal.aborted && !this.#damages) this.#exits.reportNew()
     if (!this.signal.aborted) this.#judgeWorkloads()
     this.#incidents?.close()
     super.close()

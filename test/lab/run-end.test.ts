@@ -29,6 +29,17 @@ it('it does not fail a lab that may have restored an older copy of a disk', () =
   expect(results()).toEqual([])
 })
 
+it('an exit after the last check of exits fails the lab', async () => {
+  const book = new EvidenceBook(() => performance.now())
+  const run = fakeRun({book})
+  await run.step('a step', async () => {
+    book.evidence.exits.push({node: 1, incarnation: 'a', how: 'exit 2', asked: false, crashed: true})
+    run.check.that('it holds', true)
+  })
+  run.close()
+  expect(run.verdicts.at(-1)).toMatchObject({check: 'no-unexpected-exit', result: 'fail'})
+})
+
 const removed = [{node: 1, bytes: 1, changes: 1}]
 const UNSYNCED = {promise: {unsynced: {exceptTopics: []}}}
 const UNSYNCED_VOTES = {...UNSYNCED, engine: {rules: {createsBeforeFsync: true}}}

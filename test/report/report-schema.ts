@@ -384,7 +384,14 @@ export const reportSchema = z.strictObject({
     })
     .optional(),
   coverage: coverage.optional(),
-  rapidFaults: z.strictObject({faults: count, leaderChanges: count.optional(), electionMs: z.number()}).optional(),
+  rapidFaults: z
+    .strictObject({
+      faults: count,
+      leaderChanges: count.optional(),
+      patterns: z.array(z.string()).optional(),
+      electionMs: z.number(),
+    })
+    .optional(),
   interrupted: z.boolean(),
   interruptedIn: count.optional(),
   leftOpen: z.array(openItem).optional(),

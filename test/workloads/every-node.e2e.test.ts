@@ -7,6 +7,7 @@ import {Recorder} from '../../src/workloads/recorder.ts'
 const TARGET: EveryNode = {
   nodes: () => [1, 2],
   mayLead: node => node === 1,
+  oldLeader: () => undefined,
   everyMs: () => 1,
   writesAtOnce: () => 1,
   writing: () => () => undefined,
@@ -22,13 +23,23 @@ describe('requests to every node', () => {
       if (sent.push(node) === 10) stop.abort()
       else await once(stop.signal, 'abort')
     }
-    await sendToEveryNode(TARGET, stop.signal, {read: noRequest, write})
+    await sendToEveryNode(TARGET, stop.signal, {read: noRequest, readNewest: noRequest, write})
     expect(sent).toEqual([1, 2, 1, 1, 1, 1, 2, 1, 1, 1])
+  })
+
+  it('read an old leader after each acknowledged write', async () => {
+    const stop = new AbortController()
+    const read: number[] = []
+    const readNewest = async (node: number) => void (read.push(node) === 2 && stop.abort())
+    const write = async (_node: number, onAcknowledged: () => void) => onAcknowledged()
+    await sendToEveryNode({...TARGET, oldLeader: () => 3}, stop.signal, {read: noRequest, readNewest, write})
+    expect(read).toEqual([3, 3])
   })
 
   it('end with the error of one of them', async () => {
     const failing = sendToEveryNode(TARGET, new AbortController().signal, {
       read: noRequest,
+      readNewest: noRequest,
       write: () => Promise.reject(new RangeError()),
     })
     await expect(failing).rejects.toThrow(RangeError)

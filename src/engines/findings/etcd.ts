@@ -127,7 +127,7 @@ export const ETCD: readonly Finding[] = [
     text: 'A member serves a flipped bit of its database as a changed value, because bbolt has no checksums for data.',
     reproduction: {
       command: example('etcd-flipped-bit', 'etcd@3.7.5'),
-      shows: /a read returns glipped\.\d+, which nobody wrote/,
+      shows: /a read returns glipped\.\d+ .*nobody wrote that value/,
     },
   },
 ]

@@ -80,9 +80,11 @@ class RecoveryWait {
     if (this.#behind.size > 0) await cluster.seen(state => this.#hasExit || this.#haveCaughtUp(state), within)
     if (this.#hasExit) return this.#unknown('a node is down')
     if (this.#behind.size > 0) {
-      const excuse = this.#context.hasUnfinishedChange ? 'a change of the members has not ended' : undefined
+      const unfinished = this.#context.hasUnfinishedChange ? 'a change of the members has not ended' : undefined
+      const excuse = unfinished ?? timeoutClock.describeBusySince(this.#beganMs)
       return this.#failure(RECOVERS, `${nodeNames([...this.#behind.keys()])} did not catch up`, excuse)
     }
+    // A busy machine has extended the first wait, and does not explain why the writes have ended the second.
     if (stuck.length > 0) return this.#failure(CATCHES_UP, `${nodeNames(stuck)} caught up only after further writes`)
     return {acceptsWrites: true}
   }
@@ -130,7 +132,7 @@ class RecoveryWait {
 
   #failure(title: string, seen: string, excuse?: string): Recovery {
     const {check, cluster, damaged} = this.#context
-    const why = excuse ?? (damaged.size > 0 ? 'files were damaged' : timeoutClock.describeBusySince(this.#beganMs))
+    const why = damaged.size > 0 ? 'files were damaged' : excuse
     const details = {expected: recoveryWords(cluster), seen: why ? `${seen}; ${why}` : seen}
     return {acceptsWrites: true, reportProblem: () => check.that(title, why ? undefined : false, details)}
   }

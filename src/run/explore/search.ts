@@ -184,9 +184,10 @@ export class Search {
     this.#running.delete(finish)
   }
 
-  #draw(kind: RunKind, random: Random): TestCase {
+  #draw(kind: RunKind, number: number, random: Random): TestCase {
     const {workloads: requested} = this.#o
-    const space = drawSize(this.#space, kind === 'rapid', random)
+    // The first run shows whether the program starts at all.
+    const space = number <= 1 ? this.#space : drawSize(this.#space, kind === 'rapid', random)
     const faults =
       kind === 'rapid' ? drawRapidTestCase(space, random) : withRate(drawTestCase(space, random), space, random)
     // Rapid faults use a store through its `kv` workload.
@@ -199,7 +200,7 @@ export class Search {
   async #runOne(kind: RunKind, number: number, finish: AbortSignal): Promise<void> {
     const random = new SeededRandom(`${this.#o.seed} ${kind === 'rapid' ? RAPID : 'run'} ${number}`)
     const seed = random.u32().toString(16)
-    const testCase = this.#draw(kind, random)
+    const testCase = this.#draw(kind, number, random)
     const first = await this.#runner.run(testCase, seed, {keep: result => this.#keeps(result), finish})
     for (const warning of first.report.cluster?.warnings ?? []) {
       if (!this.#warnings.has(warning)) this.#o.warn(`WARN  ${oneLine(warning)}`)

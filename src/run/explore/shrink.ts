@@ -127,8 +127,9 @@ export async function shrink(original: TestCase, o: ShrinkOptions): Promise<Test
 
   if (o.onlyFeatures) await fewerFeatures()
   for (; attemptsMax <= 2 && !o.onlyFeatures; attemptsMax++)
-    for (let before: TestCase | undefined; before !== best && !o.isOver(); ) {
+    for (let before: TestCase | undefined, tried = 0; (before !== best || tried < passes.size) && !o.isOver(); ) {
       before = best
+      tried = passes.size
       // The last incident is the one after which the failure was first seen. Otherwise, another may do alone.
       const alone = best.incidents.map(steps => ({incidents: [steps]})).reverse()
       if (!(await attempt({incidents: best.incidents.slice(-1)}, alone)))

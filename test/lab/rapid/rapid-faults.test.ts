@@ -1,9 +1,6 @@
 import {once} from 'node:events'
 import {describe, expect, it} from 'vitest'
-import {ChronikError, EXIT} from '../../../src/base/errors.ts'
-import {RapidInjector} from '../../../src/lab/rapid/injector.ts'
 import {Pace} from '../../../src/lab/rapid/pace.ts'
-import type {RapidStep} from '../../../src/lab/rapid/patterns/step.ts'
 import {RapidRequests} from '../../../src/lab/rapid/requests.ts'
 import {type LeaderSource, LeaderWatch} from '../../../src/lab/schedule/leader-watch.ts'
 import type {EveryNode} from '../../../src/workloads/every-node/pace.ts'
@@ -76,59 +73,6 @@ describe('the leaders under rapid faults', () => {
   })
 })
 
-describe('the injection of rapid faults', () => {
-  function injectorOf({start = async (): Promise<unknown> => undefined, killed = 'applied'} = {}) {
-    const actions: Array<{do: string; faults?: string[]; skipProbes?: boolean}> = []
-    const act = async (action: {do: string}) => {
-      const event = actions.push(action)
-      if (action.do === 'start') await start()
-      return {did: [{node: 1, event, outcome: action.do === 'kill' ? killed : 'applied'}]}
-    }
-    return {actions, injector: new RapidInjector({act, losesPower: false} as never, {add: () => undefined})}
-  }
-  const isolate = (node: number, healsEarlier: boolean): RapidStep => ({
-    lastsMs: 0,
-    healsEarlier,
-    faults: [{do: 'partition', who: {nodes: [node]}}],
-  })
-  const kill = (node: number): RapidStep => ({lastsMs: 0, healsEarlier: false, faults: [], kill: node})
-
-  it('skips the probes, and heals earlier faults only once the new ones are in force', async () => {
-    const {actions, injector} = injectorOf()
-    for (const step of [isolate(1, true), isolate(2, false), isolate(3, true)]) await injector.inject(step)
-    await injector.end()
-    expect(actions.map(action => action.faults ?? action.skipProbes)).toEqual([true, true, true, ['f1', 'f2'], ['f3']])
-    expect(injector.injected).toBe(3)
-  })
-
-  it('goes on while a node restarts, but kills no second one, and heals before it waits for that node', async () => {
-    const starting = new AbortController()
-    const {actions, injector} = injectorOf({start: () => once(starting.signal, 'abort')})
-    for (const step of [kill(1), isolate(2, true), kill(3)]) await injector.inject(step)
-    const ended = injector.end()
-    await expect.poll(() => actions.at(-1)?.do).toBe('heal')
-    starting.abort()
-    await ended
-    expect(actions.map(action => action.do).sort()).toEqual(['heal', 'kill', 'partition', 'start'])
-  })
-
-  it('does not start a node that had exited by itself', async () => {
-    const {actions, injector} = injectorOf({killed: 'unchanged'})
-    await injector.inject(kill(1))
-    await injector.end()
-    expect(actions.map(action => action.do)).toEqual(['kill'])
-  })
-
-  it.each([
-    ['CHRONIK_NODE_FAILED', undefined],
-    ['CHRONIK_NOT_UP', 'CHRONIK_NOT_UP'],
-  ])('after a start that ends with %s, throws %s', async (code, thrown) => {
-    const {injector} = injectorOf({start: () => Promise.reject(new ChronikError(code, EXIT.environment, 'no'))})
-    await injector.inject(kill(1))
-    expect(await injector.end().catch(error => error.code)).toBe(thrown)
-  })
-})
-
 describe('the pace of rapid faults', () => {
   it.each([
     ['keeps the first measurement after one odd election', [10], 1_000],
@@ -149,27 +93,28 @@ describe('the requests under rapid faults', () => {
     const {signal} = new AbortController()
     return {throttle, requests: new RapidRequests({send, throttle, watch, signal, electionMs: () => 1} as never)}
   }
-  const STEP = {healsEarlier: true, faults: [], lastsMs: 0}
 
-  it("go only to an isolated node once its links are cut, and the lab's load resumes after the round", async () => {
+  it("go only to an isolated node, and the lab's load resumes after the incident", async () => {
     const targets: EveryNode[] = []
     const {requests, throttle} = requestsOf(async target => void targets.push(target))
     const writes = () => [1, 2, 3].map(targets[0].writesAtOnce)
     const ownWrite = () => throttle.write(0, async () => 'sent', AbortSignal.abort())
-    await requests.during(async () => {
-      await requests.beginStep({...STEP, hasBurst: true}, async () => undefined)
-      expect(writes()).toEqual([4, 1, 1])
-      await requests.beginStep({...STEP, writesOnlyTo: 2}, async () => expect(writes()).toEqual([0, 0, 0]))
-      expect(writes()).toEqual([0, 1, 0])
-      expect(await ownWrite()).toBeUndefined()
-    })
+    const stop = requests.start()
+    requests.follow({hasBurst: true})
+    expect(writes()).toEqual([4, 1, 1])
+    requests.follow({oldLeader: 1})
+    expect(writes()).toEqual([0, 1, 1])
+    requests.follow({writesOnlyTo: [2]})
+    expect(writes()).toEqual([0, 1, 0])
+    expect(await ownWrite()).toBeUndefined()
+    stop()
     expect(await ownWrite()).toBe('sent')
   })
 
   it('keep an error that comes after their round', async () => {
     const late = new AbortController()
     const {requests} = requestsOf(() => once(late.signal, 'abort').then(() => Promise.reject(new RangeError())))
-    await requests.during(async () => undefined)
+    requests.start()()
     late.abort()
     await new Promise(setImmediate)
     expect(() => requests.throwIfFailed()).toThrow(RangeError)

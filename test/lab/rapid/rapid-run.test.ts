@@ -1,12 +1,13 @@
 import {expect, it} from 'vitest'
 import {emptyEvidence} from '../../../src/checks/evidence.ts'
 import {RapidFaults} from '../../../src/lab/rapid/rapid-faults.ts'
+import {Incidents} from '../../../src/lab/schedule/incidents.ts'
 import {Throttle} from '../../../src/workloads/throttle.ts'
 
 /** Each action of this cluster is followed by ten elections. */
 function rapidFaults(checks = {}) {
   const evidence = emptyEvidence()
-  const nodes = [1, 2, 3].map(id => ({id, state: 'up'}))
+  const nodes = [1, 2, 3].map(id => ({id, state: 'up', caughtUp: () => true}))
   const electMany = () => {
     for (let elected = 0; elected < 10; elected++) {
       const term = evidence.changes.length + 1
@@ -18,7 +19,7 @@ function rapidFaults(checks = {}) {
     failoverTimeoutMs: 1_000,
     has: (need: string) => need === 'raft-state',
     snapshot: () => ({group: 'g', nodes}),
-    seen: async () => true,
+    seen: async (condition: (state: object) => unknown) => condition({}) || true,
     heal: async () => undefined,
     async act() {
       electMany()
@@ -33,6 +34,9 @@ function rapidFaults(checks = {}) {
   }
   const {signal} = new AbortController()
   const run = {
+    cluster,
+    load,
+    verdicts: [],
     signal,
     seed: '1',
     now: () => 0,
@@ -43,9 +47,9 @@ function rapidFaults(checks = {}) {
     reportFailures: () => false,
     ...checks,
   }
-  const context = {cluster, load, run, evidence, rules: {}, throttle: new Throttle()}
+  const context = {cluster, load, run, evidence, rules: {}, throttle: new Throttle(), extendLimit() {}}
   electMany()
-  return new RapidFaults({...context, leftMs: () => Infinity, extendLimit() {}} as never)
+  return new RapidFaults({...context, incidents: new Incidents(context as never), leftMs: () => Infinity} as never)
 }
 
 it('an election storm does not complete the work of rapid faults with a single fault', async () => {

@@ -164,7 +164,7 @@ describe('at any speed, with any number of jobs, and whichever suites are stoppe
       allowsPartial: machine.allowsPartial,
     })
     await runTimed(
-      {search, brief, whole},
+      {search, brief, whole, explore: {async runRequired() {}, async runOptional() {}}},
       {
         ...machine,
         now: () => nowMs,

@@ -15,35 +15,37 @@ const TASKS = {
 /** A brief form takes 10 ms. The search lasts until no suite runs any more. */
 async function timed(
   endsAtMs: number,
-  {width = 2, isSearched = true, needsMs = {}, stopsAfter = '', ruledOut = '', hasRapid = false} = {},
+  {width = 2, isSearched = true, needsMs = {}, stopsAfter = '', ruledOut = '', showsExplore = false} = {},
 ) {
   const [started, shares]: [string[], number[]] = [[], []]
   let nowMs = 0
-  const rapid = {
-    runRequired: async () => void started.push('required rapid faults'),
-    runIfQuick: async () => void started.push('quick rapid faults'),
-    runOptional: async () => void started.push('more rapid faults'),
+  const explore = {
+    runRequired: async () => void (showsExplore && started.push('required explore')),
+    runOptional: async () => void (showsExplore && started.push('more explore')),
   }
-  await runTimed(hasRapid ? {...TASKS, rapid} : TASKS, {
-    endsAtMs,
-    width,
-    now: () => nowMs,
-    isStopped: () => started.includes(stopsAfter),
-    applies: ({lab}) => lab.name !== ruledOut,
-    searched: () => new Promise(resolve => isSearched && resolve()),
-    async run({label}, untilMs) {
-      started.push(label)
-      if (label === 'crash-points') {
-        await new Promise(setImmediate)
-        nowMs = Math.max(nowMs, endsAtMs)
-        return {isCutShort: false}
-      }
-      const [wantedMs, shareMs] = [(needsMs as Record<string, number>)[label] ?? 10, untilMs - nowMs]
-      if (!label.endsWith('--brief')) shares.push(shareMs)
-      nowMs += Math.min(wantedMs, shareMs)
-      return {isCutShort: wantedMs > shareMs}
+  await runTimed(
+    {...TASKS, explore},
+    {
+      endsAtMs,
+      width,
+      now: () => nowMs,
+      isStopped: () => started.includes(stopsAfter),
+      applies: ({lab}) => lab.name !== ruledOut,
+      searched: () => new Promise(resolve => isSearched && resolve()),
+      async run({label}, untilMs) {
+        started.push(label)
+        if (label === 'crash-points') {
+          await new Promise(setImmediate)
+          nowMs = Math.max(nowMs, endsAtMs)
+          return {isCutShort: false}
+        }
+        const [wantedMs, shareMs] = [(needsMs as Record<string, number>)[label] ?? 10, untilMs - nowMs]
+        if (!label.endsWith('--brief')) shares.push(shareMs)
+        nowMs += Math.min(wantedMs, shareMs)
+        return {isCutShort: wantedMs > shareMs}
+      },
     },
-  })
+  )
   return {started, shares}
 }
 
@@ -54,11 +56,10 @@ describe('the time of verify all', () => {
     expect((await timed(330)).started).toEqual(['crash-points', ...BRIEF, 'recovery', 'network', 'wal'])
   })
 
-  it('goes to the required rapid faults after the brief forms, and to more only after all required work', async () => {
-    const required = ['crash-points', ...BRIEF, 'required rapid faults', 'quick rapid faults']
-    const {started} = await timed(330, {hasRapid: true})
-    expect(started.slice(0, 7)).toEqual([...required, 'recovery'])
-    expect(started.slice(7)).toContain('more rapid faults')
+  it('goes to explore after the brief forms, and again after all required work', async () => {
+    const {started} = await timed(330, {showsExplore: true})
+    expect(started.slice(0, 6)).toEqual(['crash-points', ...BRIEF, 'required explore', 'recovery'])
+    expect(started.slice(6)).toContain('more explore')
   })
 
   it('goes to no whole suite while the search has required work left', async () => {
@@ -78,9 +79,9 @@ describe('the time of verify all', () => {
     expect((await timed(330, {width: 1})).started).toEqual([...BRIEF, 'crash-points'])
   })
 
-  it('goes to the rapid faults of a quick program right after the search with one job', async () => {
-    const {started} = await timed(330, {width: 1, hasRapid: true})
-    expect(started[started.indexOf('crash-points') + 1]).toBe('quick rapid faults')
+  it('goes to explore before the search with one job', async () => {
+    const {started} = await timed(330, {width: 1, showsExplore: true})
+    expect(started.slice(3)).toEqual(['required explore', 'crash-points', 'more explore'])
   })
 
   it('goes to nothing that is ruled out, or after a stop', async () => {

@@ -1,6 +1,6 @@
 import type {NumberedVerdict} from '../../../src/lab/results.ts'
 import type {Report} from '../../../src/report/report.ts'
-import type {Runner, RunResult} from '../../../src/run/explore/runner.ts'
+import type {RunControl, Runner, RunResult} from '../../../src/run/explore/runner.ts'
 import {symptomsOf} from '../../../src/run/explore/symptoms.ts'
 import type {TestCase} from '../../../src/run/explore/test-case.ts'
 
@@ -38,7 +38,7 @@ export class FakeRunner implements Runner {
     this.#judge = judge
   }
 
-  async run(testCase: TestCase, _seed: string, keep?: (result: RunResult) => boolean): Promise<RunResult> {
+  async run(testCase: TestCase, _seed: string, {keep}: RunControl = {}): Promise<RunResult> {
     const report = this.#judge(testCase, this.ran.push(testCase))
     const steps = testCase.incidents.flatMap((all, incident) => all.map((_, step) => ({incident, step, nodes: [1]})))
     const result = {report, symptoms: symptomsOf(report), steps: report.error ? [] : steps, states: []}

@@ -29,17 +29,6 @@ function evaluated(source: string): Schedule {
   return new Function('lab', 'runSchedule', body)(lab, (_: unknown, schedule: Schedule) => schedule)
 }
 
-it('further rounds add incidents between the first round and the damage, and change nothing else', () => {
-  const space = searchSpace({who: WHO, options: {}}, 'kill,wipe')
-  for (let seed = 0; seed < 20; seed++) {
-    const [short, long] = [1, 3].map(rounds => drawTestCase(space, new SeededRandom(`${seed}`), rounds))
-    const first = short.incidents.filter(steps => steps.every(step => step.do !== 'wipe')).length
-    const added = long.incidents.length - short.incidents.length
-    expect(added > 0).toBe(first > 0)
-    expect({...long, incidents: long.incidents.toSpliced(first, added)}).toEqual(short)
-  }
-})
-
 describe('generated schedules', () => {
   it.each([1, 2, 3, 5])('are valid on %i nodes, and their lab files hold the same schedule', nodes => {
     for (const testCase of drawn({nodes}, 'default', 50)) {
@@ -60,11 +49,16 @@ describe('generated schedules', () => {
     expect([...new Set(faults.map(step => kindOf(step, kind === 'power-loss-many' ? 2 : 1)))]).toEqual([kind])
   })
 
-  it('without fsync, an incident cuts the power of one node at most, and damages no file', () => {
+  it('without fsync, an incident cuts the power of one node at most, and wipes no disk', () => {
     for (const incident of drawn({engine: 'kafka'}).flatMap(testCase => testCase.incidents)) {
       const targets = incident.filter(step => step.do === 'kill' && step.powerLoss).map(targetOf)
       expect(targets.join()).toMatch(/^(|leader|follower|stalest|observed)$/)
-      expect(incident.some(isDamage)).toBe(false)
+      expect(
+        incident
+          .filter(isDamage)
+          .map(step => step.do)
+          .join(),
+      ).toMatch(/^(|corrupt)$/)
     }
     expect(searchSpace({who: WHO, options: {}, engine: 'nats'}, 'default').faults).not.toContain('power-loss')
     const synced = {who: WHO, options: {}, engine: 'kafka', engineOptions: {properties: {'flush.messages': '1'}}}

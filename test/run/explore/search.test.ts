@@ -3,12 +3,13 @@ import {readdirSync, readFileSync, writeFileSync} from 'node:fs'
 import {join} from 'node:path'
 import {beforeEach, describe, expect, it} from 'vitest'
 import type {NumberedVerdict} from '../../../src/lab/results.ts'
+import {type Feature, featuresOf} from '../../../src/run/explore/features.ts'
 import type {Runner} from '../../../src/run/explore/runner.ts'
 import {Search, type SearchOptions} from '../../../src/run/explore/search.ts'
 import {searchSpace} from '../../../src/run/explore/space.ts'
 import {symptomsOf} from '../../../src/run/explore/symptoms.ts'
 import {losesPower, type TestCase} from '../../../src/run/explore/test-case.ts'
-import {parseWorkloads} from '../../../src/run/explore/workload-choice.ts'
+import {parseWorkloads} from '../../../src/run/explore/workloads.ts'
 import {tempDir} from '../../helpers/temp-dir.ts'
 import {FakeRunner, LOST, reportWith, WHO} from './fakes.ts'
 
@@ -17,11 +18,14 @@ beforeEach(() => {
   outDir = tempDir()
 })
 
-async function searched(runner: Runner, options: Partial<SearchOptions> = {}): Promise<Search> {
+async function searched(
+  runner: Runner,
+  {forMs = Number.POSITIVE_INFINITY, ...options}: Partial<SearchOptions> & {forMs?: number} = {},
+): Promise<Search> {
   const search = new Search(runner, {
     space: {...searchSpace({who: WHO, options: {}}, 'default'), hasRapidRuns: false},
     seed: '1',
-    forMs: Number.POSITIVE_INFINITY,
+    reducesLossFirst: true,
     allowsPartial: true,
     shrinkMs: Number.POSITIVE_INFINITY,
     runsMax: 30,
@@ -37,7 +41,7 @@ async function searched(runner: Runner, options: Partial<SearchOptions> = {}): P
     warn() {},
     ...options,
   })
-  await search.run()
+  await search.run(forMs)
   return search
 }
 
@@ -56,7 +60,9 @@ describe('runs with rapid faults', () => {
     const mixed = await ran({space: spaceOf('default')})
     const schedules = mixed.filter(testCase => !isRapid(testCase))
     expect(mixed.slice(0, 2).map(isRapid)).toEqual([false, true])
-    expect(schedules).toEqual((await ran({})).slice(0, schedules.length))
+    expect(schedules).toEqual(
+      (await ran({space: {...spaceOf('default'), hasRapidRuns: false}})).slice(0, schedules.length),
+    )
   })
 
   it('are the only ones if no other fault is named, and are left out if they are not', async () => {
@@ -261,9 +267,9 @@ describe('search', () => {
 
   it('--fail-fast ends the other runs after their current incident', async () => {
     const fake = new FakeRunner((_, run) => reportWith(run === 1 ? [{check: 'no-unexpected-exit'}] : []))
-    const run: Runner['run'] = async (testCase, seed, keep, finish) => {
-      if (finish && fake.ran.length > 0) await once(finish, 'abort')
-      return fake.run(testCase, seed, keep)
+    const run: Runner['run'] = async (testCase, seed, control) => {
+      if (control?.finish && fake.ran.length > 0) await once(control.finish, 'abort')
+      return fake.run(testCase, seed, control)
     }
     const runner = {isInterrupted: false, command: fake.command, run}
     const {coverage} = await searched(runner, {failFast: true, jobs: {min: 3, max: 3}})
@@ -303,14 +309,6 @@ describe('workloads of a search', () => {
     expect(findings.map(f => f.summary.key)).toEqual(['fails-removal-returned', ...more])
   })
 
-  it('one that keeps failing becomes rare', async () => {
-    const has = ({load}: TestCase, name: 'removal' | 'retries'): boolean => load?.workloads?.includes(name) ?? false
-    const runner = new FakeRunner(testCase => reportWith(has(testCase, 'removal') ? [RETURNED] : []))
-    const {coverage} = await searched(runner, {...UNREDUCED, runsMax: 60})
-    expect(coverage.runs.failed).toBeLessThan(10)
-    expect(runner.ran.filter(testCase => has(testCase, 'retries')).length).toBeGreaterThan(20)
-  })
-
   it.each([
     {list: 'removal', drawn: ['removal']},
     {list: 'none', drawn: undefined},
@@ -325,4 +323,74 @@ describe('workloads of a search', () => {
     const space = searchSpace({who: WHO, options: {}}, 'default')
     expect(() => parseWorkloads(list, space)).toThrow(expect.objectContaining({exitCode: 2}))
   })
+})
+
+describe('the needs of a finding', () => {
+  const has = (testCase: TestCase, ...features: Feature[]) => features.every(one => featuresOf(testCase).includes(one))
+  const GAP = {check: 'workload-retries', anomalies: [{kind: 'gap', text: 'a gap'}]}
+  const needsOf = ({findings}: Search) => findings.map(({summary}) => summary.needs?.join()).sort()
+
+  it('are the features without which it does not fail', async () => {
+    const fails = (testCase: TestCase) => has(testCase, 'workload retries', 'fault pause')
+    const search = await searched(new FakeRunner(testCase => reportWith(fails(testCase) ? [GAP] : [])))
+    expect(needsOf(search)).toEqual(['pause,retries'])
+    expect(readFileSync(search.findings[0].summary.markdown, 'utf8')).toContain('pause, retries')
+  })
+
+  it('are not claimed for a failure that never returns', async () => {
+    const search = await searched(new FakeRunner((_, run) => reportWith(run === 1 ? [GAP] : [])), {runsMax: 1})
+    expect(search.findings[0].summary.needs).toBeUndefined()
+  })
+
+  it('tell two causes of one symptom apart', async () => {
+    const fails = (testCase: TestCase) => has(testCase, 'workload retries') || has(testCase, 'workload removal')
+    const search = await searched(new FakeRunner(testCase => reportWith(fails(testCase) ? [GAP] : [])))
+    expect(needsOf(search)).toEqual(['removal', 'retries'])
+  })
+
+  it('do not tell a kill from a stop', async () => {
+    const fails = (testCase: TestCase) => has(testCase, 'fault kill') || has(testCase, 'fault stop')
+    const search = await searched(new FakeRunner(testCase => reportWith(fails(testCase) ? [GAP] : [])))
+    expect(search.findings).toHaveLength(1)
+  })
+
+  it('are left out of the further runs, if the finding ends a run', async () => {
+    const runner = new FakeRunner(testCase => reportWith(has(testCase, 'fault pause') ? [LOST] : []))
+    const {coverage} = await searched(runner)
+    expect(coverage.runs).toMatchObject({failed: 1, passed: 29})
+  })
+})
+
+describe('the size of a run', () => {
+  const sizesOf = (runner: FakeRunner) => new Set(runner.ran.map(({cluster}) => cluster.nodes))
+
+  it.each([
+    [undefined, [undefined, 1, 5]],
+    [3, [undefined]],
+  ])('with --nodes %s is one of %j', async (nodes, sizes) => {
+    const runner = new FakeRunner(() => reportWith([]))
+    await searched(runner, {space: searchSpace({who: WHO, options: {nodes}}, 'default')})
+    expect(sizesOf(runner)).toEqual(new Set(sizes))
+  })
+
+  it('is not drawn again if the program does not start with it', async () => {
+    const error = {code: 'CHRONIK_NODE_FAILED', message: 'n1 exited', exitCode: 4}
+    const notStarted = {...reportWith([]), result: 'unknown' as const, error}
+    const runner = new FakeRunner(({cluster}) => (cluster.nodes === 1 ? notStarted : reportWith([])))
+    const warnings: string[] = []
+    const {conclusion} = await searched(runner, {warn: text => warnings.push(text), runsMax: 60})
+    expect([conclusion.exitCode, warnings.length]).toEqual([0, 1])
+    expect(runner.ran.filter(({cluster}) => cluster.nodes === 1)).toHaveLength(1)
+  })
+})
+
+it('a timeout is confirmed in real time', async () => {
+  const fake = new FakeRunner(() => reportWith([{check: 'writes-resume'}]))
+  const inRealTime: unknown[] = []
+  const run: Runner['run'] = (testCase, seed, control) => {
+    inRealTime.push(control?.inRealTime)
+    return fake.run(testCase, seed, control)
+  }
+  await searched({isInterrupted: false, command: fake.command, run}, {runsMax: 1, shrinkMs: 0, replays: 0})
+  expect(inRealTime).toEqual([undefined, true])
 })

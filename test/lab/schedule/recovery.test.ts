@@ -1,0 +1,73 @@
+import {expect, it, vi} from 'vitest'
+import {timeoutClock} from '../../../src/base/io/node/timeout-clock.ts'
+import {CATCHES_UP, RECOVERS} from '../../../src/lab/schedule/model.ts'
+import {awaitRecovery} from '../../../src/lab/schedule/recovery.ts'
+
+interface Case {
+  /** When n2 catches up. */
+  catchesUp: 'at once' | 'with writes' | 'never'
+  isLevelWithLeader?: boolean
+  acknowledged?: number
+  isDown?: boolean
+  damaged?: number[]
+  hasUnfinishedChange?: boolean
+  busy?: string
+}
+
+/** Each wait looks once, when its limit is nearly over. */
+async function recovered({catchesUp, acknowledged = 3, damaged, hasUnfinishedChange = false, ...given}: Case) {
+  vi.spyOn(timeoutClock, 'countedSince').mockImplementation(sinceMs => 1_900 - sinceMs)
+  vi.spyOn(timeoutClock, 'describeBusySince').mockReturnValue(given.busy)
+  const throttle = {isSuspended: true}
+  const caughtUp = () => catchesUp === 'at once' || (catchesUp === 'with writes' && !throttle.isSuspended)
+  const nodes = [
+    {id: 1, state: 'up', caughtUp: () => true},
+    {id: 2, state: given.isDown ? 'CRASHED' : 'up', caughtUp},
+  ]
+  const verdicts: unknown[] = []
+  const that = (title: string, holds?: boolean) => verdicts.push([title, holds])
+  const times = [0]
+  const {acceptsWrites, reportProblem} = await awaitRecovery({
+    cluster: {
+      nodes,
+      failoverTimeoutMs: 1_000,
+      has: () => false,
+      snapshot: () => ({nodes}),
+      isLevelWithLeaders: () => given.isLevelWithLeader ?? false,
+      seen: async (condition: (state: object) => unknown) => condition({}) || undefined,
+    },
+    load: {acknowledged: async () => (throttle.isSuspended ? 0 : acknowledged)},
+    check: Object.assign((name: string) => verdicts.push(name), {that}),
+    now: () => times.pop() ?? 1_900,
+    throttle,
+    damaged: new Set(damaged),
+    hasUnfinishedChange,
+  } as never)
+  await reportProblem?.()
+  return {acceptsWrites, verdicts}
+}
+
+it.each<[string, Case, unknown[]]>([
+  ['every node catches up', {catchesUp: 'at once'}, []],
+  ['only further writes repair a node', {catchesUp: 'with writes'}, [[CATCHES_UP, false]]],
+  ['the leader itself needs a write to commit', {catchesUp: 'with writes', isLevelWithLeader: true}, []],
+  [
+    'a node stays level with a leader that lacks commits',
+    {catchesUp: 'never', isLevelWithLeader: true},
+    [[RECOVERS, false]],
+  ],
+  ['a node stays behind', {catchesUp: 'never'}, [[RECOVERS, false]]],
+  ['a node is slow on a busy machine', {catchesUp: 'never', busy: 'busy'}, [[RECOVERS, undefined]]],
+  ['a node may be no member', {catchesUp: 'never', hasUnfinishedChange: true}, [[RECOVERS, undefined]]],
+  ['a damaged node stays down', {catchesUp: 'never', isDown: true, damaged: [2]}, []],
+])('a cluster that accepts writes: %s', async (_, given, verdicts) => {
+  expect(await recovered(given)).toEqual({acceptsWrites: true, verdicts})
+})
+
+it.each<[string, Case, unknown[]]>([
+  ['no write is acknowledged', {catchesUp: 'at once', acknowledged: 0}, ['writes-resume']],
+  ['the same after damage', {catchesUp: 'at once', acknowledged: 0, damaged: [2]}, [[RECOVERS, undefined]]],
+  ['an intact node is down', {catchesUp: 'at once', isDown: true}, [[RECOVERS, undefined]]],
+])('a cluster without a final read: %s', async (_, given, verdicts) => {
+  expect(await recovered(given)).toEqual({acceptsWrites: false, verdicts})
+})

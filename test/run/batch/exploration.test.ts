@@ -1,0 +1,86 @@
+import {expect, it} from 'vitest'
+import {distinctFailures} from '../../../src/report/distinct-failures.ts'
+import {Exploration} from '../../../src/run/batch/exploration.ts'
+import {Coverage} from '../../../src/run/explore/coverage.ts'
+import {featureRows} from '../../../src/run/explore/reach.ts'
+import {searchSpace} from '../../../src/run/explore/space.ts'
+import {reportWith, WHO} from '../explore/fakes.ts'
+
+/** In a command of 1,000 ms, each run takes 50 ms. */
+function exploration({changesPerRun = 20, nodes = 3, findings = [] as object[], work = [] as object[]} = {}) {
+  const coverage = new Coverage()
+  const clock = {nowMs: 0, shrinkMs: -1}
+  const search = {
+    coverage,
+    findings,
+    work,
+    space: searchSpace({who: WHO, options: {nodes}}, 'default'),
+    async search(hasEnded: () => boolean) {
+      for (; !hasEnded(); clock.nowMs += 50) {
+        coverage.runs.total++
+        coverage.rapidWork += changesPerRun
+      }
+    },
+    async reduce(withinMs: number) {
+      clock.shrinkMs = withinMs
+    },
+  }
+  const options = {forMs: 1_000, endsAtMs: 1_000, now: () => clock.nowMs, isStopped: () => false, changed() {}}
+  return {clock, explore: new Exploration(search as never, options)}
+}
+const results = ({work}: Exploration) => work.map(({result}) => result)
+
+it.each([
+  {title: 'its share of the time', changesPerRun: 20, nodes: 3, endMs: 300, work: ['pass', 'pass']},
+  {title: 'the time for its leader changes', changesPerRun: 6, nodes: 3, endMs: 500, work: ['pass', 'pass']},
+  {title: 'all the time, in vain', changesPerRun: 1, nodes: 3, endMs: 1_000, work: ['pass', 'open']},
+  {title: 'only its share on one node', changesPerRun: 0, nodes: 1, endMs: 300, work: ['pass']},
+])('the required work of explore takes $title', async ({endMs, work, ...given}) => {
+  const {clock, explore} = exploration(given)
+  expect(new Set(results(explore))).toEqual(new Set(['open']))
+  await explore.runRequired()
+  expect([clock.nowMs, results(explore)]).toEqual([endMs, work])
+})
+
+it('a share that began too late is open', async () => {
+  const {clock, explore} = exploration()
+  clock.nowMs = 800
+  await explore.runRequired()
+  expect(results(explore)).toEqual(['open', 'pass'])
+})
+
+it('its failed and undecided runs count, and a fault that was never drawn does not', () => {
+  const work = ['fail', 'open', 'pass'].map(result => ({kind: 'run', name: result, result}))
+  const {explore} = exploration({work: [...work, {kind: 'fault', name: 'pause', result: 'open'}]})
+  expect(results(explore).slice(2)).toEqual(['fail', 'open'])
+})
+
+it.each([
+  [[], 0],
+  [[{}], 150],
+])('with the findings %j, it leaves %i ms for shrinking', async (findings, shrinkMs) => {
+  const {clock, explore} = exploration({findings})
+  await explore.runOptional()
+  expect(clock.shrinkMs).toBe(shrinkMs)
+})
+
+it('two causes of one symptom are listed apart, and a suite that meets the symptom joins one', () => {
+  const report = {...reportWith([{check: 'workload-watch', anomalies: [{kind: 'gap', text: ''}]}]), suite: 'chaos'}
+  const explored = [['compact'], ['kill']].map(needs => ({verdict: report.steps[0].checks[0], report, runs: 1, needs}))
+  expect(distinctFailures([report], explored)).toMatchObject([
+    {needs: ['compact'], runs: ['chaos', 'explore']},
+    {needs: ['kill'], runs: ['explore']},
+  ])
+})
+
+it('the closing table tells what was never drawn from what the engine file lacks', () => {
+  const usual = searchSpace({who: WHO, options: {}}, 'kill,pause,rapid')
+  const rapidPatterns = usual.rapidPatterns.filter(name => name !== 'transfers')
+  const space = {...usual, rapidPatterns, lacks: {transfer: 'none'}}
+  const coverage = new Coverage()
+  coverage.features.add('fault kill')
+  const rowOf = (what: string) => featureRows(space, coverage, true).find(row => row.what.includes(what))
+  expect([rowOf('kill')?.isReached, rowOf('pause')?.isReached]).toEqual([true, false])
+  expect(rowOf('rapid transfers')?.why).toContain('`transferLeadership`')
+  expect(rowOf('pause')?.why).not.toContain('`')
+})
