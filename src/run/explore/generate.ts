@@ -11,7 +11,8 @@ import {longAbsence, transfersInTurn} from './series.ts'
 import type {SearchSpace} from './space.ts'
 import {faultCount, type TestCase} from './test-case.ts'
 
-const FAULTS_PER_ROUND = 10
+/** Beside those of a series. Short runs differ more often, and their failures shrink sooner. */
+const FAULTS_MIN = 4
 /** How often a run has another size than the usual one, and how often it damages a node, if it may. */
 const OTHER_SIZE_SHARE = 0.3
 const DAMAGE_SHARE = 0.4
@@ -27,7 +28,6 @@ export function drawSize(space: SearchSpace, isRapid: boolean, random: Random): 
   return chance(random, share) ? oneOf(random, others) : space
 }
 
-/** It has about ten faults. */
 export function drawTestCase(space: SearchSpace, random: Random): TestCase {
   const drawn = drawFaults(space, random)
   const damage = drawn.filter(kind => faultNamed(kind).effect === 'data-loss')
@@ -38,7 +38,7 @@ export function drawTestCase(space: SearchSpace, random: Random): TestCase {
   const controllers = space.mayAddController && random.below(8) > 0 ? 1 : undefined
   const hasControllers = space.hasControllers || controllers !== undefined
   const swarm: Swarm = {space: {...space, hasControllers}, load, settings: cluster.settings ?? {}, faults}
-  const incidents = drawRound(swarm, random)
+  const incidents = drawIncidents(swarm, random)
   const absence = space.has('failover') && chance(random, 0.5) ? longAbsence(faults, random) : undefined
   if (absence) incidents.splice(random.below(incidents.length + 1), 0, absence)
   // A damaged node may never return, so no other node is taken out after that.
@@ -59,14 +59,14 @@ export function drawRapidTestCase(space: SearchSpace, random: Random): TestCase 
   return {cluster: drawCluster(space, load, random), load, incidents}
 }
 
-function drawRound(swarm: Swarm, random: Random): Incident[] {
+function drawIncidents(swarm: Swarm, random: Random): Incident[] {
   const incidents: Incident[] = []
-  while (swarm.faults.length > 0 && faultCount({incidents}) < FAULTS_PER_ROUND) {
+  while (swarm.faults.length > 0 && faultCount({incidents}) < FAULTS_MIN) {
     const incident = drawIncident(swarm, random)
     // Some bugs are in the recovery from what an earlier recovery wrote.
     const isShortCrash = faultCount({incidents: [incident]}) <= 2 && incident.some(step => step.do === 'kill')
     const times =
-      isShortCrash && random.below(3) === 0 ? Math.ceil(FAULTS_PER_ROUND / 2 / faultCount({incidents: [incident]})) : 1
+      isShortCrash && random.below(3) === 0 ? Math.ceil(FAULTS_MIN / faultCount({incidents: [incident]})) : 1
     incidents.push(...Array.from({length: times}, () => incident))
   }
   return incidents
@@ -83,7 +83,7 @@ function drawFaults({faults, isSlow}: SearchSpace, random: Random): FaultName[] 
 }
 
 function drawLoad({fsyncs, has, isSlow}: SearchSpace, faults: readonly FaultName[], random: Random): LoadSpec {
-  const load: LoadSpec = {partitions: oneOf(random, [1, 3, 3]), producers: oneOf(random, [1, 1, 3])}
+  const load: LoadSpec = {partitions: has('offsets') ? oneOf(random, [1, 3, 3]) : 1, producers: oneOf(random, [1, 1, 3])}
   const sometimes = (): boolean => random.below(isSlow ? 6 : 3) === 0
   if (has('groups') && sometimes()) load.groups = 1
   if (has('kafka-protocol') && sometimes()) load.background = true

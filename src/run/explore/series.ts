@@ -9,12 +9,13 @@ const KILLS = 6
 const DELAY_MS_MAX = 128
 const AFTER_WRITES: ScheduleStep = {on: 'writes', do: 'wait'}
 
-/** Kills the node that has just answered this call, again and again. The work that the call began is then in progress. */
-export function killsAfterCall(call: string, random: Random): Incident {
+/** Kills the node that has just answered one of two calls, again and again. The work that the call began is then in progress. */
+export function killsAfterCall(drawCall: () => string, random: Random): Incident {
+  const calls = [drawCall(), drawCall()]
   return Array.from({length: KILLS}, (_, at): ScheduleStep[] => {
     const name = stepName(at)
     const afterMs = Math.floor(DELAY_MS_MAX ** (random.below(1_000) / 1_000)) - 1 || undefined
-    const kill: ScheduleStep = {on: 'acknowledged', call, afterMs, do: 'kill', who: 'observed', name}
+    const kill: ScheduleStep = {on: 'acknowledged', call: calls[at % calls.length], afterMs, do: 'kill', who: 'observed', name}
     return [kill, {do: 'undo', step: name}]
   }).flat()
 }

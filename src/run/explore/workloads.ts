@@ -65,7 +65,7 @@ export function withWorkloads(
   const workloads = drawn.filter(name => name !== 'membership' || !movesReplicas)
   if (workloads.length === 0) return testCase
   const mix = drawMix(workloads, space, random)
-  const calls = workloads.flatMap(name => updatesOf(name, mix, space))
+  const calls = workloads.map(name => updatesOf(name, mix, space)).filter(names => names.length > 0)
   const incidents = calls.length > 0 ? aimedAt(calls, testCase.incidents, space, random) : testCase.incidents
   const hasFeatures = workloads.some(name => space.callsOf(name).length > 0)
   return {...testCase, load: {...testCase.load, workloads, mix: hasFeatures ? mix : undefined}, incidents}
@@ -94,25 +94,26 @@ function updatesOf(workload: WorkloadName, mix: Record<string, number>, {callsOf
     .map(call => `${workload}.${call}`)
 }
 
-/** Lets some faults follow one of these calls. A run with kills also gets series of them, each after one kind of call. */
+/** Lets some faults follow a call. A run with kills also gets a series of them. `calls` has a list for each workload. */
 function aimedAt(
-  calls: readonly string[],
+  calls: ReadonlyArray<readonly string[]>,
   incidents: readonly Incident[],
   space: SearchSpace,
   random: Random,
 ): Incident[] {
+  const drawCall = (): string => oneOf(random, oneOf(random, calls))
   const retimed = (incident: Incident): Incident => {
     const absent = random.below(8) === 0 ? incident.findIndex(step => step.do === 'undo') : -1
     return incident.map((step, at): ScheduleStep => {
       if (at === absent) return {...step, afterMs: Math.round(LONG_ABSENCE_SHARE * space.failoverMs)}
       const awaitsWrites = step.on === 'writes' || (step.on === 'acknowledged' && targetOf(step) !== 'observed')
       if (!awaitsWrites || step.do === 'wait' || random.below(2) === 0) return step
-      return {...step, on: 'acknowledged', operation: undefined, call: oneOf(random, calls)}
+      return {...step, on: 'acknowledged', operation: undefined, call: drawCall()}
     })
   }
   // Repetitions of an incident stay equal, so that they shrink together.
   const changed = new Map([...new Set(incidents)].map(incident => [incident, retimed(incident)]))
   const hasKills = incidents.flat().some(step => step.do === 'kill' && !step.powerLoss && !step.at)
-  const series = hasKills ? [1, 2].map(() => killsAfterCall(oneOf(random, calls), random)) : []
+  const series = hasKills ? [killsAfterCall(drawCall, random)] : []
   return [...series, ...incidents.map(incident => changed.get(incident) ?? incident)]
 }
