@@ -37,7 +37,8 @@ function store(bug?: string): () => WatchClient {
   return () => ({
     async createMirror() {},
     write({change, lease = ''}) {
-      leases.get(lease)?.push(change.key)
+      if (lease && !leases.has(lease)) return Promise.resolve({rejected: 'no such lease'})
+      leases.get(lease)?.push(`${change.key} ${change.value}`)
       return commit(() => [change])
     },
     transact: ({changes}) => commit(() => changes.slice(bug === 'tears transactions' ? 1 : 0)),
@@ -49,9 +50,9 @@ function store(bug?: string): () => WatchClient {
     async revokeLease({lease}) {
       if (!leases.has(lease)) return {}
       return commit(() => {
-        const keys = leases.get(lease) ?? []
+        const leased = leases.get(lease) ?? []
         leases.delete(lease)
-        return entries('').flatMap(({key}) => (keys.includes(key) ? deletion(key) : []))
+        return entries('').flatMap(({key, value}) => (leased.includes(`${key} ${value}`) ? deletion(key) : []))
       })
     },
     async watch({prefix, after, watcher}) {
@@ -60,7 +61,7 @@ function store(bug?: string): () => WatchClient {
       return {events: events.filter(one => one.revision > after && one.key.startsWith(prefix) && !isSilent)}
     },
     read: async ({prefix, at = revision}) =>
-      at < oldest ? {rejected: ''} : {revision: at, entries: entries(prefix, at)},
+      at < oldest || at > revision ? {rejected: ''} : {revision: at, entries: entries(prefix, at)},
     async compact(request) {
       oldest = Math.max(oldest, request.revision)
     },
@@ -101,6 +102,56 @@ describe.concurrent('against a mock', () => {
     const {calls} = await runWorkload(withoutPauses, store('goes silent'), options)
     const overdue = calls.filter(call => call.process === 'watcher-n1' && 'isOverdue' in (call.request as object))
     expect(new Set(overdue.map(call => call.final))).toEqual(new Set(isHealed ? [undefined, true] : []))
+  })
+})
+
+describe.concurrent('with a mix, against a mock', () => {
+  const mixOf = (features: readonly string[] = []) => Object.fromEntries(features.map(name => [`watch.${name}`, 4]))
+  const options = {until: (calls: Call[]) => calls.length >= 600, failoverTimeoutMs: 2_000, mix: mixOf(watch.features)}
+  const methodsOf = (calls: Call[]) =>
+    new Set(calls.flatMap(call => (call.result === 'ok' && !call.final ? call.f : [])))
+  const optionsOf = (calls: Call[]) => new Set(calls.flatMap(call => Object.keys(call.request as object)))
+  const OPTIONS = ['readAt', 'asUser', 'lease', 'progress', 'isSlow']
+  const withUsers =
+    (connect = store()) =>
+    (): WatchClient => ({
+      ...connect(),
+      async defragment() {},
+      async setAuthentication() {},
+      async setPermission() {},
+    })
+
+  it.for([1, 2, 3])('passes a correct store, seed %i', async seed => {
+    const {verdict} = await runWorkload(watch, withUsers(), {...options, seed})
+    expect(verdict.result, verdict.because).toBe('pass')
+  })
+
+  it('uses every feature, and turns authentication off at the end', async () => {
+    const hasAll = (calls: Call[]) =>
+      watch.updates.every(f => methodsOf(calls).has(f)) && OPTIONS.every(name => optionsOf(calls).has(name))
+    const {calls} = await runWorkload(watch, withUsers(), {...options, until: hasAll})
+    expect(calls.at(-1)).toMatchObject({f: 'setAuthentication', request: {isOn: false}})
+  })
+
+  it('leaves out the features that are not in the mix', async () => {
+    const {calls} = await runWorkload(watch, withUsers(), {...options, mix: mixOf(['compact'])})
+    expect(methodsOf(calls)).toEqual(new Set(['write', 'watch', 'compact']))
+    expect(OPTIONS.filter(name => optionsOf(calls).has(name))).toEqual([])
+  })
+
+  it('passes a store that has only the required methods', async () => {
+    const connect = store()
+    const required = () => {
+      const {write, watch, close} = connect()
+      return {write, watch, close}
+    }
+    const {verdict, calls} = await runWorkload(watch, required, options)
+    expect(verdict.result, verdict.because).toBe('pass')
+    expect(optionsOf(calls)).not.toContain('asUser')
+  })
+
+  it('fails a store that tears transactions', async () => {
+    expect((await runWorkload(watch, store('tears transactions'), options)).verdict.result).toBe('fail')
   })
 })
 

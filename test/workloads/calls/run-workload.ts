@@ -19,6 +19,7 @@ export async function runWorkload(
     finalReadMs = 0,
     seed = 1,
     isHealed = true,
+    mix = undefined as WorkloadEnvironment['mix'],
     eachLeader = async function* () {} as WorkloadEnvironment['eachLeader'],
   } = {},
 ) {
@@ -29,6 +30,7 @@ export async function runWorkload(
   const workload = new DefinedWorkload(definition, source, {
     history,
     seed,
+    mix,
     failoverTimeoutMs,
     tag: 'test',
     replicas: 3,

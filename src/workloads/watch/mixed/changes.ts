@@ -85,7 +85,7 @@ export class Changes {
 
   #addPuts(write: Write, first: number, last: number, proof: WatchCall): Change[] {
     const puts = changesOf(write).filter(change => change.value !== null && !this.isIgnored(change))
-    const added = puts.map(put => ({...put, first, last, writes: [write], proof}))
+    const added = puts.map(put => ({...put, first: Math.max(1, first), last, writes: [write], proof}))
     for (const change of added) this.#byId.set(idOf(change), change)
     return added
   }

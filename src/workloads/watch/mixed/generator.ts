@@ -8,7 +8,7 @@ import {Operations} from './operations.ts'
 import {firstChange, SharedKeys} from './shared-keys.ts'
 import {subscribe} from './subscriber.ts'
 
-const CLIENT_COUNTS = [1, 1, 3, 6]
+const CLIENT_COUNTS = [1, 2, 4, 8]
 /** The average pause of a single client. Several pause longer, so that all make about 200 calls a second. */
 const PAUSES_MS = [1, 3, 6]
 const STREAM_LIVES_MS = [400, 2_500, 8_000]
