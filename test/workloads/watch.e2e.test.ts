@@ -127,8 +127,11 @@ describe.concurrent('with a mix, against a mock', () => {
   })
 
   it('uses every feature, and turns authentication off at the end', async () => {
-    const hasAll = (calls: Call[]) =>
-      watch.updates.every(f => methodsOf(calls).has(f)) && OPTIONS.every(name => optionsOf(calls).has(name))
+    const unused = new Set<string>([...watch.updates, ...OPTIONS])
+    const hasAll = (calls: Call[]) => {
+      for (const name of [...methodsOf(calls.slice(-20)), ...optionsOf(calls.slice(-20))]) unused.delete(name)
+      return unused.size === 0
+    }
     const {calls} = await runWorkload(watch, withUsers(), {...options, until: hasAll})
     expect(calls.at(-1)).toMatchObject({f: 'setAuthentication', request: {isOn: false}})
   })
