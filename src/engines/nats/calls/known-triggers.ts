@@ -1,4 +1,4 @@
-// What is known to make a restarted replica differ from the others. Each reason names rows of docs/findings.md.
+// What is known to stop a replica, or to make a restarted one differ from the others. Each reason names rows of docs/findings.md.
 import type {KnownTrigger} from '../../api.ts'
 
 const CONFIGURES_STREAM = /the stream|create a copy/
@@ -9,6 +9,7 @@ export const KNOWN_TRIGGERS: readonly KnownTrigger[] = [
   {calls: CONFIGURES_STREAM, option: 'allow_msg_counter', reason: 'nats-counter-markers'},
   {calls: CONFIGURES_STREAM, option: 'max_msgs_per_subject', reason: 'nats-returned-message'},
   {calls: /^update the stream/, option: 'retention', reason: 'nats-late-interest'},
+  {calls: /^publish/, option: 'Nats-Expected-Last-Msg-Id', reason: 'nats-expected-message-id'},
   {calls: /^purge/, option: 'keep', reason: 'nats-purge-not-replayed'},
   {calls: /^delete a message/, reason: 'nats-refused-deletion'},
   {calls: /copy/, reason: 'nats-mirror-size, nats-mirror-window, nats-sourced-interest'},
