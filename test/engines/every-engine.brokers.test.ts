@@ -58,6 +58,16 @@ describe.each(ENGINES)('the commands on $name', ({engine, topic, hasHistory}) =>
     expect(started).toMatch(/recovered term \d+.*, matches its disk/)
   })
 
+  if (/^(embedded|etcd@|nats@)/.test(engine))
+    it('transfer moves the leadership', async () => {
+      const leader = async () => (await home.rows<{leader: number}>('cluster status'))[0].leader
+      const to = ((await leader()) % 3) + 1
+      await vi.waitFor(async () => {
+        await home.typed(`transfer --leader --to ${to}`)
+        expect(await leader()).toBe(to)
+      }, WAIT)
+    })
+
   it('wal dump has the one table and a summary, with --hex and --tail', async () => {
     const text = await home.typed(`wal dump 1${log} --tail 3 --hex`)
     expect(text).toMatch(TABLE_HEAD)

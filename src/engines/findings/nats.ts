@@ -126,6 +126,14 @@ export const NATS: readonly Finding[] = [
     reproduction: {command: example('nats-purge-not-replayed', 'nats@2.15.3'), shows: /A\/messages\/1: absent before/},
   },
   {
+    id: 'nats-expected-message-id',
+    program: 'NATS 2.15.3',
+    kind: 'new',
+    text: 'A replicated stream refuses a message with a wrong `Nats-Expected-Last-Msg-Id`. All its replicas then stop with a critical write error, without any fault.',
+    upstream: 'Like nats-server 2668 (Derek Collison)',
+    control: {text: '2.12.1'},
+  },
+  {
     id: 'nats-rejected-assignment',
     program: 'NATS 2.15.3',
     kind: 'new',

@@ -2,7 +2,13 @@ import {existsSync, readFileSync, writeFileSync} from 'node:fs'
 import {join} from 'node:path'
 import {beforeEach, describe, expect, it} from 'vitest'
 import {diskReaderOf} from '../../../src/engines/find-reader.ts'
-import {chooseEngine, contractOf, resolveEngine} from '../../../src/engines/index.ts'
+import {
+  chooseEngine,
+  contractOf,
+  generatedCallNamesOf,
+  resolveEngine,
+  variedSettingsOf,
+} from '../../../src/engines/index.ts'
 import {lackedForSync} from '../../../src/run/promise.ts'
 import {scriptedConfig} from '../../helpers/scripted-node.ts'
 import {tempDir} from '../../helpers/temp-dir.ts'
@@ -39,6 +45,7 @@ describe('a mistake in an engine file gives its line and cause', () => {
     [[COMMAND], 'mine.ts:2: add durability'],
     [[COMMAND, 'durability: {}'], "mine.ts:4: durability.acknowledged must be 'fsynced' or 'in-page-cache'"],
     [[PROMISE, COMMAND, 'rules: {acksFromIsr: true}'], 'mine.ts:5: unknown property rules.acksFromIsr'],
+    [[PROMISE, COMMAND, 'variedSettings: () => ({})'], "mine.ts:5: variedSettings needs accepts: ['properties']"],
     [[PROMISE, COMMAND, 'rules: {recordOverheadBytes: 4097}'], 'mine.ts:5: rules.recordOverheadBytes must be at most'],
     [
       [PROMISE, COMMAND, "crashPoints: {points: [{name: 'after:write', means: ''}], arm() {}}"],
@@ -142,4 +149,27 @@ it('maps a vote to the number of its node, and refuses an unknown id', async () 
   expect(() => read.logsOfNode('/other')).toThrow(
     "disk().hardState.vote must be null or the id of a node (see nodeId); got 'other'",
   )
+})
+
+describe('what a search may vary', () => {
+  const SETTINGS = "accepts: ['properties'], maintenanceSettings: {roll: '1s'}"
+
+  it("the varied settings leave out the user's own, also under a prefix", async () => {
+    const varied = "variedSettings: async () => ({'experimental-batch-limit': ['1'], interval: ['1s', '2s']})"
+    const subject = await chooseEngine(file(PROMISE, COMMAND, SETTINGS, varied), {properties: {'batch-limit': '9'}})
+    expect(await variedSettingsOf(subject)).toEqual({interval: ['1s', '2s']})
+  })
+
+  it('an engine without them has its maintenance settings, and one without generated calls has no names', async () => {
+    const subject = await chooseEngine(file(PROMISE, COMMAND, SETTINGS))
+    expect(await variedSettingsOf(subject)).toEqual({roll: ['1s']})
+    expect(await generatedCallNamesOf(subject)).toEqual([])
+    expect(contractOf(subject).cannot.transfer).toBe('the engine has no `transferLeadership`')
+  })
+
+  it('the names of calls leave out those that are server-wide, or are never drawn', async () => {
+    const calls = "[{name: 'put'}, {name: 'create', weight: 0}, {name: 'login', serverWide: true}]"
+    const generated = `generatedCalls: () => ({connect() {}, state() {}, calls() {}, expectedCalls: ${calls}})`
+    expect(await generatedCallNamesOf(await chooseEngine(file(PROMISE, COMMAND, generated)))).toEqual(['put'])
+  })
 })
