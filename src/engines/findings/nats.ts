@@ -126,6 +126,13 @@ export const NATS: readonly Finding[] = [
     reproduction: {command: example('nats-purge-not-replayed', 'nats@2.15.3'), shows: /A\/messages\/1: absent before/},
   },
   {
+    id: 'nats-raised-limit',
+    program: 'NATS 2.15.3',
+    kind: 'new',
+    text: 'Messages that `max_msgs` has removed return after a kill, if the limit was raised since, or `discard` was changed to `new`. Replicas that were not killed stay without them.',
+    reproduction: {command: example('nats-raised-limit', 'nats@2.15.3'), shows: /A\/messages\/1: absent before/},
+  },
+  {
     id: 'nats-expected-message-id',
     program: 'NATS 2.15.3',
     kind: 'new',

@@ -9,6 +9,11 @@ export const KNOWN_TRIGGERS: readonly KnownTrigger[] = [
   {calls: CONFIGURES_STREAM, option: 'allow_msg_counter', reason: 'nats-counter-markers'},
   {calls: CONFIGURES_STREAM, option: 'max_msgs_per_subject', reason: 'nats-returned-message'},
   {calls: /^update the stream/, option: 'retention', reason: 'nats-late-interest'},
+  ...['discard', 'max_msgs', 'max_bytes'].map(option => ({
+    calls: /^update the stream/,
+    option,
+    reason: 'nats-raised-limit',
+  })),
   {calls: /^publish/, option: 'Nats-Expected-Last-Msg-Id', reason: 'nats-expected-message-id'},
   {calls: /^purge/, option: 'keep', reason: 'nats-purge-not-replayed'},
   {calls: /^delete a message/, reason: 'nats-refused-deletion'},
