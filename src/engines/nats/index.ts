@@ -25,6 +25,8 @@ export const natsDefinition: Definition<'http'> = {
     leadsWithoutQuorum: false,
     // A node that leads, or sees no leader, reports its local end (jsStreamInfoRequest in jetstream_api.go).
     highWatermarkMayLag: true,
+    // A server with an empty log is caught up (TestJetStreamClusterDesyncAfterDiskResetOne in the server's tests).
+    rejoinsAfterWipe: true,
   },
   quirks: {
     // Each compaction fsyncs a stream's blocks (`syncBlocks` in filestore.go), which its writes may not have done.
