@@ -80,7 +80,7 @@ export async function orRefused(run: () => Promise<Injection>): Promise<Injectio
     return await run()
   } catch (error) {
     const {code} = error as {code?: string}
-    if (code === undefined || FATAL.has(code)) throw error
+    if (!code?.startsWith('CHRONIK_') || FATAL.has(code)) throw error
     return {outcome: OUTCOME_OF_ERROR[code] ?? 'refused', nodes: [], lines: [messageOf(error)]}
   }
 }

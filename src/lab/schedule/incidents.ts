@@ -87,14 +87,13 @@ export class Incidents {
   async run(steps: Incident | AsyncIterable<ScheduleStep>, options: IncidentOptions = {}): Promise<IncidentResult> {
     const {cluster, load, run, throttle} = this.#context
     const monitor = new ScheduleMonitor(run, options.state)
-    const injector = new Injector(run, monitor, this.timeline, {number: this.#begun++, ...options})
+    const injector = new Injector(run, monitor, this.timeline, {...options, number: this.#begun++, beforeDiskChange: () => this.#discardRecorder()})
     await this.beginRecording()
     try {
       await injector.run(steps)
       throttle.isSuspended = true
       await injector.end()
       for (const node of injector.damaged) this.#damaged.add(node)
-      if (injector.hasChangedDisks) this.#discardRecorder()
       const outcome = {damaged: [...this.#damaged], restarted: [...injector.restarted]}
       if (injector.afterRapidFailure) return {...outcome, ...injector.afterRapidFailure, isHealthy: false}
 

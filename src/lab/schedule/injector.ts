@@ -35,6 +35,8 @@ type Effect = Injection & Pick<StepResult, 'timedOutMs'>
 interface InjectorOptions extends IncidentListener {
   /** That of the incident, from 0. */
   number: number
+  /** The members are about to change, or something other than a node's own writes is about to change its disk. */
+  beforeDiskChange(): void
 }
 
 /** Carries out the steps of one incident. */
@@ -43,8 +45,6 @@ export class Injector {
   readonly damaged = new Set<NodeId>()
   /** The nodes whose disks were copied before they were started. */
   readonly restarted = new Set<NodeId>()
-  /** The members have changed, or something other than a node's own writes has changed its disk. */
-  hasChangedDisks = false
   /** A node was to be added, removed or replaced, and that did not end in time. */
   hasUnfinishedChange = false
   /** Rapid faults have waited for a recovery themselves, and have reported a problem. */
@@ -150,7 +150,7 @@ export class Injector {
     if (step.do !== 'burst')
       this.#baseline = {...this.#baseline, atMs: this.#context.now(), snapshot: this.#monitor.snapshot()}
     try {
-      this.hasChangedDisks ||= changesDisks(step)
+      if (changesDisks(step)) this.#options.beforeDiskChange()
       this.#addToTimeline(step, nodes)
       const effect = await orRefused(() => this.#act(step, nodes))
       this.hasUnfinishedChange ||= changesNodes(step) && effect.outcome === 'unconfirmed'

@@ -5,7 +5,7 @@ import {ChronikError, EXIT} from '../../base/errors.ts'
 import {distinct} from '../../base/lists.ts'
 import {oneLine} from '../../base/one-line.ts'
 import {count} from '../../base/plural.ts'
-import {type Random, SeededRandom} from '../../base/random.ts'
+import {chance, type Random, SeededRandom} from '../../base/random.ts'
 import {incidentStepId} from '../../lab/schedule/model.ts'
 import {distinctLimits} from '../../report/limits.ts'
 import {type Report, verdictsOf} from '../../report/report.ts'
@@ -47,6 +47,8 @@ export interface SearchOptions extends FindingsOptions {
 const FALSE_STARTS_MAX = 3
 /** How often a schedule is repeated while its runs give no verdict. */
 const REPEATS_MAX = 2
+/** Rapid faults mostly wait for elections, and a cluster that serves further workloads cannot skip that time. */
+const RAPID_WITH_WORKLOADS_SHARE = 0.4
 
 /** Runs random test cases, groups their failures into findings, and reduces each new finding. */
 export class Search {
@@ -192,7 +194,9 @@ export class Search {
       kind === 'rapid' ? drawRapidTestCase(space, random) : withRate(drawTestCase(space, random), space, random)
     // Rapid faults use a store through its `kv` workload.
     const own: WorkloadName[] = kind === 'rapid' && space.has('kv') ? ['kv'] : []
-    const drawn = withWorkloads(faults, distinct([...own, ...drawWorkloads(space, random, requested)]), space, random)
+    const hasOthers = kind === 'schedule' || requested !== undefined || chance(random, RAPID_WITH_WORKLOADS_SHARE)
+    const workloads = distinct([...own, ...(hasOthers ? drawWorkloads(space, random, requested) : [])])
+    const drawn = withWorkloads(faults, workloads, space, random)
     const fixed = [...own, ...(requested?.length === 1 ? requested : [])].map((name): Feature => `workload ${name}`)
     return withoutTriggers(drawn, this.#findings.triggers, fixed, random)
   }

@@ -66,11 +66,11 @@ export function leading(symptoms: readonly Symptom[]): Symptom[] {
 }
 
 /** One for each kind of anomaly. */
-function workloadSymptoms({anomalies, check, seen, title}: NumberedVerdict): Kind[] {
+function workloadSymptoms({anomalies, check, seen}: NumberedVerdict): Kind[] {
   const workload = check.slice(WORKLOAD.length)
   return (anomalies ?? [{kind: 'check', text: seen}]).map(({kind, text}) => ({
-    key: `fails-${workload}-${kind.replace(/\W+/g, '-')}`,
-    text: `${title}: ${shortened(text)}`,
+    key: slug(`fails ${workload} ${kind}`),
+    text: `${workload}: ${shortened(text)}`,
     kind: 'client',
     workload,
     kindOfAnomaly: kind,
