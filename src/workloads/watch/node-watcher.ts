@@ -29,7 +29,10 @@ export async function watchNode(
     const isDue = recent.some(({group, revision}) => revision > request.after && group.startsWith(prefix))
     if (!isDue || !isHealed() || !isUp(node) || !context.brokers().includes(node)) sinceMs = now()
     const isOverdue = timeoutClock.leftOf(patienceMs(context), sinceMs) <= 0
+    const askedAtMs = now()
     const call = await client.call('watch', isOverdue ? {...request, isOverdue} : request)
+    // While the lab held the call back, a broken subscription could not be opened again.
+    sinceMs += call.invokedAtMs - askedAtMs
     const next = nextRequest(call)
     if (isOverdue || call.result !== 'ok' || next.after > request.after) sinceMs = now()
     request = next
