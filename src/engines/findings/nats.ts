@@ -126,6 +126,14 @@ export const NATS: readonly Finding[] = [
     reproduction: {command: example('nats-purge-not-replayed', 'nats@2.15.3'), shows: /A\/messages\/1: absent before/},
   },
   {
+    id: 'nats-future-purge',
+    program: 'NATS 2.15.3',
+    kind: 'new',
+    text: 'A replicated stream is purged up to a sequence that does not exist yet. After a kill, a replica repeats the purge, and deletes messages that were acknowledged since.',
+    upstream: 'Like nats-server 1886 (Derek Collison)',
+    reproduction: {command: example('nats-future-purge', 'nats@2.15.3'), shows: /A\/messages: .* before, absent after/},
+  },
+  {
     id: 'nats-raised-limit',
     program: 'NATS 2.15.3',
     kind: 'new',

@@ -15,6 +15,7 @@ export const KNOWN_TRIGGERS: readonly KnownTrigger[] = [
     reason: 'nats-raised-limit',
   })),
   {calls: /^publish/, option: 'Nats-Expected-Last-Msg-Id', reason: 'nats-expected-message-id'},
+  {calls: /^purge/, option: 'seq', reason: 'nats-future-purge'},
   {calls: /^purge/, option: 'keep', reason: 'nats-purge-not-replayed'},
   {calls: /^delete a message/, reason: 'nats-refused-deletion'},
   {calls: /copy/, reason: 'nats-mirror-size, nats-mirror-window, nats-sourced-interest'},

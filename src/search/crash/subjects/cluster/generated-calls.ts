@@ -61,11 +61,13 @@ async function connect(session: Session): Promise<Connected> {
   let opened: Omit<Connected, 'catalogue'> | undefined
   try {
     const calls = await target.load()
-    const running = [...target.running().values()]
     const client = await retried(
       session.limitMs,
       session.ended,
-      signal => calls.connect(running[0], {running, signal}),
+      signal => {
+        const running = [...target.running().values()]
+        return calls.connect(running[0], {running, signal})
+      },
       async () => session.requireNoExit(),
     )
     opened = {calls, client}
