@@ -243,8 +243,8 @@ export interface Reconfiguration<Port extends string = never> {
 }
 
 /**
- * A request to a leader. `to` and `group` are absent only with `reconfiguration`, for a node that is about to leave. That
- * node must transfer all its leaderships before the call returns.
+ * A request to a leader. `to` and `group` are absent only with `reconfiguration`, for a node that is about to leave.
+ * That node must transfer all its leaderships before the call returns.
  */
 export interface Transfer<Port extends string = never> {
   /** The successor. A program that chooses one itself may ignore it. */

@@ -1,4 +1,4 @@
-/** The settings that `others` does not name. A broker may accept a name with and without a prefix, such as its block. */
+/** The settings that `others` does not name. A broker may accept a name with and without a prefix. */
 export function withoutSettings<Value>(
   settings: Readonly<Record<string, Value>>,
   others: object = {},

@@ -1,4 +1,4 @@
-// What an engine gives `verify restart` and the workload `generated-calls`: its calls, and a function that reads its state.
+// What an engine gives `verify restart` and the workload `generated-calls`: its calls, and a reader of its state.
 
 export type Json = null | boolean | number | string | readonly Json[] | {readonly [key: string]: Json | undefined}
 

@@ -172,15 +172,6 @@ export const NATS: readonly Finding[] = [
     search: 'verify crash-points -e nats@2.12.15',
   },
   {
-    id: 'nats-cleared-vote',
-    program: 'NATS 2.12.1',
-    kind: 'known',
-    text: 'A leader that is asked to step down erases its vote, and stays in its term.',
-    upstream: '`StepDown` in `raft.go`, which no longer does that in 2.15.3',
-    search: 'explore -e nats@2.12.1',
-    control: {text: '2.15.3'},
-  },
-  {
     id: 'nats-falling-term',
     program: 'NATS 2.10.17',
     kind: 'known',

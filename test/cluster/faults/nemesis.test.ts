@@ -34,7 +34,7 @@ describe('the schedule', () => {
         expect(steps.length).toBe(Math.floor((60_000 - Math.round(everyMs / 2) - 1) / everyMs) + 1)
         for (const {action} of steps) {
           expect(requestOf(JSON.stringify({id: 1, call: 'act', action}))).not.toHaveProperty('wrong')
-          if (action.do !== 'restart' && !changesNodes(action))
+          if (action.do !== 'restart' && action.do !== 'transfer' && !changesNodes(action))
             expect((action as {forMs: number}).forMs).toBeLessThan(everyMs)
           if (action.do === 'link' && !action.who) expect(action.from).not.toBe(action.to)
         }

@@ -1,4 +1,4 @@
-// What is known to stop a replica, or to make a restarted one differ from the others. Each reason names rows of docs/findings.md.
+// What is known to stop a replica, or to make a restarted one differ. The reasons are rows of docs/findings.md.
 import type {KnownTrigger} from '../../api.ts'
 
 const CONFIGURES_STREAM = /the stream|create a copy/
