@@ -152,6 +152,7 @@ export interface GeneratedCalls<Client, Node> {
   calls: ReadonlyArray<Call<Client>> | ((client: Client) => Promise<ReadonlyArray<Call<Client>>>)
   /** If `calls` is a function: the calls that it is expected to return. `explore` plans its runs with them. */
   expectedCalls?: ReadonlyArray<Omit<Call<Client>, 'make'>>
+  /** The workload `generated-calls` leaves these out. */
   knownTriggers?: readonly KnownTrigger[]
   /** The topics that a scope's calls may create, change or delete. The checks of other workloads leave them out. */
   topics?(scope: Scope): readonly string[]
