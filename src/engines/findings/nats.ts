@@ -134,6 +134,13 @@ export const NATS: readonly Finding[] = [
     reproduction: {command: example('nats-future-purge', 'nats@2.15.3'), shows: /A\/messages: .* before, absent after/},
   },
   {
+    id: 'nats-pending-replica',
+    program: 'NATS 2.15.3',
+    kind: 'new',
+    text: 'After purges and kills, one replica of a consumer keeps a pending message that the others lack, and a lower acknowledgement floor. It was seen once, and its cause is not known.',
+    search: 'explore -e nats@2.15.3 --workloads generated-calls',
+  },
+  {
     id: 'nats-raised-limit',
     program: 'NATS 2.15.3',
     kind: 'new',
