@@ -13,7 +13,7 @@ import {reachLines} from '../../report/reach.ts'
 import {STRICT_WORDS} from '../../report/run-work.ts'
 import {openWorkWords, suspectLine} from '../../report/text.ts'
 import {acceptedList} from '../../run/accepted-file.ts'
-import {jobsOf, parseShard} from '../../run/batch/schedule.ts'
+import {exploringJobsOf, parseShard} from '../../run/batch/schedule.ts'
 import {featureRows} from '../../run/explore/reach.ts'
 import {LabRunner, type Subject} from '../../run/explore/runner.ts'
 import {Search} from '../../run/explore/search.ts'
@@ -93,7 +93,7 @@ export default class Explore extends BaseCommand {
     const space = await searchSpaceOf(subject, flags.faults ?? 'default')
     const workloads = flags.workloads === undefined ? undefined : parseWorkloads(flags.workloads, space)
     const shard = parseShard(flags.shard ?? '1/1')
-    const jobs = flags.jobs ? {min: flags.jobs, max: flags.jobs} : jobsOf(contractOf(subject))
+    const jobs = flags.jobs ? {min: flags.jobs, max: flags.jobs} : exploringJobsOf(contractOf(subject))
     const forMs = flags.for ?? (flags.runs ? Number.POSITIVE_INFINITY : FOR_MS)
     const reduce = reduceOptions(flags)
     const beganMs = performance.now()

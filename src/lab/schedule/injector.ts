@@ -108,10 +108,11 @@ export class Injector {
       const perform = async (node: NodeId | undefined): Promise<void> => {
         effect = await this.#perform(step, {node})
       }
-      const within = {withinMs: this.#withinMs}
-      if (isCall) await load.afterCall(call, ({node}) => perform(node), within)
-      else if (operation) await load.after(operation, perform, within)
-      return effect ?? {...(await this.#perform(step, undefined)), timedOutMs: this.#withinMs}
+      const beganMs = now()
+      if (isCall) await this.#afterCall(call, partition, perform)
+      else if (operation) await load.after(operation, perform, {withinMs: this.#withinMs})
+      const timedOutMs = Math.round(now() - beganMs)
+      return effect ?? {...(await this.#perform(step, undefined)), timedOutMs}
     }
     const condition = triggerCondition({on, partition}, this.#baseline, this.#context, this.#monitor)
     const isHopeless = (): boolean =>
@@ -124,6 +125,13 @@ export class Injector {
     if (typeof end === 'object') return this.#perform(step, end)
     const timedOutMs = end ? Math.round(now() - beganMs) : this.#withinMs
     return {...(await this.#perform(step, undefined)), timedOutMs}
+  }
+
+  /** Only the time in which the cluster serves counts for a call, because the load costs CPU time meanwhile. */
+  async #afterCall(name: string, partition: number | undefined, perform: (node?: NodeId) => Promise<void>): Promise<void> {
+    const serves = triggerCondition({on: 'acknowledged', partition}, this.#baseline, this.#context, this.#monitor)
+    if (!(await this.#monitor.until(serves, this.#withinMs))) return
+    await this.#context.load.afterCall(name, ({node}) => perform(node), {withinMs: TRIGGER_MS_MIN})
   }
 
   /** Heals all faults and starts all nodes. A node that fails to start is left to the checks. */
@@ -222,7 +230,9 @@ export class Injector {
       case 'corrupt':
         return this.#damage(step.do, nodes ?? [])
       default: {
-        const action = {...actionOf(step), ...(nodes && {who: {nodes}})} as Action
+        const isOfPartition = step.do === 'transfer' && step.partition !== undefined && cluster.has('partition-raft')
+        const group = isOfPartition && {group: this.#monitor.group(step.partition)}
+        const action = {...actionOf(step), ...group, ...(nodes && {who: {nodes}})} as Action
         const {exitsOnDiskError} = contractOf(cluster.snapshot()).rules
         // A node that is about to exit must not be started by this action before its reboot.
         await this.#reboot(!exitsOnDiskError && mayStartNodes(action) ? nodes : [])

@@ -41,43 +41,6 @@ export class JobLimit {
   }
 }
 
-/** What `runWhileWanted` starts. */
-export interface WantedRuns {
-  /** Asked whenever there is room. `running`: the runs in progress. */
-  isWanted(running: number): boolean
-  run(): Promise<void>
-}
-
-/** Keeps as many runs in progress as fit on the machine, until none is wanted and all have ended. */
-export async function runWhileWanted(jobs: Jobs, {isWanted, run}: WantedRuns): Promise<void> {
-  const limit = new JobLimit(jobs)
-  const load = loadMeter()
-  const running = new Set<Promise<void>>()
-  const errors: unknown[] = []
-  let wake = (): void => undefined
-  const timer = setInterval(() => {
-    if (jobs.min < jobs.max) limit.adjust(running.size, load())
-    wake()
-  }, ADJUST_EVERY_MS)
-  for (;;) {
-    while (errors.length === 0 && running.size < limit.current && isWanted(running.size)) {
-      const started: Promise<void> = run()
-        .catch(error => void errors.push(error))
-        .finally(() => {
-          running.delete(started)
-          wake()
-        })
-      running.add(started)
-    }
-    if (running.size === 0) break
-    await new Promise<void>(resolve => {
-      wake = resolve
-    })
-  }
-  clearInterval(timer)
-  if (errors.length > 0) throw errors[0]
-}
-
 /**
  * Returns a function that measures the load of this process and its descendants since its last call. Their waits for a
  * CPU count, so other programs raise it too. It is undefined where the system does not report it.

@@ -46,6 +46,12 @@ export function jobsOf({isCpuBound, lightweight}: EngineContract, overcommitMin 
   return {min: defaultJobs(kind), max: defaultJobs(kind, Math.max(overcommitMin, OVERCOMMIT[kind]) * cpusAllowed())}
 }
 
+/** The runs of `explore` have much load, so no more than one for each CPU start unless the CPUs are idle. */
+export function exploringJobsOf(contract: EngineContract): Jobs {
+  const jobs = jobsOf(contract)
+  return {...jobs, min: Math.min(jobs.min, defaultJobs('cpuBound'))}
+}
+
 export function parseShard(text: string): Shard {
   const [, index, count] = /^(\d{1,4})\/(\d{1,4})$/.exec(text)?.map(Number) ?? []
   if (!(index >= 1 && index <= count))

@@ -32,7 +32,7 @@ export function kindOfFeature(feature: Feature): FeatureKind {
   return feature.slice(0, feature.indexOf(' ')) as FeatureKind
 }
 
-export function nameOfFeature(feature: Feature): string {
+function nameOfFeature(feature: Feature): string {
   return feature.slice(feature.indexOf(' ') + 1)
 }
 

@@ -160,7 +160,7 @@ class IncidentBuilder {
     const who = {of: name}
     for (let times = this.#pick([1, 1, 2]); times > 0; times--)
       if (this.#oneIn(2))
-        this.#add({do: 'kill', who, afterStartMs: Math.round(this.#longestDelayMs / 2 ** this.#random.below(5))}, {})
+        this.#add({do: 'kill', who, afterStartMs: Math.round(this.#longestDelayMs / 2 ** (1 + this.#random.below(6)))}, {})
       else {
         this.#add({do: 'undo', step: name}, {})
         this.#add({do: 'kill', who}, {on: 'recovering'})
@@ -186,7 +186,7 @@ class IncidentBuilder {
     const {load} = this.#swarm
     const triggers = this.#likelyTriggers()
     if (triggers.length === 0 || this.#oneIn(4))
-      return this.#oneIn(3) ? {} : {afterMs: Math.round(this.#longestDelayMs / this.#pick([1, 1, 2, 10]))}
+      return this.#oneIn(3) ? {} : {afterMs: Math.round(this.#longestDelayMs / this.#pick([1, 4, 10, 30]))}
     const on = this.#pick(triggers)
     return on === 'acknowledged' && load.background ? {on, operation: this.#pick(OPERATION_TYPES)} : {on}
   }

@@ -9,7 +9,7 @@ const KILLS = 6
 const DELAY_MS_MAX = 128
 const AFTER_WRITES: ScheduleStep = {on: 'writes', do: 'wait'}
 
-/** Kills the node that has just answered one of two calls, again and again. The work that the call began is then in progress. */
+/** Repeatedly kills the node that has just answered one of two calls, while the work of that call goes on. */
 export function killsAfterCall(drawCall: () => string, random: Random): Incident {
   const calls = [drawCall(), drawCall()]
   return Array.from({length: KILLS}, (_, at): ScheduleStep[] => {

@@ -4,7 +4,7 @@
 import {BUILT_IN_WORKLOAD_NAMES, type WorkloadName} from '../../base/contracts/workload-names.ts'
 import {UsageError} from '../../base/errors.ts'
 import {oneLine} from '../../base/one-line.ts'
-import {chance, oneOf, type Random} from '../../base/random.ts'
+import {chance, oneOf, type Random, shuffled} from '../../base/random.ts'
 import {changesNodes} from '../../cluster/faults/catalogue.ts'
 import {PATTERNS} from '../../lab/rapid/patterns/round.ts'
 import {type Incident, type ScheduleStep, targetOf} from '../../lab/schedule/model.ts'
@@ -20,6 +20,7 @@ const LONG_ABSENCE_SHARE = 0.5
 const LOW_RATE = 25
 const HIGH_RATE = 1_000
 const COMPACTION_MS = 100
+const UNLISTED_UPDATES = 2
 const WEIGHTS = [1, 4, 16]
 /** A run has so many of a workload's features, or else this share of them. */
 const FEATURES = {share: 0.6, most: 10}
@@ -65,7 +66,7 @@ export function withWorkloads(
   const workloads = drawn.filter(name => name !== 'membership' || !movesReplicas)
   if (workloads.length === 0) return testCase
   const mix = drawMix(workloads, space, random)
-  const calls = workloads.map(name => updatesOf(name, mix, space)).filter(names => names.length > 0)
+  const calls = workloads.flatMap(name => updatesOf(name, mix, space, random))
   const incidents = calls.length > 0 ? aimedAt(calls, testCase.incidents, space, random) : testCase.incidents
   const hasFeatures = workloads.some(name => space.callsOf(name).length > 0)
   return {...testCase, load: {...testCase.load, workloads, mix: hasFeatures ? mix : undefined}, incidents}
@@ -85,25 +86,26 @@ function drawMix(workloads: readonly WorkloadName[], {callsOf}: SearchSpace, ran
   return Object.fromEntries(drawn.map(name => [name, oneOf(random, WEIGHTS)]))
 }
 
-/** The calls of this run that change the broker's state. A workload that lists none may change it with any. */
-function updatesOf(workload: WorkloadName, mix: Record<string, number>, {callsOf}: SearchSpace): string[] {
+/** The calls of this run that change the broker's state. Of a workload that lists none, any few are taken. */
+function updatesOf(workload: WorkloadName, mix: Record<string, number>, {callsOf}: SearchSpace, random: Random): string[] {
   const listed: readonly string[] = BUILT_IN_WORKLOADS[workload].updates
   const optional = callsOf(workload)
-  return (listed.length > 0 ? listed : optional)
+  const made = (listed.length > 0 ? listed : optional)
     .filter(call => !optional.includes(call) || `${workload}.${call}` in mix)
     .map(call => `${workload}.${call}`)
+  return listed.length > 0 ? made : shuffled(random, made).slice(0, UNLISTED_UPDATES)
 }
 
-/** Lets some faults follow a call. A run with kills also gets a series of them. `calls` has a list for each workload. */
+/** Lets some faults follow one of these calls. A run with kills also gets a series of them. */
 function aimedAt(
-  calls: ReadonlyArray<readonly string[]>,
+  calls: readonly string[],
   incidents: readonly Incident[],
   space: SearchSpace,
   random: Random,
 ): Incident[] {
-  const drawCall = (): string => oneOf(random, oneOf(random, calls))
+  const drawCall = (): string => oneOf(random, calls)
   const retimed = (incident: Incident): Incident => {
-    const absent = random.below(8) === 0 ? incident.findIndex(step => step.do === 'undo') : -1
+    const absent = random.below(12) === 0 ? incident.findIndex(step => step.do === 'undo') : -1
     return incident.map((step, at): ScheduleStep => {
       if (at === absent) return {...step, afterMs: Math.round(LONG_ABSENCE_SHARE * space.failoverMs)}
       const awaitsWrites = step.on === 'writes' || (step.on === 'acknowledged' && targetOf(step) !== 'observed')

@@ -41,7 +41,7 @@ export function* requiredTransfers(
 ): Iterable<RapidStep, Shortfall | undefined> {
   for (let drawn = 0; drawn < TRANSFERS.required; drawn++) {
     const {electionMs, leader} = situation()
-    if (leader === undefined) return
+    if (leader === undefined) return undefined
     const awaitsElection = {isolated: leader, thenMs: drawMs(random, LEADERSHIP, electionMs)}
     const step = {healsEarlier: true, faults: [], awaitsElection, lastsMs: ELECTION_WAIT * electionMs}
     for (let attempts = 0; situation().leader === leader; attempts++) {
@@ -52,9 +52,10 @@ export function* requiredTransfers(
           seen: `n${leader} still leads after it has accepted ${ATTEMPTS} requests`,
         }
       yield {...step, actions: [transferFrom(leader)]}
-      if (!situation().wasApplied) return
+      if (!situation().wasApplied) return undefined
     }
   }
+  return undefined
 }
 
 function transferFrom(leader: NodeId): ScheduleStep {
