@@ -153,6 +153,39 @@ describe.concurrent('with a mix, against a mock', () => {
     expect(optionsOf(calls)).not.toContain('asUser')
   })
 
+  it.for([1, 2, 3, 4, 5, 6])('a store that loses the end of its log is excused, seed %i', async seed => {
+    const lossesAtMs: number[] = []
+    const events: WatchEvent[] = []
+    let writes = 0
+    const append = async (changes: KeyChange[]) => {
+      await new Promise(setImmediate)
+      const isLost = ++writes % 50 === 0
+      for (const change of changes) events.push({...change, revision: events.length + 1})
+      if (writes % 7 !== 0 && !isLost) return {revision: events.length}
+      if (isLost) {
+        events.length = Math.max(0, events.length - 10 * seed)
+        lossesAtMs.push(performance.now())
+      }
+      throw new Error('timeout')
+    }
+    const connect = (): WatchClient => ({
+      write: ({change}) => append([change]),
+      transact: ({changes}) => append(changes),
+      watch: async ({after, prefix}) => ({events: events.slice(after).filter(({key}) => key.startsWith(prefix))}),
+      close() {},
+    })
+    const until = () => writes >= 220
+    const {calls} = await runWorkload(watch, connect, {...options, seed, until})
+    const lossPeriods = ({write, missedBy, lastSeenBy}: LostWrite) =>
+      lossesAtMs
+        .filter(atMs => Math.max(write.endedAtMs, lastSeenBy?.invokedAtMs ?? 0) < atMs && atMs < missedBy.endedAtMs)
+        .map(atMs => ({fromMs: atMs, toMs: atMs}))
+    const faults = {...effectsOf(evidence({}), about), lossPeriods}
+    const {anomalies} = watch.check(calls.toSorted((a, b) => a.number - b.number) as never, about, faults)
+    expect(anomalies).not.toEqual([])
+    expect(anomalies.flatMap(({text, lost = []}) => (lost.length > 0 ? [] : text))).toEqual([])
+  })
+
   it('fails a store that tears transactions', async () => {
     expect((await runWorkload(watch, store('tears transactions'), options)).verdict.result).toBe('fail')
   })

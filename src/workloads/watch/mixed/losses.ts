@@ -6,9 +6,6 @@ import {storedBy} from '../losses.ts'
 import type {Change} from './changes.ts'
 import {countBelow} from './sorted.ts'
 
-/** So many of the changes that had a revision or a later one are tried. */
-const PREDECESSORS_MAX = 8
-
 export class Losses {
   readonly #changes: readonly Change[]
   readonly #faults: FaultEffects
@@ -37,18 +34,15 @@ export class Losses {
 
   /** The change got a revision that a lost one had reached. */
   before(change: Change): LostWrite | undefined {
-    if (!this.#renumberings.has(change)) {
-      const {first, proof, writes} = change
-      const isEarlier = (other: Change): boolean =>
-        other.writes.some(write => write !== writes[0] && storedBy(write).endedAtMs < proof.endedAtMs)
-      const later = this.#changes.slice(countBelow(this.#changes, first, ({last}) => last))
-      const predecessors = later.filter(other => other !== change && isEarlier(other)).slice(0, PREDECESSORS_MAX)
-      this.#renumberings.set(
-        change,
-        firstOf(predecessors, other => this.of(other, proof)),
-      )
-    }
+    if (!this.#renumberings.has(change)) this.#renumberings.set(change, this.#findBefore(change))
     return this.#renumberings.get(change)
+  }
+
+  #findBefore(change: Change): LostWrite | undefined {
+    const {first, proof, value, writes} = change
+    const committedBy = value !== null && writes[0].result === 'ok' ? writes[0] : proof
+    const fromThere = this.#changes.slice(countBelow(this.#changes, first, ({last}) => last))
+    return firstOf(fromThere, other => (other === change ? undefined : this.of(other, committedBy)))
   }
 }
 
