@@ -11,6 +11,7 @@ export class Losses {
   readonly #faults: FaultEffects
   readonly #lastSeenBy: ReadonlyMap<Change, WatchCall>
   readonly #renumberings = new Map<Change, LostWrite | undefined>()
+  #losable: readonly Change[] | undefined
 
   /** `lastSeenBy`: the first call of the latest subscription that has received each change. */
   constructor(changes: readonly Change[], lastSeenBy: ReadonlyMap<Change, WatchCall>, faults: FaultEffects) {
@@ -20,7 +21,7 @@ export class Losses {
   }
 
   /** What `call` wrote or saw was lost before `missedBy` ended. */
-  between(call: WatchCall, missedBy: WatchCall, lastSeenBy?: WatchCall): LostWrite | undefined {
+  between(call: WatchCall, missedBy: LostWrite['missedBy'], lastSeenBy?: WatchCall): LostWrite | undefined {
     const loss = {write: storedBy(call), missedBy, lastSeenBy, topic: call.request.bucket}
     return loss.write.endedAtMs < missedBy.endedAtMs && this.#faults.lossPeriods(loss).length > 0 ? loss : undefined
   }
@@ -41,8 +42,16 @@ export class Losses {
   #findBefore(change: Change): LostWrite | undefined {
     const {first, proof, value, writes} = change
     const committedBy = value !== null && writes[0].result === 'ok' ? writes[0] : proof
-    const fromThere = this.#changes.slice(countBelow(this.#changes, first, ({last}) => last))
+    this.#losable ??= this.#findLosable()
+    const fromThere = this.#losable.slice(countBelow(this.#losable, first, ({last}) => last))
     return firstOf(fromThere, other => (other === change ? undefined : this.of(other, committedBy)))
+  }
+
+  /** The changes that any later fault can have destroyed. In most runs there are none. */
+  #findLosable(): Change[] {
+    const writes = [...new Set(this.#changes.flatMap(change => change.writes))]
+    const losable = new Set(writes.filter(write => this.between(write, {endedAtMs: Infinity})))
+    return this.#changes.filter(change => change.writes.some(write => losable.has(write)))
   }
 }
 
