@@ -7,7 +7,8 @@ import {definitionOf} from '../../cluster/faults/catalogue.ts'
 import type {LinkAction} from '../../cluster/faults/kinds/link.ts'
 import type {PartitionAction} from '../../cluster/faults/kinds/partition.ts'
 import type {FaultOutcome} from '../../cluster/faults/runner.ts'
-import type {LoadSpec, OperationType} from '../api.ts'
+import type {OperationType} from '../../workloads/background/operation-types.ts'
+import type {LoadSpec} from '../load-api.ts'
 import type {RapidSpec} from '../rapid/api.ts'
 
 /** The titles of the assertions of incidents. */

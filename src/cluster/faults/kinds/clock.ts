@@ -9,7 +9,7 @@ import {integer, MS_MAX, maybeMs, who} from '../fields.ts'
  * Of a random jump. It or its heal sets the clock back, and timers on the wall clock, such as those of Kafka's quorum,
  * then stand still for as long. No broker promises to recover in time from a large one.
  */
-export const SHIFT_MS_MAX = 5_000
+const SHIFT_MS_MAX = 5_000
 
 const RATE_RANGE = `must be between ${CLOCK_RATES.min} and ${CLOCK_RATES.max}`
 
