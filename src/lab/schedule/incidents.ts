@@ -87,7 +87,11 @@ export class Incidents {
   async run(steps: Incident | AsyncIterable<ScheduleStep>, options: IncidentOptions = {}): Promise<IncidentResult> {
     const {cluster, load, run, throttle} = this.#context
     const monitor = new ScheduleMonitor(run, options.state)
-    const injector = new Injector(run, monitor, this.timeline, {...options, number: this.#begun++, beforeDiskChange: () => this.#discardRecorder()})
+    const injector = new Injector(run, monitor, this.timeline, {
+      ...options,
+      number: this.#begun++,
+      beforeDiskChange: () => this.#discardRecorder(),
+    })
     await this.beginRecording()
     try {
       await injector.run(steps)

@@ -128,7 +128,11 @@ export class Injector {
   }
 
   /** Only the time in which the cluster serves counts for a call, because the load costs CPU time meanwhile. */
-  async #afterCall(name: string, partition: number | undefined, perform: (node?: NodeId) => Promise<void>): Promise<void> {
+  async #afterCall(
+    name: string,
+    partition: number | undefined,
+    perform: (node?: NodeId) => Promise<void>,
+  ): Promise<void> {
     const serves = triggerCondition({on: 'acknowledged', partition}, this.#baseline, this.#context, this.#monitor)
     if (!(await this.#monitor.until(serves, this.#withinMs))) return
     await this.#context.load.afterCall(name, ({node}) => perform(node), {withinMs: TRIGGER_MS_MIN})

@@ -83,7 +83,10 @@ function drawFaults({faults, isSlow}: SearchSpace, random: Random): FaultName[] 
 }
 
 function drawLoad({fsyncs, has, isSlow}: SearchSpace, faults: readonly FaultName[], random: Random): LoadSpec {
-  const load: LoadSpec = {partitions: has('offsets') ? oneOf(random, [1, 3, 3]) : 1, producers: oneOf(random, [1, 1, 3])}
+  const load: LoadSpec = {
+    partitions: has('offsets') ? oneOf(random, [1, 3, 3]) : 1,
+    producers: oneOf(random, [1, 1, 3]),
+  }
   const sometimes = (): boolean => random.below(isSlow ? 6 : 3) === 0
   if (has('groups') && sometimes()) load.groups = 1
   if (has('kafka-protocol') && sometimes()) load.background = true

@@ -160,7 +160,10 @@ class IncidentBuilder {
     const who = {of: name}
     for (let times = this.#pick([1, 1, 2]); times > 0; times--)
       if (this.#oneIn(2))
-        this.#add({do: 'kill', who, afterStartMs: Math.round(this.#longestDelayMs / 2 ** (1 + this.#random.below(6)))}, {})
+        this.#add(
+          {do: 'kill', who, afterStartMs: Math.round(this.#longestDelayMs / 2 ** (1 + this.#random.below(6)))},
+          {},
+        )
       else {
         this.#add({do: 'undo', step: name}, {})
         this.#add({do: 'kill', who}, {on: 'recovering'})

@@ -15,7 +15,14 @@ export function killsAfterCall(drawCall: () => string, random: Random): Incident
   return Array.from({length: KILLS}, (_, at): ScheduleStep[] => {
     const name = stepName(at)
     const afterMs = Math.floor(DELAY_MS_MAX ** (random.below(1_000) / 1_000)) - 1 || undefined
-    const kill: ScheduleStep = {on: 'acknowledged', call: calls[at % calls.length], afterMs, do: 'kill', who: 'observed', name}
+    const kill: ScheduleStep = {
+      on: 'acknowledged',
+      call: calls[at % calls.length],
+      afterMs,
+      do: 'kill',
+      who: 'observed',
+      name,
+    }
     return [kill, {do: 'undo', step: name}]
   }).flat()
 }

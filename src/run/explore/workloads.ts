@@ -87,7 +87,12 @@ function drawMix(workloads: readonly WorkloadName[], {callsOf}: SearchSpace, ran
 }
 
 /** The calls of this run that change the broker's state. Of a workload that lists none, any few are taken. */
-function updatesOf(workload: WorkloadName, mix: Record<string, number>, {callsOf}: SearchSpace, random: Random): string[] {
+function updatesOf(
+  workload: WorkloadName,
+  mix: Record<string, number>,
+  {callsOf}: SearchSpace,
+  random: Random,
+): string[] {
   const listed: readonly string[] = BUILT_IN_WORKLOADS[workload].updates
   const optional = callsOf(workload)
   const made = (listed.length > 0 ? listed : optional)
