@@ -151,8 +151,9 @@ export const NATS: readonly Finding[] = [
     id: 'nats-expected-message-id',
     program: 'NATS 2.15.3',
     kind: 'new',
-    text: 'A replicated stream refuses a message with a wrong `Nats-Expected-Last-Msg-Id`. All its replicas then stop with a critical write error, without any fault.',
+    text: 'A replicated stream refuses a message with a wrong `Nats-Expected-Last-Msg-Id`. All its replicas then stop with a critical write error, without any fault. The next message times out, so the result is unknown.',
     upstream: 'Like nats-server 2668 (Derek Collison)',
+    reproduction: {command: example('nats-expected-message-id', 'nats@2.15.3'), shows: /publish: timeout/, exitCode: 3},
     control: {text: '2.12.1'},
   },
   {
