@@ -42,7 +42,7 @@ export interface Reproduction {
   /** It matches the output of a run that shows the finding. */
   shows: RegExp
   /** Default: 1. A permitted loss exits 0. */
-  exitCode?: 0
+  exitCode?: 0 | 3
 }
 
 /** What the lab needs, and what the first check of its report that has not passed must have. */
