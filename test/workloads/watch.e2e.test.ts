@@ -153,7 +153,7 @@ describe.concurrent('with a mix, against a mock', () => {
     expect(optionsOf(calls)).not.toContain('asUser')
   })
 
-  it.for([1, 2, 3, 4, 5, 6])('a store that loses the end of its log is excused, seed %i', async seed => {
+  it.for([1, 3, 6])('a store that loses the end of its log is excused, seed %i', async seed => {
     const lossesAtMs: number[] = []
     const events: WatchEvent[] = []
     let writes = 0

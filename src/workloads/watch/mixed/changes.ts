@@ -20,7 +20,7 @@ export interface Change extends KeyChange {
 
 /** A contradiction between two changes. */
 export interface Conflict extends Symptom {
-  changes?: Change[]
+  changes?: [Change, Change]
 }
 
 export class Changes {

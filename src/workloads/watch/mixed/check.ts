@@ -9,7 +9,7 @@ import {isWrite} from '../store-history.ts'
 import {type Change, Changes} from './changes.ts'
 import {type Subscription, subscriptionsOf} from './deliveries.ts'
 import {firstCauses, firstOfEachKind} from './first-cause.ts'
-import {allOrNone, firstOf, Losses} from './losses.ts'
+import {allOrNone, Losses} from './losses.ts'
 import {type Delivered, ReadCheck} from './read-rules.ts'
 import {SubscriptionCheck} from './subscription-rules.ts'
 import type {Symptom} from './symptom.ts'
@@ -25,8 +25,8 @@ export function checkMixed(calls: readonly WatchCall[], _about: unknown, faults:
   // Reads add to the conflicts.
   const ofReads = new ReadCheck(reads, changes, losses, checked.flatMap(deliveredBy)).symptoms
   const symptoms: Symptom[] = [
-    ...changes.conflicts.map(({changes: both = [], ...conflict}) => {
-      const loss = firstOf(both, change => losses.before(change))
+    ...changes.conflicts.map(({changes: both, ...conflict}) => {
+      const loss = both && losses.ofEither(both, conflict.revision)
       return {...conflict, lost: loss && [loss]}
     }),
     ...againstRealTime(changes, calls, losses),
@@ -55,9 +55,10 @@ function anomalyOf({kind, text, calls, lost = []}: Symptom): Anomaly {
   return {kind, text, calls, lost, nodes: [...new Set(shownBy.flatMap(({node}) => node ?? []))]}
 }
 
+/** Only the final read counts. Before that, a replica may still have a copy that it is going to discard. */
 function lastSeenBy(subscriptions: readonly Subscription[], changes: Changes): Map<Change, WatchCall> {
   const openings = new Map<Change, WatchCall>()
-  for (const {opening, deliveries} of subscriptions)
+  for (const {opening, deliveries} of subscriptions.filter(one => one.opening.final))
     for (const {event} of deliveries) {
       const change = event && changes.of(event)
       if (change) openings.set(change, opening)

@@ -13,7 +13,7 @@ export class Losses {
   readonly #renumberings = new Map<Change, LostWrite | undefined>()
   #losable: readonly Change[] | undefined
 
-  /** `lastSeenBy`: the first call of the latest subscription that has received each change. */
+  /** `lastSeenBy`: the first call of the latest replay that has each change. */
   constructor(changes: readonly Change[], lastSeenBy: ReadonlyMap<Change, WatchCall>, faults: FaultEffects) {
     this.#changes = changes
     this.#lastSeenBy = lastSeenBy
@@ -33,6 +33,14 @@ export class Losses {
     return firstOf(change.writes, write => this.between(write, missedBy, lastSeenBy))
   }
 
+  /** The writes of two changes have this revision, because one was lost before the other was made. */
+  ofEither([one, other]: readonly [Change, Change], revision: number): LostWrite | undefined {
+    // A change at another revision may have survived the loss of the end of its transaction.
+    const lossOf = (lost: Change, later: Change): LostWrite | undefined =>
+      lost.last === revision ? this.of(lost, committedBy(later)) : this.between(lost.writes[0], committedBy(later))
+    return lossOf(one, other) ?? lossOf(other, one)
+  }
+
   /** The change got a revision that a lost one had reached. */
   before(change: Change): LostWrite | undefined {
     if (!this.#renumberings.has(change)) this.#renumberings.set(change, this.#findBefore(change))
@@ -40,11 +48,9 @@ export class Losses {
   }
 
   #findBefore(change: Change): LostWrite | undefined {
-    const {first, proof, value, writes} = change
-    const committedBy = value !== null && writes[0].result === 'ok' ? writes[0] : proof
     this.#losable ??= this.#findLosable()
-    const fromThere = this.#losable.slice(countBelow(this.#losable, first, ({last}) => last))
-    return firstOf(fromThere, other => (other === change ? undefined : this.of(other, committedBy)))
+    const fromThere = this.#losable.slice(countBelow(this.#losable, change.first, ({last}) => last))
+    return firstOf(fromThere, other => (other === change ? undefined : this.of(other, committedBy(change))))
   }
 
   /** The changes that any later fault can have destroyed. In most runs there are none. */
@@ -55,7 +61,12 @@ export class Losses {
   }
 }
 
-export function firstOf<T>(all: readonly T[], lossOf: (one: T) => LostWrite | undefined): LostWrite | undefined {
+/** The earliest call that shows that it was committed. */
+function committedBy({proof, value, writes: [write]}: Change): WatchCall {
+  return value !== null && write.result === 'ok' ? write : proof
+}
+
+function firstOf<T>(all: readonly T[], lossOf: (one: T) => LostWrite | undefined): LostWrite | undefined {
   for (const one of all) {
     const loss = lossOf(one)
     if (loss) return loss
