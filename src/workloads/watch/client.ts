@@ -35,7 +35,7 @@ export interface WatchRequest {
   after: number
   /** `periodic`: accept the store's own progress notices. `now`: also ask for one. A client may ignore this. */
   progress?: 'periodic' | 'now'
-  /** Read as little as possible until the next call, so that the store has to hold events back. A client may ignore this. */
+  /** Read little until the next call, so that the store has to hold events back. A client may ignore this. */
   isSlow?: boolean
   /** For the check: the cluster is healed, and events have been due for two failover timeouts. */
   isOverdue?: boolean
