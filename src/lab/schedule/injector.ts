@@ -59,6 +59,8 @@ export class Injector {
   readonly #named = new Map<string, {nodes: NodeId[]; faults: string[]}>()
   /** The steps and requests that later steps do not wait for. */
   readonly #concurrent: Array<Promise<unknown>> = []
+  /** The calls that have been awaited in vain. They are not awaited again. */
+  readonly #missedCalls = new Set<string>()
   readonly #failedDisks = new Set<NodeId>()
   /** The incarnations of external brokers whose disks return errors. */
   readonly #impaired = new Map<NodeId, string | undefined>()
@@ -133,9 +135,11 @@ export class Injector {
     partition: number | undefined,
     perform: (node?: NodeId) => Promise<void>,
   ): Promise<void> {
+    if (this.#missedCalls.has(name)) return
     const serves = triggerCondition({on: 'acknowledged', partition}, this.#baseline, this.#context, this.#monitor)
     if (!(await this.#monitor.until(serves, this.#withinMs))) return
-    await this.#context.load.afterCall(name, ({node}) => perform(node), {withinMs: TRIGGER_MS_MIN})
+    const wasMade = await this.#context.load.afterCall(name, ({node}) => perform(node), {withinMs: TRIGGER_MS_MIN})
+    if (!wasMade) this.#missedCalls.add(name)
   }
 
   /** Heals all faults and starts all nodes. A node that fails to start is left to the checks. */

@@ -11,11 +11,14 @@ import {longAbsence, transfersInTurn} from './series.ts'
 import type {SearchSpace} from './space.ts'
 import {faultCount, type TestCase} from './test-case.ts'
 
-/** Beside those of a series. Short runs differ more often, and their failures shrink sooner. */
-const FAULTS_MIN = 4
+/** Short runs differ more often, and their failures shrink sooner. */
+const FAULTS_MIN = 3
 /** How often a run has another size than the usual one, and how often it damages a node, if it may. */
 const OTHER_SIZE_SHARE = 0.3
 const DAMAGE_SHARE = 0.4
+/** How often the long absence of a follower takes the place of other faults. */
+const ABSENCE_SHARE = 0.3
+const PATTERN_SHARE = 0.3
 /** A run with rapid faults has one of these, so that the leader changes. */
 const WITH_ELECTIONS: readonly RapidPattern[] = ['isolations', 'uncommitted-entries', 'deposed-leaders']
 /** Only these test what a node has persisted, so they are omitted less often. */
@@ -38,9 +41,8 @@ export function drawTestCase(space: SearchSpace, random: Random): TestCase {
   const controllers = space.mayAddController && random.below(8) > 0 ? 1 : undefined
   const hasControllers = space.hasControllers || controllers !== undefined
   const swarm: Swarm = {space: {...space, hasControllers}, load, settings: cluster.settings ?? {}, faults}
-  const incidents = drawIncidents(swarm, random)
-  const absence = space.has('failover') && chance(random, 0.5) ? longAbsence(faults, random) : undefined
-  if (absence) incidents.splice(random.below(incidents.length + 1), 0, absence)
+  const absence = space.has('failover') && chance(random, ABSENCE_SHARE) ? longAbsence(faults, random) : undefined
+  const incidents = absence ? [absence] : drawIncidents(swarm, random)
   // A damaged node may never return, so no other node is taken out after that.
   if (damage.length > 0 && (faults.length === 0 || chance(random, DAMAGE_SHARE))) {
     incidents.push(drawIncident(swarm, random, oneOf(random, damage)))
@@ -52,7 +54,7 @@ export function drawTestCase(space: SearchSpace, random: Random): TestCase {
 
 /** One round of some of the patterns. They add requests of their own, so the load is light. */
 export function drawRapidTestCase(space: SearchSpace, random: Random): TestCase {
-  const drawn = [oneOf(random, WITH_ELECTIONS), ...space.rapidPatterns.filter(() => chance(random, 0.5))]
+  const drawn = [oneOf(random, WITH_ELECTIONS), ...space.rapidPatterns.filter(() => chance(random, PATTERN_SHARE))]
   const patterns = space.rapidPatterns.filter(name => drawn.includes(name))
   const load: LoadSpec = {partitions: 1, rate: 20}
   const incidents: Incident[] = [[{do: 'rapid', leaderChanges: 1, rounds: 1, patterns}]]

@@ -1,12 +1,12 @@
 // Divides the jobs of a search between drawn schedules and rapid faults. Each kind has its own sequence of seeds, so a
 // schedule does not depend on how many rapid runs came before it.
+import {BUILT_IN_WORKLOAD_NAMES} from '../../base/contracts/workload-names.ts'
 import type {SearchSpace} from './space.ts'
 
 export type RunKind = 'schedule' | 'rapid'
 
 /** The time for rapid faults, in relation to that for schedules. */
-const RAPID_WEIGHT = 0.7
-const PREFERRED_RAPID_WEIGHT = 2
+const RAPID_WEIGHT = {usual: 0.7, withVariedCalls: 0.3, preferred: 1.5}
 /** Stands for the duration of a run until one has ended. */
 const FIRST_RUN_MS = 10_000
 
@@ -33,7 +33,7 @@ export class RunKinds {
     prefersRapid: boolean,
     run: (kind: RunKind, earlier: number) => Promise<void>,
   ): Promise<void> {
-    const kind = this.#nextKind(space, prefersRapid ? PREFERRED_RAPID_WEIGHT : RAPID_WEIGHT)
+    const kind = this.#nextKind(space, prefersRapid ? RAPID_WEIGHT.preferred : usualWeightOf(space))
     const use = this.#uses[kind]
     const beganMs = performance.now()
     use.running++
@@ -51,6 +51,12 @@ export class RunKinds {
     const {rapid, schedule} = this.#uses
     return expectedMs(rapid) < rapidWeight * expectedMs(schedule) ? 'rapid' : 'schedule'
   }
+}
+
+/** Calls that vary need many short runs. */
+function usualWeightOf({callsOf, has}: SearchSpace): number {
+  const hasVariedCalls = BUILT_IN_WORKLOAD_NAMES.some(name => has(name) && callsOf(name).length > 0)
+  return hasVariedCalls ? RAPID_WEIGHT.withVariedCalls : RAPID_WEIGHT.usual
 }
 
 /** The time that the runs so far will have taken when they have all ended. */

@@ -4,7 +4,7 @@ import type {FaultName} from '../../cluster/faults/catalogue.ts'
 import type {Incident, ScheduleStep} from '../../lab/schedule/model.ts'
 import {stepName} from './test-case.ts'
 
-const KILLS = 6
+const KILLS = 5
 /** The delay of a kill after a call is drawn evenly on a logarithmic scale, up to this. */
 const DELAY_MS_MAX = 128
 const AFTER_WRITES: ScheduleStep = {on: 'writes', do: 'wait'}

@@ -20,6 +20,7 @@ const LONG_ABSENCE_SHARE = 0.5
 const LOW_RATE = 25
 const HIGH_RATE = 1_000
 const COMPACTION_MS = 100
+const SERIES_SHARE = 0.4
 const UNLISTED_UPDATES = 2
 const WEIGHTS = [1, 4, 16]
 /** A run has so many of a workload's features, or else this share of them. */
@@ -69,7 +70,9 @@ export function withWorkloads(
   const calls = workloads.flatMap(name => updatesOf(name, mix, space, random))
   const incidents = calls.length > 0 ? aimedAt(calls, testCase.incidents, space, random) : testCase.incidents
   const hasFeatures = workloads.some(name => space.callsOf(name).length > 0)
-  return {...testCase, load: {...testCase.load, workloads, mix: hasFeatures ? mix : undefined}, incidents}
+  // The calls of a mix take the place of most plain writes.
+  const varied = hasFeatures && {mix, rate: testCase.load?.rate ?? LOW_RATE}
+  return {...testCase, load: {...testCase.load, workloads, ...varied}, incidents}
 }
 
 function mayChangeNodes(step: ScheduleStep): boolean {
@@ -101,7 +104,7 @@ function updatesOf(
   return listed.length > 0 ? made : shuffled(random, made).slice(0, UNLISTED_UPDATES)
 }
 
-/** Lets some faults follow one of these calls. A run with kills also gets a series of them. */
+/** Lets some faults follow one of these calls. In some runs with kills, a series of them replaces all faults. */
 function aimedAt(
   calls: readonly string[],
   incidents: readonly Incident[],
@@ -109,6 +112,8 @@ function aimedAt(
   random: Random,
 ): Incident[] {
   const drawCall = (): string => oneOf(random, calls)
+  const hasKills = incidents.flat().some(step => step.do === 'kill' && !step.powerLoss && !step.at)
+  if (hasKills && chance(random, SERIES_SHARE)) return [killsAfterCall(drawCall, random)]
   const retimed = (incident: Incident): Incident => {
     const absent = random.below(12) === 0 ? incident.findIndex(step => step.do === 'undo') : -1
     return incident.map((step, at): ScheduleStep => {
@@ -120,7 +125,5 @@ function aimedAt(
   }
   // Repetitions of an incident stay equal, so that they shrink together.
   const changed = new Map([...new Set(incidents)].map(incident => [incident, retimed(incident)]))
-  const hasKills = incidents.flat().some(step => step.do === 'kill' && !step.powerLoss && !step.at)
-  const series = hasKills ? [killsAfterCall(drawCall, random)] : []
-  return [...series, ...incidents.map(incident => changed.get(incident) ?? incident)]
+  return incidents.map(incident => changed.get(incident) ?? incident)
 }
