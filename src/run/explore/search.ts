@@ -23,7 +23,7 @@ import {type RunKind, RunKinds} from './run-kinds.ts'
 import type {Runner, RunResult} from './runner.ts'
 import {enabledFaults, RAPID, type SearchSpace} from './space.ts'
 import {losesPower, type TestCase, untilLastStep} from './test-case.ts'
-import {drawWorkloads, withRate, withWorkloads} from './workloads.ts'
+import {drawWorkloads, isSaturated, withRate, withWorkloads} from './workloads.ts'
 
 export interface SearchOptions extends FindingsOptions {
   jobs: Jobs
@@ -194,7 +194,8 @@ export class Search {
       kind === 'rapid' ? drawRapidTestCase(space, random) : withRate(drawTestCase(space, random), space, random)
     // Rapid faults use a store through its `kv` workload.
     const own: WorkloadName[] = kind === 'rapid' && space.has('kv') ? ['kv'] : []
-    const hasOthers = kind === 'schedule' || requested !== undefined || chance(random, RAPID_WITH_WORKLOADS_SHARE)
+    const hasRoom = kind === 'rapid' ? chance(random, RAPID_WITH_WORKLOADS_SHARE) : !isSaturated(faults)
+    const hasOthers = hasRoom || requested !== undefined
     const workloads = distinct([...own, ...(hasOthers ? drawWorkloads(space, random, requested) : [])])
     const drawn = withWorkloads(faults, workloads, space, random)
     const fixed = [...own, ...(requested?.length === 1 ? requested : [])].map((name): Feature => `workload ${name}`)

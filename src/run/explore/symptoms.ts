@@ -1,3 +1,4 @@
+import {GENERATED_CALLS} from '../../base/contracts/workload-names.ts'
 import {slug} from '../../base/slug.ts'
 import {describeCpuShare} from '../../base/units.ts'
 import {meaningOf} from '../../checks/definitions/index.ts'
@@ -49,7 +50,10 @@ export function symptomsOf(report: Report): Symptom[] {
       return symptoms.map(symptom => ({...symptom, verdict, isCause, incident: incidentOf(verdict, report)}))
     })
     .sort((a, b) => Number(b.isCause) - Number(a.isCause) || KINDS.indexOf(a.kind) - KINDS.indexOf(b.kind))
-  return all.filter((symptom, at) => all.findIndex(other => other.key === symptom.key) === at)
+  const distinct = all.filter((symptom, at) => all.findIndex(other => other.key === symptom.key) === at)
+  // Generated calls show only that the replicas differ. Another workload's anomaly is likely to say why.
+  const hasOtherWorkload = distinct.some(({workload = GENERATED_CALLS}) => workload !== GENERATED_CALLS)
+  return distinct.filter(({workload}) => !hasOtherWorkload || workload !== GENERATED_CALLS)
 }
 
 /** Groups the symptoms of a run by their likely cause. Workloads share no data, but a loss or a crash affects all. */
@@ -69,7 +73,8 @@ export function leading(symptoms: readonly Symptom[]): Symptom[] {
 function workloadSymptoms({anomalies, check, seen}: NumberedVerdict): Kind[] {
   const workload = check.slice(WORKLOAD.length)
   return (anomalies ?? [{kind: 'check', text: seen}]).map(({kind, text}) => ({
-    key: slug(`fails ${workload} ${kind}`),
+    // One diverged replica differs in many fields.
+    key: slug(`fails ${workload} ${workload === GENERATED_CALLS ? '' : kind}`),
     text: `${workload}: ${shortened(text)}`,
     kind: 'client',
     workload,

@@ -46,8 +46,13 @@ export function drawWorkloads(space: SearchSpace, random: Random, requested?: re
 
 /** The incidents of a broker that mostly waits are long. They see enough writes at a low rate, and more runs fit. */
 export function withRate(testCase: TestCase, {has, isLightweight}: SearchSpace, random: Random): TestCase {
-  if (!has('offsets') && has('kv') && random.below(6) === 0) return saturated(testCase)
+  if (!has('offsets') && has('kv') && random.below(10) === 0) return saturated(testCase)
   return isLightweight && random.below(4) > 0 ? {...testCase, load: {...testCase.load, rate: LOW_RATE}} : testCase
+}
+
+/** Its plain writes take all the CPU time that a run can get. */
+export function isSaturated({load}: TestCase): boolean {
+  return load?.rate === HIGH_RATE
 }
 
 /** Makes a store's background work race with its writes. */
