@@ -5,7 +5,7 @@ import {type ClusterPlace, notUp, readCluster} from '../../cluster/supervisor/re
 import {fileSummary} from '../../engines/settings.ts'
 import {failureLines, repeatWords} from '../../report/distinct-failures.ts'
 import {reachLines} from '../../report/reach.ts'
-import type {SummaryReport} from '../../report/report.ts'
+import type {Report, SummaryReport} from '../../report/report.ts'
 import {totalsLine} from '../../run/batch/summary.ts'
 import type {ScheduleFinding} from '../../run/explore/finding.ts'
 import {isOfEngine} from '../../run/promise.ts'
@@ -92,6 +92,7 @@ export abstract class VerifyCommand extends RunCommand {
       this.note(
         'Beside the crash search, each kind of fault is tried once, and then explore draws many short runs. Suites are printed when they end.',
       )
+    const explored = new Set<Report>()
     const {dir, summary} = await verifyWithin({
       planned,
       applicable,
@@ -104,9 +105,16 @@ export abstract class VerifyCommand extends RunCommand {
       who: this.requester,
       explores: runner =>
         this.track({done: runner.closed, interrupt: () => runner.stop(), kill: () => runner.interrupt()}),
-      found: finding => this.#printFinding(finding),
+      found: finding => {
+        const {report} = finding.first
+        if (!this.asJson) this.#printFinding(finding)
+        else if (!explored.has(report)) this.json(report)
+        explored.add(report)
+        this.addFailure(report)
+      },
       run: (run, {beside, ...control}) => this.runOne(this.resolved(run, flags), {several: true, beside}, control),
     })
+    await this.writeAccepted(planned[0], [...explored])
     if (this.asJson) return summary.exitCode
     for (const line of ['', ...reachLines(summary.reach ?? [], terminalColumns())]) this.verbatim(line)
     this.#printFailures(summary)
@@ -115,9 +123,7 @@ export abstract class VerifyCommand extends RunCommand {
     return summary.exitCode
   }
 
-  #printFinding({first, summary}: ScheduleFinding): void {
-    this.addFailure(first.report)
-    if (this.asJson) return
+  #printFinding({summary}: ScheduleFinding): void {
     clearLine(this.screen)
     for (const line of hanging('FAIL  ', oneLine(`explore: ${summary.text}`), terminalColumns())) this.verbatim(line)
     this.out(`      Its bug report is ${tildePath(summary.markdown)}. To repeat it:`, summary.command)

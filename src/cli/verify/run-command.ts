@@ -75,16 +75,20 @@ export abstract class RunCommand extends BaseCommand {
     stop?.addEventListener('abort', running.interrupt)
     const report = await running.done.finally(() => stop?.removeEventListener('abort', running.interrupt))
     if (report.result === 'pass') this.#passedSearches.push(...widerSearches)
-    if (run.accepted?.isWritten) {
-      const {addAccepted} = await import('../../run/accepted-file.ts')
-      this.inform([addAccepted(run.accepted.file, [report])])
-    }
+    await this.writeAccepted(run, [report])
     if (stop?.aborted && report.interrupted && report.result !== 'fail') live.stopped(report)
     else {
       live.end(report, () => run.keepCluster && this.#printIfKept(run.keepCluster))
       this.#failures?.add(report)
     }
     return {dir: running.dir, report}
+  }
+
+  /** For `--write-accepted`. */
+  protected async writeAccepted({accepted}: Pick<ResolvedRun, 'accepted'>, reports: readonly Report[]): Promise<void> {
+    if (!accepted?.isWritten || reports.length === 0) return
+    const {addAccepted} = await import('../../run/accepted-file.ts')
+    this.inform([addAccepted(accepted.file, reports)])
   }
 
   /** For `verify rerun-failed`: a run that `runOne` has not made. */

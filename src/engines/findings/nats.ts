@@ -141,6 +141,13 @@ export const NATS: readonly Finding[] = [
     search: 'explore -e nats@2.15.3 --workloads generated-calls',
   },
   {
+    id: 'nats-refused-update',
+    program: 'NATS 2.15.3',
+    kind: 'new',
+    text: 'An update of a key is refused for its revision, and is stored nevertheless. At that time two servers act as the leader of its stream, and the client reaches both.',
+    search: 'explore -e nats@2.15.3 --faults rapid',
+  },
+  {
     id: 'nats-raised-limit',
     program: 'NATS 2.15.3',
     kind: 'new',

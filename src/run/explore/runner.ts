@@ -92,8 +92,8 @@ export class LabRunner implements Runner {
       const events = lines.map(line => JSON.parse(line) as StepResult | RunResult['states'][number])
       const result: RunResult = {
         report,
-        // An interruption ends waits early, and its signal may reach the nodes.
-        symptoms: report.interrupted ? [] : symptomsOf(report),
+        // What an interruption itself may have caused is unknown, and no symptom.
+        symptoms: symptomsOf(report),
         steps: events.filter(event => 'step' in event),
         states: events.filter(event => 'state' in event),
       }

@@ -214,8 +214,8 @@ export class Search {
     // The step of one schedule may miss its moment. The counts of the triggers show what all of them have hit.
     const limits = (first.report.limits ?? []).filter(({id}) => id !== 'missed-moment')
     this.#limits = distinctLimits([...(this.#limits ?? []), ...limits])
-    if (first.report.interrupted || this.#withdrawsLossyDisks(testCase, first) || this.#withdrawsSize(testCase, first))
-      return
+    const isLeftOpen = first.report.interrupted && first.symptoms.length === 0
+    if (isLeftOpen || this.#withdrawsLossyDisks(testCase, first) || this.#withdrawsSize(testCase, first)) return
     const result = await this.#confirmed(testCase, await this.#decided(testCase, first))
     this.coverage.add(testCase, first, result)
     if (verdictsOf(result.report).some(({accepted}) => accepted)) this.accepted++

@@ -394,3 +394,9 @@ it('a timeout is confirmed in real time', async () => {
   await searched({isInterrupted: false, command: fake.command, run}, {runsMax: 1, shrinkMs: 0, replays: 0})
   expect(inRealTime).toEqual([undefined, true])
 })
+
+it('a loss counts although its run was stopped before its end', async () => {
+  const runner = new FakeRunner(() => ({...reportWith([LOST]), interrupted: true}))
+  const {conclusion} = await searched(runner, {runsMax: 1, shrinkMs: 0, replays: 0})
+  expect(conclusion.exitCode).toBe(1)
+})
