@@ -10,7 +10,7 @@ import type {Search} from '../explore/search.ts'
 
 export const REQUIRED_LEADER_CHANGES = 60
 /** Of the time of the whole command: what the search gets at least, and what shrinking its findings may take. */
-export const SHARES = {search: 0.3, shrinking: 0.15}
+export const SHARES = {search: 0.25, shrinking: 0.15}
 const LEADER_CHANGES = 'leader changes under rapid faults'
 
 export interface ExplorationOptions {
@@ -23,7 +23,10 @@ export interface ExplorationOptions {
   changed(): void
 }
 
-type Searching = Pick<Search, 'search' | 'reduce' | 'coverage' | 'findings' | 'space' | 'work' | 'error'>
+type Searching = Pick<
+  Search,
+  'search' | 'reduce' | 'coverage' | 'findings' | 'space' | 'work' | 'error' | 'needsLeaderChanges'
+>
 
 export class Exploration {
   readonly #search: Searching
@@ -35,10 +38,17 @@ export class Exploration {
     this.#options = options
   }
 
+  /** The share begins once the leader has changed often enough. */
   async runRequired(): Promise<void> {
     const {forMs, now} = this.#options
-    const untilMs = now() + SHARES.search * forMs
-    await this.#searchUntil(() => now() >= untilMs && !this.#lacksLeaderChanges)
+    let untilMs: number | undefined
+    await this.#searchUntil(() => {
+      if (this.#search.needsLeaderChanges) return false
+      untilMs ??= now() + SHARES.search * forMs
+      return now() >= untilMs
+    })
+    this.#searchedMs = untilMs === undefined ? 0 : now() - untilMs + SHARES.search * forMs
+    this.#options.changed()
   }
 
   /** Uses the rest of the time, of which the last part goes to the findings. */
@@ -46,6 +56,7 @@ export class Exploration {
     const {endsAtMs, forMs, isStopped, now} = this.#options
     const shrinkingMs = (): number => (this.#search.findings.length > 0 ? SHARES.shrinking * forMs : 0)
     await this.#searchUntil(() => now() >= endsAtMs - shrinkingMs())
+    this.#options.changed()
     if (!isStopped()) await this.#search.reduce(Math.max(0, endsAtMs - now()))
   }
 
@@ -114,10 +125,7 @@ export class Exploration {
   }
 
   async #searchUntil(isDone: () => boolean): Promise<void> {
-    const {changed, endsAtMs, isStopped, now} = this.#options
-    const beganMs = now()
+    const {endsAtMs, isStopped, now} = this.#options
     await this.#search.search(() => isStopped() || now() >= endsAtMs || isDone())
-    this.#searchedMs += now() - beganMs
-    changed()
   }
 }

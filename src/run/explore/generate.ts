@@ -19,6 +19,8 @@ const DAMAGE_SHARE = 0.4
 /** How often the long absence of a follower takes the place of other faults. */
 const ABSENCE_SHARE = 0.3
 const PATTERN_SHARE = 0.3
+/** Rapid faults add requests of their own, so the load is light. */
+const RAPID_LOAD: LoadSpec = {partitions: 1, rate: 20}
 /** A run with rapid faults has one of these, so that the leader changes. */
 const WITH_ELECTIONS: readonly RapidPattern[] = ['isolations', 'uncommitted-entries', 'deposed-leaders']
 /** Only these test what a node has persisted, so they are omitted less often. */
@@ -52,13 +54,18 @@ export function drawTestCase(space: SearchSpace, random: Random): TestCase {
   return {cluster: {...cluster, controllers, testsDiskFaults: isIntercepted || undefined}, load, incidents}
 }
 
-/** One round of some of the patterns. They add requests of their own, so the load is light. */
+/** One round of some of the patterns. */
 export function drawRapidTestCase(space: SearchSpace, random: Random): TestCase {
   const drawn = [oneOf(random, WITH_ELECTIONS), ...space.rapidPatterns.filter(() => chance(random, PATTERN_SHARE))]
   const patterns = space.rapidPatterns.filter(name => drawn.includes(name))
-  const load: LoadSpec = {partitions: 1, rate: 20}
   const incidents: Incident[] = [[{do: 'rapid', leaderChanges: 1, rounds: 1, patterns}]]
-  return {cluster: drawCluster(space, load, random), load, incidents}
+  return {cluster: drawCluster(space, RAPID_LOAD, random), load: RAPID_LOAD, incidents}
+}
+
+/** Every pattern, under the lightest load and with the usual settings, so that the leader changes most often. */
+export function leaderChangesTestCase({has, rapidPatterns}: SearchSpace, leaderChanges: number): TestCase {
+  const load: LoadSpec = {...RAPID_LOAD, ...(has('kv') && {workloads: ['kv']})}
+  return {cluster: {}, load, incidents: [[{do: 'rapid', leaderChanges, patterns: rapidPatterns}]]}
 }
 
 function drawIncidents(swarm: Swarm, random: Random): Incident[] {

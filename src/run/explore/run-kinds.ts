@@ -6,7 +6,7 @@ import type {SearchSpace} from './space.ts'
 export type RunKind = 'schedule' | 'rapid'
 
 /** The time for rapid faults, in relation to that for schedules. */
-const RAPID_WEIGHT = {usual: 0.7, withVariedCalls: 0.3, preferred: 1.5}
+const RAPID_WEIGHT = {usual: 0.7, withVariedCalls: 0.3}
 /** Stands for the duration of a run until one has ended. */
 const FIRST_RUN_MS = 10_000
 
@@ -28,12 +28,8 @@ export class RunKinds {
   }
 
   /** Calls `run` with the kind that is next, and the number of earlier runs of that kind. */
-  async next(
-    space: SearchSpace,
-    prefersRapid: boolean,
-    run: (kind: RunKind, earlier: number) => Promise<void>,
-  ): Promise<void> {
-    const kind = this.#nextKind(space, prefersRapid ? RAPID_WEIGHT.preferred : usualWeightOf(space))
+  async next(space: SearchSpace, run: (kind: RunKind, earlier: number) => Promise<unknown>): Promise<void> {
+    const kind = this.#nextKind(space, rapidWeightOf(space))
     const use = this.#uses[kind]
     const beganMs = performance.now()
     use.running++
@@ -54,7 +50,7 @@ export class RunKinds {
 }
 
 /** Calls that vary need many short runs. */
-function usualWeightOf({callsOf, has}: SearchSpace): number {
+function rapidWeightOf({callsOf, has}: SearchSpace): number {
   const hasVariedCalls = BUILT_IN_WORKLOAD_NAMES.some(name => has(name) && callsOf(name).length > 0)
   return hasVariedCalls ? RAPID_WEIGHT.withVariedCalls : RAPID_WEIGHT.usual
 }

@@ -17,7 +17,7 @@ import {needsLossyDisks} from './fault-kinds.ts'
 import type {Feature} from './features.ts'
 import type {ScheduleFinding} from './finding.ts'
 import {Findings, type FindingsOptions} from './findings.ts'
-import {drawRapidTestCase, drawSize, drawTestCase} from './generate.ts'
+import {drawRapidTestCase, drawSize, drawTestCase, leaderChangesTestCase} from './generate.ts'
 import {withoutTriggers} from './known-triggers.ts'
 import {type RunKind, RunKinds} from './run-kinds.ts'
 import type {Runner, RunResult} from './runner.ts'
@@ -31,7 +31,7 @@ export interface SearchOptions extends FindingsOptions {
   /** Each run has at least one of these. Default: any that the engine supports, or none. */
   workloads?: readonly WorkloadName[]
   seed: string
-  /** Most of the time goes to rapid faults until they have changed the leader so often. */
+  /** The first runs have only rapid faults, until they have changed the leader so often or one has not passed. */
   leaderChangesMin?: number
   runsMax: number
   shard: Shard
@@ -47,6 +47,7 @@ export interface SearchOptions extends FindingsOptions {
 const FALSE_STARTS_MAX = 3
 /** How often a schedule is repeated while its runs give no verdict. */
 const REPEATS_MAX = 2
+const CHANGES_OF_SLOW_RUN = 20
 /** Rapid faults mostly wait for elections, and a cluster that serves further workloads cannot skip that time. */
 const RAPID_WITH_WORKLOADS_SHARE = 0.4
 
@@ -68,6 +69,10 @@ export class Search {
   /** What the runs have shown as WARN about the settings. */
   readonly #warnings = new Set<string>()
   #limits: Limit[] | undefined
+  /** Of the runs for `leaderChangesMin`: how many have started, what those in progress add, and whether all passed. */
+  #changeRuns = 0
+  #plannedChanges = 0
+  #changesPass = true
   #falseStarts = 0
   #keptInconclusive = false
 
@@ -95,6 +100,11 @@ export class Search {
 
   get findings(): readonly ScheduleFinding[] {
     return this.#findings.all
+  }
+
+  /** Are runs for `leaderChangesMin` in progress, or still to come? */
+  get needsLeaderChanges(): boolean {
+    return this.#lacksLeaderChanges(0)
   }
 
   get space(): SearchSpace {
@@ -177,13 +187,35 @@ export class Search {
     const {count, index} = this.#o.shard
     const finish = new AbortController()
     this.#running.add(finish)
-    const run = (kind: RunKind, earlier: number): Promise<void> =>
-      this.#runOne(kind, index + count * earlier, finish.signal)
-    const prefersRapid = this.coverage.rapidWork < (this.#o.leaderChangesMin ?? 0)
-    await this.#kinds.next(this.#space, prefersRapid, run).catch(error => {
+    const run = (kind: RunKind, earlier: number): Promise<unknown> => {
+      const number = index + count * earlier
+      const random = new SeededRandom(`${this.#o.seed} ${kind === 'rapid' ? RAPID : 'run'} ${number}`)
+      const seed = random.u32().toString(16)
+      return this.#runOne(this.#draw(kind, number, random), seed, finish.signal)
+    }
+    const running = this.#lacksLeaderChanges(this.#plannedChanges)
+      ? this.#runForLeaderChanges(finish.signal)
+      : this.#kinds.next(this.#space, run)
+    await running.catch(error => {
       this.error ??= error
     })
     this.#running.delete(finish)
+  }
+
+  #lacksLeaderChanges(planned: number): boolean {
+    const {leaderChangesMin = 0} = this.#o
+    return this.#space.hasRapidRuns && this.#changesPass && this.coverage.rapidWork + planned < leaderChangesMin
+  }
+
+  /** A cluster with long timeouts mostly waits, so several share the work. One with short timeouts needs a whole CPU. */
+  async #runForLeaderChanges(finish: AbortSignal): Promise<void> {
+    const {leaderChangesMin = 0} = this.#o
+    const changes = this.#space.isSlow ? CHANGES_OF_SLOW_RUN : leaderChangesMin
+    const seed = new SeededRandom(`${this.#o.seed} leader changes ${this.#changeRuns++}`).u32().toString(16)
+    this.#plannedChanges += changes
+    const hasPassed = await this.#runOne(leaderChangesTestCase(this.#space, changes), seed, finish)
+    this.#plannedChanges -= changes
+    this.#changesPass &&= hasPassed
   }
 
   #draw(kind: RunKind, number: number, random: Random): TestCase {
@@ -202,10 +234,8 @@ export class Search {
     return withoutTriggers(drawn, this.#findings.triggers, fixed, random)
   }
 
-  async #runOne(kind: RunKind, number: number, finish: AbortSignal): Promise<void> {
-    const random = new SeededRandom(`${this.#o.seed} ${kind === 'rapid' ? RAPID : 'run'} ${number}`)
-    const seed = random.u32().toString(16)
-    const testCase = this.#draw(kind, number, random)
+  /** Returns whether it has passed. */
+  async #runOne(testCase: TestCase, seed: string, finish: AbortSignal): Promise<boolean> {
     const first = await this.#runner.run(testCase, seed, {keep: result => this.#keeps(result), finish})
     for (const warning of first.report.cluster?.warnings ?? []) {
       if (!this.#warnings.has(warning)) this.#o.warn(`WARN  ${oneLine(warning)}`)
@@ -215,11 +245,12 @@ export class Search {
     const limits = (first.report.limits ?? []).filter(({id}) => id !== 'missed-moment')
     this.#limits = distinctLimits([...(this.#limits ?? []), ...limits])
     const isLeftOpen = first.report.interrupted && first.symptoms.length === 0
-    if (isLeftOpen || this.#withdrawsLossyDisks(testCase, first) || this.#withdrawsSize(testCase, first)) return
+    if (isLeftOpen || this.#withdrawsLossyDisks(testCase, first) || this.#withdrawsSize(testCase, first)) return false
     const result = await this.#confirmed(testCase, await this.#decided(testCase, first))
     this.coverage.add(testCase, first, result)
     if (verdictsOf(result.report).some(({accepted}) => accepted)) this.accepted++
     this.#findings.record(this.coverage.runs.total, testCase, result)
+    return result.report.result === 'pass'
   }
 
   /** Repeats a schedule, with its seed, until a run passes or has a symptom. After a finding, that changes nothing. */

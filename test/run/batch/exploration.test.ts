@@ -15,6 +15,9 @@ function exploration({changesPerRun = 20, nodes = 3, findings = [] as object[], 
     findings,
     work,
     space: searchSpace({who: WHO, options: {nodes}}, 'default'),
+    get needsLeaderChanges() {
+      return nodes > 1 && coverage.rapidWork < 60
+    },
     async search(hasEnded: () => boolean) {
       for (; !hasEnded(); clock.nowMs += 50) {
         coverage.runs.total++
@@ -31,10 +34,15 @@ function exploration({changesPerRun = 20, nodes = 3, findings = [] as object[], 
 const results = ({work}: Exploration) => work.map(({result}) => result)
 
 it.each([
-  {title: 'its share of the time', changesPerRun: 20, nodes: 3, endMs: 300, work: ['pass', 'pass']},
-  {title: 'the time for its leader changes', changesPerRun: 6, nodes: 3, endMs: 500, work: ['pass', 'pass']},
-  {title: 'all the time, in vain', changesPerRun: 1, nodes: 3, endMs: 1_000, work: ['pass', 'open']},
-  {title: 'only its share on one node', changesPerRun: 0, nodes: 1, endMs: 300, work: ['pass']},
+  {
+    title: 'the time for its leader changes, and then its share',
+    changesPerRun: 20,
+    nodes: 3,
+    endMs: 400,
+    work: ['pass', 'pass'],
+  },
+  {title: 'all the time, in vain', changesPerRun: 1, nodes: 3, endMs: 1_000, work: ['open', 'open']},
+  {title: 'only its share on one node', changesPerRun: 0, nodes: 1, endMs: 250, work: ['pass']},
 ])('the required work of explore takes $title', async ({endMs, work, ...given}) => {
   const {clock, explore} = exploration(given)
   expect(new Set(results(explore))).toEqual(new Set(['open']))

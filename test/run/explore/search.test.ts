@@ -400,3 +400,17 @@ it('a loss counts although its run was stopped before its end', async () => {
   const {conclusion} = await searched(runner, {runsMax: 1, shrinkMs: 0, replays: 0})
   expect(conclusion.exitCode).toBe(1)
 })
+
+it.each([
+  ['pass', [], 3],
+  ['fail', [LOST], 1],
+])('the runs for the required leader changes come first, and end if they %s', async (_, checks, runs) => {
+  const runner = new FakeRunner(() => ({
+    ...reportWith(checks),
+    rapidFaults: {faults: 1, leaderChanges: 20, electionMs: 1},
+  }))
+  const space = searchSpace({who: WHO, options: {}, engine: 'etcd'}, 'default')
+  await searched(runner, {space, leaderChangesMin: 60, runsMax: 2, shrinkMs: 0, replays: 0})
+  const isRequired = ({incidents: [[step]]}: TestCase) => step.do === 'rapid' && step.leaderChanges === 20
+  expect(runner.ran.map(isRequired)).toEqual([...Array(runs).fill(true), false, false])
+})
