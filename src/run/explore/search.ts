@@ -207,7 +207,7 @@ export class Search {
     return this.#space.hasRapidRuns && this.#changesPass && this.coverage.rapidWork + planned < leaderChangesMin
   }
 
-  /** A cluster with long timeouts mostly waits, so several share the work. One with short timeouts needs a whole CPU. */
+  /** Clusters with long timeouts mostly wait, so several share the work. Others need a whole CPU each. */
   async #runForLeaderChanges(finish: AbortSignal): Promise<void> {
     const {leaderChangesMin = 0} = this.#o
     const changes = this.#space.isSlow ? CHANGES_OF_SLOW_RUN : leaderChangesMin

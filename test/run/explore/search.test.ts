@@ -45,6 +45,7 @@ async function searched(
   return search
 }
 
+const ONLY_PAUSES = searchSpace({who: WHO, options: {nodes: 3}}, 'pause')
 const pauses = ({incidents}: TestCase): number => incidents.flat().filter(step => step.do === 'pause').length
 
 describe('runs with rapid faults', () => {
@@ -90,7 +91,7 @@ describe('search', () => {
     const runner = new FakeRunner(testCase =>
       reportWith(pauses(testCase) > 0 ? [{check: 'one-record-per-offset'}, LOST] : []),
     )
-    const {coverage, conclusion, findings} = await searched(runner, {jobs: {min: 3, max: 3}})
+    const {coverage, conclusion, findings} = await searched(runner, {space: ONLY_PAUSES, jobs: {min: 3, max: 3}})
     expect(conclusion.exitCode).toBe(1)
     expect(coverage.runs.failed).toBeGreaterThan(1)
     expect(findings.map(f => f.summary)).toMatchObject([
@@ -130,7 +131,7 @@ describe('search', () => {
 
   it('does not shrink one finding into another', async () => {
     const runner = new FakeRunner(testCase => reportWith([pauses(testCase) > 1 ? LOST : {check: 'no-unexpected-exit'}]))
-    const {findings} = await searched(runner)
+    const {findings} = await searched(runner, {space: searchSpace({who: WHO, options: {nodes: 3}}, 'kill,pause')})
     expect(Object.fromEntries(findings.map(({summary}) => [summary.key, summary.faults]))).toEqual({
       'lost-records': 2,
       'node-crash': 0,
@@ -369,7 +370,7 @@ describe('the size of a run', () => {
     [3, [undefined]],
   ])('with --nodes %s is one of %j', async (nodes, sizes) => {
     const runner = new FakeRunner(() => reportWith([]))
-    await searched(runner, {space: searchSpace({who: WHO, options: {nodes}}, 'default')})
+    await searched(runner, {space: searchSpace({who: WHO, options: {nodes}}, 'default'), runsMax: 100})
     expect(sizesOf(runner)).toEqual(new Set(sizes))
   })
 
