@@ -40,7 +40,7 @@ it('quotes points and patterns in commands', () => {
 
 it('explore draws file points and disk faults for an external broker, and has its file operations intercepted', () => {
   const space = searchSpace({engine: 'kafka', options: {}, who: {name: 'test', pid: 1}}, 'disk,crash-point')
-  const cases = Array.from({length: 20}, (_, run) => drawTestCase(space, new SeededRandom(run)))
+  const cases = Array.from({length: 100}, (_, run) => drawTestCase(space, new SeededRandom(run)))
   expect(cases.map(c => [labOptions('t', c).cluster?.testsDiskFaults, scheduleError(c)])).toEqual(
     cases.map(() => [true, undefined]),
   )
