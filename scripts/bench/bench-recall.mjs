@@ -33,7 +33,7 @@ async function verifyAll(release, seconds, stateDir, out) {
   const words = ['verify', 'all', '--engine', `etcd@${release}`, '--for', `${seconds}s`, '--out', out]
   const options = {cwd: stateDir, env: {XDG_STATE_HOME: stateDir}, reject: false}
   const {stderr} = await execa(process.execPath, [join(root, 'bin/run.js'), ...words], options)
-  const file = join(out, 'summary.json')
+  const file = join(out, 'report.json')
   const summary = existsSync(file) ? JSON.parse(readFileSync(file, 'utf8')) : undefined
   return summary?.explored ? {summary} : {error: stderr.trim().split('\n').at(-1)}
 }

@@ -21,7 +21,7 @@ export const ROWS = [
   {id: '18055', text: 'two snapshots in a short time'},
 ]
 
-/** The first row that fits a failure of `summary.json` on this patch release of 3.5. */
+/** The first row that fits a failure of a summary on this patch release of 3.5. */
 export function rowOf({again, needs = [], seen, title}, patch) {
   const words = `${title} ${seen} ${again}`
   return ROWS.find(

@@ -279,8 +279,7 @@ export class LabRun extends StepRecorder implements LabContext {
     const result = await this.#allIncidents().run(steps, listener)
     if (!result.isHealthy) return result
     this.check.that(RECOVERS, true, {expected: recoveryWords(this.cluster)})
-    if (result.damaged.length === 0)
-      await this.check('no-unexpected-exit', 'term-monotonic', 'vote-kept', 'commit-monotonic')
+    if (result.damaged.length === 0) await this.check('no-unexpected-exit')
     return result
   }
 

@@ -64,14 +64,14 @@ export class Exploration {
   get work(): WorkItem[] {
     const {coverage, error, space, work} = this.#search
     const reason = coverage.runs.failed > 0 ? 'after a failure' : 'out of time'
-    const item = (name: string, isDone: boolean, detail: string): WorkItem =>
-      isDone ? {kind: 'fault', name, result: 'pass'} : {kind: 'fault', name, result: 'open', reason, detail}
+    const item = (kind: 'suite' | 'fault', name: string, isDone: boolean, detail: string): WorkItem =>
+      isDone ? {kind, name, result: 'pass'} : {kind, name, result: 'open', reason, detail}
     const requiredMs = SHARES.search * this.#options.forMs
     const hasShare = this.#searchedMs >= requiredMs && coverage.runs.total > 0
     const changes = `${coverage.rapidWork} of ${REQUIRED_LEADER_CHANGES}`
     return [
-      item('the runs of explore', hasShare, `${formatDuration(this.#searchedMs)} of ${formatDuration(requiredMs)}`),
-      ...(space.hasRapidRuns ? [item(LEADER_CHANGES, !this.#lacksLeaderChanges, changes)] : []),
+      item('suite', 'explore', hasShare, `${formatDuration(this.#searchedMs)} of ${formatDuration(requiredMs)}`),
+      ...(space.hasRapidRuns ? [item('fault', LEADER_CHANGES, !this.#lacksLeaderChanges, changes)] : []),
       ...work.flatMap(one =>
         one.kind === 'run' && one.result !== 'pass' ? {...one, name: `explore: ${one.name}`} : [],
       ),
