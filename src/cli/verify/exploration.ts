@@ -1,4 +1,4 @@
-// Sets up the search of `explore` for `verify all --for`, and prints its findings as they come.
+// Sets up the search of `explore` for `verify all --for`.
 import {oneLine} from '../../base/one-line.ts'
 import {contractOf} from '../../engines/index.ts'
 import {REQUIRED_LEADER_CHANGES, SHARES} from '../../run/batch/exploration.ts'
