@@ -169,8 +169,6 @@ export interface CheckOptions extends Scope {
    * it remembers may change the result. Such a run returns no recovery.
    */
   reusesProcess?: boolean
-  /** Says whether a failure is a known one that the run accepts. A new process need not confirm it then. */
-  isAccepted?(failed: Failed): boolean
   /** Says whether the trace of this recovery is needed. It is returned only if it rebuilds the disks exactly. */
   wantsTrace?(recovery: Timeline): boolean
 }

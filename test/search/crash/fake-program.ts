@@ -9,7 +9,7 @@ import {CLUSTER_PLAN} from '../../../src/search/crash/plan/cluster-plan.ts'
 import {fileSystemOptions} from '../../../src/search/crash/plan/file-systems.ts'
 import {ruleSince} from '../../../src/search/crash/plan/injections.ts'
 import type {Planner} from '../../../src/search/crash/plan/search-plan.ts'
-import {Worker} from '../../../src/search/crash/scheduling/worker.ts'
+import {checkAndDiagnose} from '../../../src/search/crash/scheduling/workers.ts'
 import {type SearchOptions, SearchState} from '../../../src/search/crash/search-state.ts'
 import type {
   CheckOptions,
@@ -229,9 +229,8 @@ export async function searchOn(
   const plan = choosePlan({planner: subjects[0].planner, scripts, events}, all, only, first)
   const search = new SearchState(plan, all, 0, now)
   begins?.(search)
-  const workers = subjects.map(subject => new Worker(subject, search))
-  await workers[0].begin(first)
-  await Promise.all(workers.map(worker => worker.run()))
+  const [subject, ...others] = subjects
+  await checkAndDiagnose(search, {subject, timeline: first, tookMs: 0}, async () => others.shift()!, subjects.length)
   return search
 }
 

@@ -3,101 +3,47 @@
 import {createHash} from 'node:crypto'
 import {includesAll} from '../../../checks/accepted-findings.ts'
 import {isChange} from '../../../disk/power-loss/states/disk-history.ts'
-import {digestOf} from '../../../disk/power-loss/states/image-digest.ts'
 import type {Probe} from '../diagnosis/hypothesis.ts'
-import {
-  type CheckOptions,
-  type CheckOutcome,
-  type Scope,
-  SearchTimeOver,
-  type Subject,
-  type Violation,
-} from '../subject.ts'
-import {contentsOf} from '../trace/state-digest.ts'
-import {type CrashState, getsSecondCrashes, imageOf, isCleanStop, type Timeline} from '../trace/timeline.ts'
+import type {Crash} from '../plan/task.ts'
+import {type CheckOptions, type CheckOutcome, type Scope, SearchTimeOver, type Violation} from '../subject.ts'
+import {type CrashState, getsSecondCrashes, type Timeline} from '../trace/timeline.ts'
 
-/** The checks that all workers have begun, by the digest of the disk and the output. */
-export type SharedChecks = Map<string, Promise<SharedOutcome>>
-
-interface SharedOutcome {
-  isPass: boolean
-  changesDisk: boolean
-  /** Its recovery could get second crashes. */
-  isFirstCrash: boolean
-  /** It follows an injected error, so its recovery is the last choice for them. */
-  followsError: boolean
+export interface CheckRequest extends Omit<CheckOptions, 'wantsTrace'> {
+  /** The crash that has left the state. It is absent in a diagnosis. */
+  crash?: Crash
+  /** Says which second crashes a recovery adds. If it adds any, a pass has the trace of that recovery. */
+  secondCrashesOf?(recovery: Timeline): 'required' | 'optional' | undefined
 }
+
+/** Starts the program from a state, and checks what it has recovered. */
+export type CheckState = (state: CrashState, request: CheckRequest) => Promise<CheckOutcome>
 
 export class Checker {
   /** The number of different states that were checked. */
   states = 0
-  readonly #check: Subject['check']
+  readonly #check: CheckState
   readonly #onNewState: () => void
-  readonly #shared: SharedChecks | undefined
-  #outcomes = new WeakMap<Timeline, Map<string, CheckOutcome[]>>()
-  #passed = new WeakMap<Timeline, Set<string>>()
+  readonly #outcomes = new WeakMap<Timeline, Map<string, CheckOutcome[]>>()
 
-  constructor(check: Subject['check'], onNewState: () => void = () => undefined, shared?: SharedChecks) {
+  constructor(check: CheckState, onNewState: () => void = () => undefined) {
     this.#check = check
     this.#onNewState = onNewState
-    this.#shared = shared
   }
 
-  /** Returns the earlier outcome of an equal state, if there is one. */
-  async check(state: CrashState, options: CheckOptions): Promise<CheckOutcome> {
-    const outcomes = this.#outcomesOf(state, options)
-    if (outcomes.length > 0) return outcomes[0]
-    const digest = options.wantsTrace && this.#shared && contentsOf(state)
-    const earlier = digest ? this.#shared?.get(digest) : undefined
-    if (earlier && passesLike(state, await earlier)) return {result: 'pass'}
-    const own = options.wantsTrace && ownDiskOf(state, options)
-    if (own && this.#passedOf(state.timeline).has(own)) return {result: 'pass'}
-    this.states++
-    this.#onNewState()
-    // Without a trace, nothing shows that the recovery changes nothing.
-    let changesDisk = true
-    const wantsTrace = (recovery: Timeline): boolean => {
-      changesDisk = [...recovery.disks.keys()].some(node => recovery.ownSteps(node).some(isChange))
-      return options.wantsTrace?.(recovery) ?? false
+  /** Returns the first outcome of a state that it has checked before. A thorough check replaces that outcome. */
+  async check(state: CrashState, request: CheckRequest): Promise<CheckOutcome> {
+    const outcomes = this.#outcomesOf(state, request)
+    if (request.isThorough) {
+      outcomes.shift()
+    } else {
+      if (request.crash?.isRepetition) outcomes.length = 0
+      if (outcomes.length > 0) return outcomes[0]
+      this.states++
+      this.#onNewState()
     }
     // The recovery from a second crash gets no further crash, so it need not be traced.
-    const isTraced = options.wantsTrace !== undefined && getsSecondCrashes(state.timeline)
-    const outcome = this.#run(state, {...options, wantsTrace: isTraced ? wantsTrace : undefined}, outcomes)
-    const isPass = outcome.then(
-      ({result}) => result === 'pass',
-      () => false,
-    )
-    if (own && (await isPass)) this.#passedOf(state.timeline).add(own)
-    if (digest)
-      this.#shared?.set(
-        digest,
-        isPass.then(isPass => ({
-          isPass,
-          changesDisk,
-          isFirstCrash: !state.timeline.origin,
-          followsError: state.timeline.injected !== undefined,
-        })),
-      )
-    return outcome
-  }
-
-  forget(state: CrashState, scope: Scope): void {
-    this.#outcomesOf(state, scope).length = 0
-    this.#shared?.delete(contentsOf(state) ?? '')
-    this.#passedOf(state.timeline).delete(ownDiskOf(state, scope) ?? '')
-  }
-
-  forgetAll(): void {
-    this.#outcomes = new WeakMap()
-    this.#passed = new WeakMap()
-    this.#shared?.clear()
-  }
-
-  /** Replaces the first outcome of a state with one for which the program has had its whole time limit. */
-  checkThoroughly(state: CrashState, options: CheckOptions): Promise<CheckOutcome> {
-    const outcomes = this.#outcomesOf(state, options)
-    outcomes.shift()
-    return this.#run(state, {...options, isThorough: true, reusesProcess: false}, outcomes)
+    const secondCrashesOf = getsSecondCrashes(state.timeline) ? request.secondCrashesOf : undefined
+    return this.#run(state, {...request, secondCrashesOf}, outcomes)
   }
 
   /**
@@ -125,17 +71,11 @@ export class Checker {
     }
   }
 
-  async #run(state: CrashState, options: CheckOptions, outcomes: CheckOutcome[]): Promise<CheckOutcome> {
-    const outcome = await this.#check(state, options)
+  async #run(state: CrashState, request: CheckRequest, outcomes: CheckOutcome[]): Promise<CheckOutcome> {
+    const outcome = await this.#check(state, request)
     // The trace of a recovery is too large to keep for every state.
-    outcomes[options.isThorough ? 'unshift' : 'push'](outcome.result === 'pass' ? {result: 'pass'} : outcome)
+    outcomes[request.isThorough ? 'unshift' : 'push'](outcome.result === 'pass' ? {result: 'pass'} : outcome)
     return outcome
-  }
-
-  #passedOf(timeline: Timeline): Set<string> {
-    const passed = this.#passed.get(timeline) ?? new Set()
-    this.#passed.set(timeline, passed)
-    return passed
   }
 
   #outcomesOf(state: CrashState, scope: Scope): CheckOutcome[] {
@@ -164,29 +104,4 @@ function identityOf(
   const early = mappedWrites.map(({node, step}) => [node, step.index])
   const parts = [disks, early, timeline.responsesBy(atMs), skipped, writes, startsFirst, startsOnce, keys]
   return createHash('sha1').update(JSON.stringify(parts)).digest('base64')
-}
-
-/**
- * Equal for the states of a cluster that test the same: the crashed node has the same disk, the clients have had the
- * same responses, and the other nodes have lost changes at the same sites.
- * Undefined: the other nodes are part of what is tested.
- */
-function ownDiskOf(state: CrashState, {skipped, writes, startsFirst, startsOnce, keys}: Scope): string | undefined {
-  const {timeline, node, atMs, losses, cuts, mappedWrites} = state
-  if (cuts.size === 1 || timeline.event || timeline.injected || startsFirst || writes || mappedWrites) return undefined
-  if (keys !== 'sample' || isCleanStop(state)) return undefined
-  const others = [...losses].flatMap(([id, loss]) =>
-    id === node ? [] : [[id, [...new Set([...loss.keys()].map(({site}) => site))]]],
-  )
-  return JSON.stringify([node, digestOf(imageOf(state, node)), timeline.responsesBy(atMs), others, skipped, startsOnce])
-}
-
-/** What a kill has left unsynced can still be lost in the recovery, so its second crashes are its own. */
-function passesLike(state: CrashState, {isPass, changesDisk, isFirstCrash, followsError}: SharedOutcome): boolean {
-  const {timeline, cuts, losses} = state
-  const hasUnsynced = ([node, cut]: [number, number]): boolean =>
-    timeline.disk(node).unsyncedAt(cut).length > 0 || timeline.disk(node).failedWritesAt(cut).length > 0
-  if (!isPass || !changesDisk || timeline.origin) return isPass
-  if (followsError && !timeline.injected) return false
-  return isFirstCrash && (losses.size > 0 || ![...cuts].some(hasUnsynced))
 }

@@ -1,8 +1,12 @@
 // Chooses the required errors that share one run, and keeps the timeline of each until its job checks it.
-import type {Task, TaskGroup} from '../plan/task.ts'
+import type {Ending} from '../../../base/contracts/work.ts'
+import {messageWithError} from '../finding/harm.ts'
+import type {Crash, Task, TaskGroup} from '../plan/task.ts'
 import type {SearchState} from '../search-state.ts'
 import type {Replay, Subject} from '../subject.ts'
 import type {Injection, Timeline} from '../trace/timeline.ts'
+import type {FullCheck} from './full-check.ts'
+import {type ErrorCheck, type Injector, type OfGroup, OUT_OF_TIME} from './injector.ts'
 
 /** Each error adds to the disks of the later ones, and a trace that is not exact costs the whole series. */
 const ERRORS_MAX = 12
@@ -13,7 +17,7 @@ interface Offer {
   error: Injection
 }
 
-export interface ErrorInSeries {
+interface ErrorInSeries {
   replay: Replay
   /** Shared by the errors of one run. The damage of one that has done harm may be on the disks of the later ones. */
   series: {hasDoneHarm: boolean}
@@ -54,8 +58,34 @@ export class ErrorSeries {
       !own.some(({key}) => ledger.isWaiting(key)) || this.#offers.get(group.timeline)?.find(isNext)?.group === group
   }
 
+  /**
+   * Returns a check that tries an error in a series first. Only a pass in a series counts. Otherwise `alone` repeats
+   * the error, and any finding comes from that run. Harm that only the series has shown is not excused, and leaves the
+   * error without a verdict.
+   */
+  before(alone: ErrorCheck, injector: Injector, full: FullCheck): ErrorCheck {
+    const search = this.#search
+    const run = async (injection: Injection, purpose: OfGroup): Promise<Ending> => {
+      const {group, key} = purpose
+      const inSeries = key === undefined ? undefined : await this.#take(key, injection.source, () => !search.hasTime)
+      if (!inSeries) return alone.run(injection, purpose)
+      const setback = await setbackOf(inSeries.replay, purpose, injector, full)
+      if (!setback) {
+        search.results.add(group, 'pass')
+        return {result: 'pass'}
+      }
+      const ending = search.hasTime ? await alone.run(injection, purpose) : OUT_OF_TIME
+      if (setback.harm === undefined) return ending
+      const isExplained = ending.result === 'fail' || inSeries.series.hasDoneHarm
+      inSeries.series.hasDoneHarm = true
+      const detail = `after several errors in one run, and not shown by the last one alone: ${setback.harm}`
+      return isExplained ? ending : {result: 'open', reason: 'no verdict', detail}
+    }
+    return {run}
+  }
+
   /** Runs the series that begins with this error, unless it has been in one. Undefined: it needs a run of its own. */
-  async take(key: string, source: Timeline, isLate: () => boolean): Promise<ErrorInSeries | undefined> {
+  async #take(key: string, source: Timeline, isLate: () => boolean): Promise<ErrorInSeries | undefined> {
     if (!this.#sourceOf(key)) await this.#run(this.#seriesFrom(key, source), isLate)
     const injected = this.#injected.get(key)
     this.#injected.delete(key)
@@ -87,6 +117,27 @@ export class ErrorSeries {
       if (replay) this.#injected.set(key, {replay, series})
     }
   }
+}
+
+/** Undefined: the error has passed. Without `harm`, it needs a run of its own for another reason. */
+async function setbackOf(
+  replay: Replay,
+  purpose: OfGroup,
+  injector: Injector,
+  full: FullCheck,
+): Promise<{harm?: string} | undefined> {
+  if (replay.failed) return {harm: messageWithError(replay.failed.violations[0])}
+  const crashes = injector.crashesOf(replay.timeline, purpose)
+  let harm: string | undefined
+  const probe = async (crash: Crash): Promise<Ending> => {
+    const outcome = await full.probe(crash)
+    if (outcome.result !== 'pass')
+      harm = outcome.result === 'fail' ? messageWithError(outcome.violations[0]) : outcome.because
+    // A recovery that gets second crashes may lead to findings too.
+    return {result: outcome.result === 'pass' && !outcome.recovery ? 'pass' : 'fail'}
+  }
+  for (const crash of crashes) if ((await injector.check(crash, probe)).result !== 'pass') return {harm}
+  return crashes.length > 0 ? undefined : {}
 }
 
 /** What precedes the first acknowledgement, such as the first start, cannot be repeated in a running cluster. */

@@ -4,15 +4,14 @@ import {FILE_SYSTEM_MODELS} from '../../../base/contracts/power-loss.ts'
 import type {Ending} from '../../../base/contracts/work.ts'
 import type {NodeId} from '../../../base/ids.ts'
 import {crashesDuring, type EventCrash} from '../plan/events.ts'
-import {stateOf} from '../plan/task.ts'
 import type {Job, Jobs} from '../scheduling/jobs.ts'
 import {eventKey} from '../scheduling/ledger.ts'
-import type {Screen} from '../screen/screen.ts'
 import type {SearchState} from '../search-state.ts'
+import type {Checks} from '../shortcuts/checks.ts'
 import {type Failed, FailedByItself, SearchTimeOver, type Subject, Untraceable} from '../subject.ts'
 import type {TracedEvent} from '../trace/event.ts'
 import {endOf, type Timeline} from '../trace/timeline.ts'
-import {endingOf, type FullCheck} from './full-check.ts'
+import {endingOf} from './full-check.ts'
 
 /** A required event gets so many runs, because a script can miss it by chance. */
 const ATTEMPTS = 3
@@ -21,15 +20,13 @@ export class EventCheck {
   readonly #subject: Subject
   readonly #search: SearchState
   readonly #jobs: Jobs
-  readonly #full: FullCheck
-  readonly #screen: Screen | undefined
+  readonly #checks: Checks
 
-  constructor(subject: Subject, search: SearchState, jobs: Jobs, full: FullCheck, screen?: Screen) {
+  constructor(subject: Subject, search: SearchState, jobs: Jobs, checks: Checks) {
     this.#subject = subject
     this.#search = search
     this.#jobs = jobs
-    this.#full = full
-    this.#screen = screen
+    this.#checks = checks
     for (const script of search.events.results.keys())
       if (search.ledger.has(eventKey(script))) this.#offer(script, eventKey(script))
       else this.#offerOptional(script, eventKey(script))
@@ -105,7 +102,7 @@ export class EventCheck {
   #addCrashes(timeline: Timeline, event: TracedEvent, ofEvent: string | undefined): void {
     const {ledger, options, plan, knownBugs} = this.#search
     const requiresEveryCrash = plan.work.runsOfFirstEvent !== undefined
-    const reusesProcess = !requiresEveryCrash && !options.noShortcuts
+    const full = requiresEveryCrash ? this.#checks.full : this.#checks.reusing
     const {script} = timeline
     const firstLeaders = new Set<NodeId>()
     const result = this.#search.events.resultOf(script)
@@ -114,10 +111,9 @@ export class EventCheck {
     const check = async (crash: EventCrash, key?: string): Promise<Ending> => {
       // The states after a failure would mostly show the same bug.
       if (hasFailed && !requiresEveryCrash) return {result: 'open', reason: 'after a failure'}
-      const screen = key !== undefined && crash.isLocal ? this.#screen : undefined
-      const isScreened =
-        (await screen?.resultOf(stateOf(crash, lost => this.#search.isKnownToHarm(lost, {})))) === 'pass'
-      const outcome = isScreened ? ({result: 'pass'} as const) : await this.#full.outcomeOf(crash, {key, reusesProcess})
+      const screen = key !== undefined && crash.isLocal ? this.#checks.screen : undefined
+      const isScreened = (await screen?.resultOf(full.stateOf(crash))) === 'pass'
+      const outcome = isScreened ? ({result: 'pass'} as const) : await full.outcomeOf({...crash, key})
       if (event.isReached) result.states++
       if ('firstLeader' in outcome && outcome.firstLeader) firstLeaders.add(outcome.firstLeader)
       hasFailed ||= outcome.result === 'fail' && knownBugs.areSkipped

@@ -38,7 +38,8 @@ export class FirstStep {
     // Another bug, which is accepted or only a warning, may show in the states around the test's own crash.
     const isExcused = (key: string): boolean =>
       !this.#ownKeys.has(key) && this.#ledger.resultOf(key) === 'not applicable'
-    const keys = [...this.#keys]
+    // A search that has started again may not have planned all its earlier tasks.
+    const keys = [...this.#keys].filter(key => this.#ledger.has(key))
     if (this.#hasOwnCrashFailed) return undefined
     if (!hasPassed(restartKey) || !keys.every(key => hasPassed(key) || isExcused(key))) return undefined
     if (isAtOperation && !keys.some(hasPassed)) return undefined

@@ -3,12 +3,12 @@ import type {FileSystemModel} from '../../../base/contracts/power-loss.ts'
 import type {CallStack} from '../../../base/contracts/source-lines.ts'
 import type {Step} from '../../../disk/power-loss/states/step.ts'
 import type {Diagnosis} from '../diagnosis/diagnose.ts'
-import type {Crash, Purpose} from '../plan/task.ts'
+import type {Crash} from '../plan/task.ts'
 import type {Failure, Scope, Subject} from '../subject.ts'
 import type {Timeline} from '../trace/timeline.ts'
 
 /** A failure that has not been diagnosed. */
-export interface Suspect extends Failure, Purpose {
+export interface Suspect extends Failure, Pick<Crash, 'group' | 'key'> {
   subject: Subject
   scope: Scope
   crash: Crash

@@ -45,6 +45,12 @@ export interface Crash {
   isAtEnd?: true
   /** These nodes start in this order, and elect a leader before the others start. */
   startsFirst?: readonly NodeId[]
+  /** The group of its task. The check of the task adds this and the key. */
+  group?: TaskGroup
+  /** The key of its item in the ledger. Absent if the crash is optional. */
+  key?: string
+  /** The crash is checked although an equal state has been checked before. */
+  isRepetition?: true
 }
 
 export type Action = Crash | Injection
@@ -95,15 +101,6 @@ export interface TaskGroup extends Cell {
    * task of this group is left out once it has passed in another such run.
    */
   handledCall?: string
-}
-
-/** What a check belongs to. */
-export interface Purpose {
-  group?: TaskGroup
-  /** The key of the check's item in the ledger. Absent if the check is optional. */
-  key?: string
-  /** A pass in a reused process is enough. */
-  reusesProcess?: boolean
 }
 
 export interface TimelinePlan {

@@ -57,9 +57,6 @@ interface BudgetOptions {
 export class Budget {
   readonly traces: Timings
   readonly checks: Timings
-  /** The times of the required crash states that went to a lone node first. `states` has those of the other states. */
-  readonly screens: Timings
-  readonly states: Timings
   /** The times of the required errors. Each time includes the run with the error and all checks of that run. */
   readonly errors: Timings
   /** The searches for the smallest example of a finding. */
@@ -67,6 +64,8 @@ export class Budget {
   readonly limitMs: number
   /** The time at which no required work was left. */
   requiredDoneMs: number | undefined
+  /** The times of the required crash states, by whether they went to a lone node first. */
+  readonly #states: Record<'screen' | 'check', Timings>
   readonly #optional: WorkPolicy['optional']
   readonly #now: () => number
   readonly #beganMs: number
@@ -79,8 +78,7 @@ export class Budget {
     this.#beganMs = now() - spentMs
     this.traces = new Timings(now)
     this.checks = new Timings(now)
-    this.screens = new Timings(now)
-    this.states = new Timings(now)
+    this.#states = {screen: new Timings(now), check: new Timings(now)}
     this.errors = new Timings(now)
     this.examples = new Timings(now)
     this.traces.add(spentMs)
@@ -88,6 +86,11 @@ export class Budget {
 
   get elapsedMs(): number {
     return this.#now() - this.#beganMs
+  }
+
+  /** Returns the times of the required tasks of one kind. */
+  timingsOf(kind: 'screen' | 'check' | 'error'): Timings {
+    return kind === 'error' ? this.errors : this.#states[kind]
   }
 
   /**

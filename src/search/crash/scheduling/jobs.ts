@@ -1,8 +1,9 @@
 // The jobs that one worker can do. A data directory holds ports and paths, so a worker can use only its own traces.
 import type {Ending} from '../../../base/contracts/work.ts'
+import {siteName} from '../../../disk/tracer/sites.ts'
 import type {TaskGroup} from '../plan/task.ts'
 import type {SearchState} from '../search-state.ts'
-import type {Timeline} from '../trace/timeline.ts'
+import {firstCrashOf, type Timeline} from '../trace/timeline.ts'
 import {type Candidate, choose, isRequired} from './schedule.ts'
 
 export interface Job {
@@ -30,25 +31,13 @@ export interface JobSource extends Candidate {
   isReady?(): boolean
 }
 
-export interface ClaimedJob {
-  source: JobSource
-  job: Job
-}
-
 /** By default, required jobs are claimed in the ledger, and optional jobs in the pool. */
-export type NewJobs = Omit<JobSource, 'jobs' | 'claimedIn'> & {jobs: Iterable<Job>; claimedIn?: JobSource['claimedIn']}
-
-/**
- * Sources with the same priority, activity and categories. The scheduler chooses a slot, and the slot's sources take
- * turns.
- */
-interface Slot extends Candidate {
-  sources: JobSource[]
-}
+type NewJobs = Omit<JobSource, 'jobs' | 'claimedIn'> & {jobs: Iterable<Job>; claimedIn?: JobSource['claimedIn']}
 
 export class Jobs {
   readonly #search: SearchState
-  readonly #slots = new Map<string, Slot>()
+  /** The sources of one queue have the same priority, activity and categories, and take turns. */
+  readonly #queues = new Map<string, JobSource[]>()
   /** For each traced recovery, the number of sources that still have jobs for it. */
   readonly #recoveries = new Map<Timeline, number>()
 
@@ -68,30 +57,33 @@ export class Jobs {
     const categories = added.categories.map(name => `${activity} ${priority === 'optional'} ${name}`)
     const source = {...added, categories, claimedIn, jobs: added.jobs[Symbol.iterator]()}
     const key = [priority, activity, isNew, ...categories].join('|')
-    const slot = this.#slots.get(key) ?? {priority, activity, categories, isNew, sources: []}
-    this.#slots.set(key, slot)
-    slot.sources.push(source)
+    const queue = this.#queues.get(key) ?? []
+    this.#queues.set(key, queue)
+    queue.push(source)
     this.#count(source, 1)
   }
 
   /** Claims the next job. The `extra` sources are considered in this call, and are not stored. */
-  next(extra: readonly JobSource[] = []): ClaimedJob | undefined {
+  next(extra: readonly JobSource[] = []): {source: JobSource; job: Job} | undefined {
     const {ledger, pool} = this.#search
     const canRun = this.#canRun()
     const progress = {...pool.progress, isRequiredPending: ledger.pending > 0}
-    const offered = [...extra.map(one => ({...one, sources: [one]})), ...this.#slots.values()]
-    const slots = new Set(offered.filter(({sources}) => sources.some(canRun)))
-    for (let slot = choose(slots, progress); slot; slot = choose(slots, progress)) {
-      for (const source of slot.sources.filter(canRun)) {
+    // The scheduler sees each queue as its first source.
+    const queues = new Map<JobSource, JobSource[]>()
+    for (const queue of [...extra.map(source => [source]), ...this.#queues.values()])
+      if (queue.some(canRun)) queues.set(queue[0], queue)
+    for (let first = choose(queues.keys(), progress); first; first = choose(queues.keys(), progress)) {
+      const queue = queues.get(first) ?? []
+      for (const source of queue.filter(canRun)) {
         const job = this.#claim(source)
-        slot.sources.splice(slot.sources.indexOf(source), 1)
+        queue.splice(queue.indexOf(source), 1)
         if (job) {
-          slot.sources.push(source)
+          queue.push(source)
           return {source, job}
         }
         this.#count(source, -1)
       }
-      slots.delete(slot)
+      queues.delete(first)
     }
     return undefined
   }
@@ -136,4 +128,9 @@ export class Jobs {
     }
     return undefined
   }
+}
+
+/** All second crashes together get as many turns as one kind of first crash. */
+export function categoriesOf({kind, site, timeline}: TaskGroup): string[] {
+  return [firstCrashOf({timeline}) ? 'second crash' : kind, `at ${siteName(site)}`]
 }

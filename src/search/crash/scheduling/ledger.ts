@@ -79,7 +79,7 @@ export class Ledger {
   }
 
   hasEnded(key: string): boolean {
-    return this.#entryOf(key).status === 'ended'
+    return this.#entries.get(key)?.status === 'ended'
   }
 
   /** An item that another trace has entered already stays as it is. */
@@ -123,17 +123,11 @@ export class Ledger {
     entry.ending = ending
   }
 
-  /**
-   * Makes an item wait again, because the checks that have closed the item cannot be trusted. An item that has ended as
-   * open stays open.
-   */
-  reopen(key: string): void {
-    const entry = this.#entryOf(key)
-    invariant(entry.status === 'ended', 'only an item that has ended is reopened', {key, status: entry.status})
-    if (entry.ending.result === 'open') return
-    entry.status = 'waiting'
-    entry.ending = UNTRIED
-    this.#pending++
+  /** Removes all items but those that have ended as open, so that the search can plan its work again. */
+  clear(): void {
+    for (const [key, {status, ending}] of this.#entries)
+      if (status !== 'ended' || ending.result !== 'open') this.#entries.delete(key)
+    this.#pending = 0
   }
 
   #entryOf(key: string): Entry {

@@ -2,18 +2,19 @@
 
 import {setImmediate} from 'node:timers/promises'
 import type {Ending} from '../../../base/contracts/work.ts'
+import {diagnoseSuspect} from '../check/diagnose-suspect.ts'
 import {EventCheck} from '../check/event-check.ts'
-import {FullCheck, type Recoveries} from '../check/full-check.ts'
+import {Recoveries} from '../check/recoveries.ts'
 import {StateJobs} from '../check/state-jobs.ts'
 import type {Suspect} from '../finding/finding.ts'
 import {crashBeforeStop} from '../plan/crashes.ts'
-import {confirmDamage} from '../screen/confirm.ts'
-import {Screen} from '../screen/screen.ts'
+import {TimelinePlans} from '../plan/timeline-plans.ts'
 import type {SearchState} from '../search-state.ts'
 import {SensitivityCheck} from '../sensitivity/sensitivity-check.ts'
+import {Checks} from '../shortcuts/checks.ts'
 import {FailedByItself, isOptional, SearchTimeOver, type Subject, symptomOf, Untraceable} from '../subject.ts'
-import {type CrashState, MAIN_SCRIPT, type Timeline} from '../trace/timeline.ts'
-import {type ClaimedJob, type Job, type JobSource, Jobs} from './jobs.ts'
+import {MAIN_SCRIPT, type Timeline} from '../trace/timeline.ts'
+import {type Job, type JobSource, Jobs} from './jobs.ts'
 import {restartKey, traceKey} from './ledger.ts'
 import {type Activity, isUrgent, type Priority} from './schedule.ts'
 
@@ -21,8 +22,7 @@ export class Worker {
   readonly #subject: Subject
   readonly #search: SearchState
   readonly #jobs: Jobs
-  readonly #full: FullCheck
-  readonly #screen: Screen | undefined
+  readonly #checks: Checks
   readonly #states: StateJobs
   readonly #events: EventCheck
   readonly #sensitivity: SensitivityCheck
@@ -30,35 +30,36 @@ export class Worker {
   readonly #timelines = new Map<string, Timeline | undefined>()
   /** Failures whose diagnosis has run out of time. */
   readonly #abandoned = new Set<Suspect>()
-  /** The required jobs that a reused process may have helped to close. */
-  readonly #doneWithReuse: Array<{source: JobSource; job: Job}> = []
 
   constructor(subject: Subject, search: SearchState) {
     this.#subject = subject
     this.#search = search
-    this.#jobs = new Jobs(search)
-    const recoveries: Recoveries = {
-      wants: (...args) => this.#states.wants(...args),
-      add: (recovery, isRequired) => this.#states.add(recovery, isRequired),
-    }
-    this.#full = new FullCheck(subject, search, recoveries, state => this.#passesAlone(state))
-    const cluster = {subject, search, full: this.#full, timelineOf: (script: string) => this.#timelineOf(script, false)}
-    const alone = search.plan.checks.usesLoneNodes ? subject.alone : undefined
-    const screen = alone && new Screen(alone, search, (...damage) => confirmDamage(cluster, ...damage))
-    this.#screen = screen
-    this.#states = new StateJobs(search, this.#jobs, this.#full, screen)
-    this.#events = new EventCheck(subject, search, this.#jobs, this.#full, screen)
-    this.#sensitivity = new SensitivityCheck(subject, search, this.#jobs, screen)
-    search.shared.reuse.onDistrust(() => this.#repeatJobsDoneWithReuse())
+    const jobs = new Jobs(search)
+    const plans = new TimelinePlans(search.plan.work, search.options)
+    const recoveries = new Recoveries(search, plans, jobs, (recovery, isRequired) =>
+      this.#states.add(recovery, isRequired),
+    )
+    const checks = new Checks({
+      subject,
+      search,
+      plans,
+      jobs,
+      recoveries,
+      timelineOf: script => this.#timelineOf(script, false),
+    })
+    this.#jobs = jobs
+    this.#checks = checks
+    this.#states = new StateJobs(search, plans, jobs, checks, recoveries)
+    this.#events = new EventCheck(subject, search, jobs, checks)
+    this.#sensitivity = new SensitivityCheck(subject, search, jobs, checks.screen)
     for (const script of search.plan.work.scripts) {
       const isRequired = !isOptional(script)
-      const jobs = [{key: traceKey(script.name), run: () => this.#trace(script.name, isRequired)}]
-      this.#jobs.add({
+      jobs.add({
         priority: isRequired ? 'broad' : 'optional',
         activity: 'trace',
         categories: [],
         traces: true,
-        jobs,
+        jobs: [{key: traceKey(script.name), run: () => this.#trace(script.name, isRequired)}],
       })
     }
   }
@@ -76,7 +77,7 @@ export class Worker {
     this.#search.ledger.require(key, {kind: 'state', name: 'the restart after a clean stop'})
     this.#search.ledger.claim(key)
     onPlanned?.()
-    this.#search.ledger.end(key, await this.#full.tryCleanRestart(timeline, key))
+    this.#search.ledger.end(key, await this.#checks.full.tryCleanRestart(timeline, key))
   }
 
   async run(): Promise<void> {
@@ -101,64 +102,34 @@ export class Worker {
     return false
   }
 
-  #nextJob(): ClaimedJob | undefined {
-    const {plan, pool, isOver} = this.#search
+  #nextJob(): {source: JobSource; job: Job} | undefined {
+    const {plan, pool, isOver, mustStartAgain} = this.#search
+    if (isOver || mustStartAgain) return undefined
     // The other workers would take the CPU from a diagnosis that is about to end the search.
-    if (isOver || (plan.failures.endsAtFirstFailure && pool.diagnoses.size > 0)) return undefined
+    if (plan.failures.endsAtFirstFailure && pool.diagnoses.size > 0) return undefined
     // While the workers take turns, the CPUs are the limit, and a further trace would only add to their load.
     if (pool.concurrency < pool.size) return this.#jobs.next(this.#diagnosis())
     return this.#jobs.next([...this.#diagnosis(), ...this.#traceToShare()]) ?? this.#jobs.next(this.#traceToHelp())
-  }
-
-  async #passesAlone(state: CrashState): Promise<boolean> {
-    return this.#screen?.showsWrites === true && (await this.#screen.resultOf(state)) === 'pass'
   }
 
   /** Performs one turn: it runs jobs of this source until a job has started the program. */
   async #perform(source: JobSource, first: Job): Promise<void> {
     const {budget, ledger, pool, results} = this.#search
     const beganMs = budget.elapsedMs
-    const startsBefore = this.#starts
+    const startsBefore = this.#checks.starts
     pool.beginTurn(source.activity, source.categories)
     for (let job: Job | undefined = first; job; ) {
-      await this.#runJob(source, job)
+      const ending = await job.run()
+      if (ending && source.claimedIn === 'ledger') ledger.end(job.key, ending)
       // Many jobs in a row may have nothing to check, and timers must still run.
       await setImmediate()
-      job = this.#starts === startsBefore && !this.#search.isOver ? this.#jobs.nextOf(source) : undefined
+      job = this.#checks.starts === startsBefore && !this.#search.isOver ? this.#jobs.nextOf(source) : undefined
     }
     if (ledger.pending === 0) {
       budget.requiredDoneMs ??= budget.elapsedMs
       results.counts.screenedUntilDone ??= results.counts.screened
     }
     pool.endTurn(source.activity, budget.elapsedMs - beganMs)
-  }
-
-  async #runJob(source: JobSource, job: Job): Promise<void> {
-    const {ledger, shared} = this.#search
-    const mayReuse = this.#subject.stopReusedProcesses && !source.traces && shared.reuse.isTrusted
-    const ending = await job.run()
-    if (!ending || source.claimedIn !== 'ledger') return
-    ledger.end(job.key, ending)
-    if (!mayReuse) return
-    this.#doneWithReuse.push({source, job})
-    if (shared.reuse.arePassesWithdrawn) this.#repeatJobsDoneWithReuse()
-  }
-
-  #repeatJobsDoneWithReuse(): void {
-    for (const {source, job} of this.#doneWithReuse.splice(0)) {
-      this.#search.ledger.reopen(job.key)
-      this.#jobs.add({
-        priority: source.priority,
-        activity: source.activity,
-        categories: [],
-        group: source.group,
-        jobs: [job],
-      })
-    }
-  }
-
-  get #starts(): number {
-    return this.#full.starts + (this.#screen?.starts ?? 0)
   }
 
   async #trace(script: string, isRequired: boolean): Promise<Ending> {
@@ -186,7 +157,7 @@ export class Worker {
     if (!timeline) return undefined
     this.#timelines.set(script, timeline)
     await this.#add(timeline, isRequired)
-    const jobs = [{key: restartKey(script), run: () => this.#full.tryCleanRestart(timeline)}]
+    const jobs = [{key: restartKey(script), run: () => this.#checks.full.tryCleanRestart(timeline)}]
     if (script !== MAIN_SCRIPT) this.#jobs.add({priority: 'optional', activity: 'check', categories: ['restart'], jobs})
     return timeline
   }
@@ -210,7 +181,8 @@ export class Worker {
     const isEssential = script === MAIN_SCRIPT || undefined
     if (isRequired) ledger.require(key, {kind: 'state', name: `the end of the script ${script}`, isEssential})
     else if (script === MAIN_SCRIPT) return
-    const run = () => this.#full.check(crashBeforeStop(timeline, options), {key: isRequired ? key : undefined})
+    const run = () =>
+      this.#checks.full.check({...crashBeforeStop(timeline, options), key: isRequired ? key : undefined})
     this.#jobs.add({
       priority: isRequired ? 'first' : 'optional',
       activity: 'check',
@@ -263,7 +235,9 @@ export class Worker {
     if (!suspect) return []
     const diagnose = async (): Promise<void> => {
       pool.diagnoses.add(symptomOf(suspect))
-      const isDone = await this.#full.diagnose(suspect).finally(() => pool.diagnoses.delete(symptomOf(suspect)))
+      const isDone = await diagnoseSuspect(suspect, this.#checks, this.#search).finally(() =>
+        pool.diagnoses.delete(symptomOf(suspect)),
+      )
       if (!isDone) this.#abandoned.add(suspect)
     }
     return [ownJob(isNew(suspect) ? 'first' : 'required', 'diagnosis', diagnose)]

@@ -21,6 +21,21 @@ export async function checkAndDiagnose(
   newSubject: () => Promise<Subject>,
   jobs: number | undefined,
 ): Promise<void> {
+  const others: Subject[] = []
+  await runWorkers(search, first, others, newSubject, jobs)
+  if (!search.mustStartAgain) return
+  search.startAgain()
+  if (!search.isOver) await runWorkers(search, first, others, newSubject, jobs)
+}
+
+/** `others` has the subjects besides the first. Each gets a worker, because it may have failures to diagnose. */
+async function runWorkers(
+  search: SearchState,
+  first: FirstTrace,
+  others: Subject[],
+  newSubject: () => Promise<Subject>,
+  jobs: number | undefined,
+): Promise<void> {
   const {pool, ledger, plan} = search
   const count = workerCount(search, first.tookMs, jobs)
   const running: Promise<void>[] = []
@@ -32,9 +47,13 @@ export async function checkAndDiagnose(
     }
     running.push(work.catch(stop))
   }
+  const runOther = async (): Promise<void> => {
+    const subject = await newSubject()
+    others.push(subject)
+    await new Worker(subject, search).run()
+  }
   const growTo = (size: number): void => {
-    for (; pool.size < Math.min(size, count.most); pool.size++)
-      track(newSubject().then(subject => new Worker(subject, search).run()))
+    for (; pool.size < Math.min(size, count.most); pool.size++) track(runOther())
   }
   const adjustTo = (load: CpuLoad): void => {
     if (load === 'overloaded') pool.admission.concurrency = Math.max(count.first, pool.concurrency - 1)
@@ -46,6 +65,8 @@ export async function checkAndDiagnose(
   }
   let stopAdjusting = (): void => undefined
   const startOthers = (): void => {
+    for (const subject of others) track(new Worker(subject, search).run())
+    pool.size += others.length
     growTo(count.first)
     stopAdjusting = watchCpuLoad(cpusAllowed(), adjustTo)
   }

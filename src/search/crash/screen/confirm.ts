@@ -37,7 +37,7 @@ export async function confirmDamage(
   const {subject, search, full} = cluster
   const {state, violation, repeats} = damage
   for (const one of [...sameLossOnAllNodes(damage, crash), {kill: state}, crash]) {
-    const {result} = await full.outcomeOf(one, {group})
+    const {result} = await full.outcomeOf({...one, group})
     if (result === 'fail' || result === 'unknown') return result
   }
   const startsOnlyAmongPeers = violation.harm === 'exit' || violation.harm === 'unavailable'
@@ -79,7 +79,7 @@ function sameLossOnAllNodes({lost}: Diagnosis, crash: Crash): Crash[] {
 
 async function onAllNodes({full}: Cluster, {timeline, node, step}: CrashState, group: TaskGroup): Promise<Attempt> {
   if (!step || !canMeetFault(step.operation)) return 'not applicable'
-  return attemptOf(await full.inject(killsAt(timeline, {node, step}), {group: {...group, fault: 'all-nodes'}}))
+  return attemptOf(await full.errors.run(killsAt(timeline, {node, step}), {group: {...group, fault: 'all-nodes'}}))
 }
 
 async function withOneReplica(
@@ -98,7 +98,7 @@ async function withOneReplica(
   // Some files, such as a Raft log, exist only with replication.
   if (!at) return 'not applicable'
   const crash = variant && losses.size > 0 ? powerLossAt(timeline, at, variant) : {kill: killAfter(timeline, at)}
-  return attemptOf(await full.check(crash, {group: {...group, timeline}}))
+  return attemptOf(await full.check({...crash, group: {...group, timeline}}))
 }
 
 function attemptOf(ending: Ending): Attempt {

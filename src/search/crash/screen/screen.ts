@@ -4,6 +4,7 @@ import type {Ending} from '../../../base/contracts/work.ts'
 import type {NodeId} from '../../../base/ids.ts'
 import {siteName} from '../../../disk/tracer/sites.ts'
 import {Checker} from '../check/checker.ts'
+import type {TaskCheck} from '../check/full-check.ts'
 import {keyOf} from '../diagnosis/causes.ts'
 import {type Diagnosis, diagnose} from '../diagnosis/diagnose.ts'
 import {type Crash, stateOf, type Task, type TaskGroup} from '../plan/task.ts'
@@ -26,7 +27,8 @@ export type Confirm = (
   group: TaskGroup,
 ) => Promise<CheckOutcome['result'] | undefined>
 
-export class Screen {
+export class Screen implements TaskCheck {
+  readonly activity = 'screen'
   readonly #search: SearchState
   readonly #nodes: LoneNodes
   readonly #confirm: Confirm
@@ -58,11 +60,22 @@ export class Screen {
     return this.#lone.seesWrites
   }
 
-  /** False: it cannot start the nodes of this timeline. */
-  async add(timeline: Timeline): Promise<boolean> {
-    if (this.#nodes.accepts?.(timeline) === false) return false
-    if (!timeline.origin && this.#nodes.mayShowRecords !== false) await this.#lone.readEnd(timeline)
-    return true
+  canStart(timeline: Timeline): boolean {
+    return this.#nodes.accepts?.(timeline) ?? true
+  }
+
+  /** Finds out whether a lone node shows the writes of this timeline. */
+  async add(timeline: Timeline): Promise<void> {
+    if (this.canStart(timeline) && !timeline.origin && this.#nodes.mayShowRecords !== false)
+      await this.#lone.readEnd(timeline)
+  }
+
+  /** Returns a check that gives a task to `cluster` only if the lone node has no evidence about it. */
+  before(cluster: TaskCheck): TaskCheck {
+    return {
+      activity: this.activity,
+      run: async (group, task, isRequired) => (await this.run(group, task)) ?? cluster.run(group, task, isRequired),
+    }
   }
 
   accepts(group: TaskGroup): boolean {
@@ -71,7 +84,8 @@ export class Screen {
 
   /** Only checks a state, and follows up nothing. Undefined: the lone node has no evidence about it. */
   async resultOf(state: CrashState): Promise<'pass' | 'fail' | undefined> {
-    if (!(await this.add(state.timeline)) || !this.showsWrites) return undefined
+    await this.add(state.timeline)
+    if (!this.canStart(state.timeline) || !this.showsWrites) return undefined
     const outcome = await this.#check(state)
     if (outcome.result === 'pass') return outcome.hasEvidence ? 'pass' : undefined
     return outcome.result === 'fail' ? 'fail' : undefined

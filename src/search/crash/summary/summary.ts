@@ -134,7 +134,7 @@ export function judgeCoverage(search: SearchState): Judgement {
 }
 
 /** Explains why a search has become slow, also if it is then interrupted. */
-export function notesOnReuse({shared: {reuse}}: SearchState): string[] {
+export function notesOnReuse({reuse}: SearchState): string[] {
   if (reuse.isTrusted) return []
   const why = `A reused process could not be trusted, because ${reuse.whyDistrusted}.`
   return [`Each state needed a new process, which is slower. ${why}`]

@@ -16,7 +16,6 @@ it.each<[string, (ledger: Ledger) => unknown]>([
   ['releases an unknown key', ledger => ledger.release('other', OPEN)],
   ['ends an item that it has not claimed', ledger => ledger.end('key', PASS)],
   ['releases an item that it has not claimed', ledger => ledger.release('key', OPEN)],
-  ['reopens an item that has not ended', ledger => ledger.reopen('key')],
 ])('throws if a worker %s', (_, misuse) => {
   const ledger = ledgerWith('key')
   expect(() => misuse(ledger)).toThrow(expect.objectContaining({code: 'CHRONIK_BUG'}))
@@ -34,10 +33,11 @@ it('never closes an item that has ended as open', () => {
 it.each([
   ['waits again if it had passed', PASS, 1, {result: 'open', reason: 'out of time'}],
   ['keeps its reason if it was open', OPEN, 0, OPEN],
-])('a reopened item %s', (_, ending, pending, item) => {
+])('an item that is planned again %s', (_, ending, pending, item) => {
   const ledger = ledgerWith('key')
   ledger.claim('key')
   ledger.end('key', ending)
-  ledger.reopen('key')
+  ledger.clear()
+  ledger.require('key', {kind: 'state', name: 'key'})
   expect([ledger.pending, ledger.items]).toMatchObject([pending, [item]])
 })

@@ -1,11 +1,14 @@
 // A reused process may remember something between two states. That must neither hide a bug nor invent one.
 import {describe, expect, it} from 'vitest'
-import {ProcessReuse} from '../../../../src/search/crash/check/process-reuse.ts'
-import {checkReusing} from '../../../../src/search/crash/check/reusing-check.ts'
+import type {CheckRequest} from '../../../../src/search/crash/check/checker.ts'
+import {inNewProcess} from '../../../../src/search/crash/check/retries.ts'
 import {ADAPTER_PLAN} from '../../../../src/search/crash/plan/command-plan.ts'
 import {momentAfter, powerLossAt} from '../../../../src/search/crash/plan/crashes.ts'
 import {stateOf} from '../../../../src/search/crash/plan/task.ts'
-import type {CheckOptions, CheckOutcome} from '../../../../src/search/crash/subject.ts'
+import type {SearchState} from '../../../../src/search/crash/search-state.ts'
+import {ProcessReuse} from '../../../../src/search/crash/shortcuts/process-reuse.ts'
+import {reusingProcesses} from '../../../../src/search/crash/shortcuts/reused-checks.ts'
+import type {CheckOptions, CheckOutcome, Subject} from '../../../../src/search/crash/subject.ts'
 import {type CrashState, endOf} from '../../../../src/search/crash/trace/timeline.ts'
 import {FakeRun, FakeSubject, failedWith, resultOf, searchOn, store} from '../fake-program.ts'
 
@@ -36,6 +39,11 @@ class ReusingSubject extends FakeSubject {
     if (outcome.result === 'pass') this.passedIn[options.reusesProcess ? 'reused' : 'new'].push(name)
     return outcome
   }
+}
+
+function checkReusing(subject: Subject, reuse: ProcessReuse, state: CrashState, request: CheckRequest) {
+  const search = {reuse, options: {}} as SearchState
+  return reusingProcesses(inNewProcess(subject, search), subject, search)(state, request)
 }
 
 const searched = (subject: ReusingSubject) => searchOn([subject], {failFast: true}, () => 0)
@@ -94,7 +102,8 @@ describe('a process that keeps only its runtime', () => {
         if (!reusesProcess) inNew.push(nth)
         return PASS
       })
-      const options = {skipped: [], reusesProcess: true, startsOnce: nth < 38, wantsTrace: () => nth === 5}
+      const secondCrashesOf = () => (nth === 5 ? ('optional' as const) : undefined)
+      const options = {skipped: [], reusesProcess: true, startsOnce: nth < 38, secondCrashesOf}
       await checkReusing(subject, reuse, momentAfter(run, {node: 1, step}), options)
     }
     expect(inNew).toEqual([0, 5, 31, 38])
@@ -180,20 +189,17 @@ describe('a new process checks', () => {
 
 it('ends reuse after three timeouts, and withdraws its passes only after a disagreement', () => {
   const reuse = new ProcessReuse()
-  let withdrawals = 0
-  reuse.onDistrust(() => withdrawals++)
   for (let timeouts = 0; timeouts < 3; timeouts++) reuse.noteTimeout()
-  expect([reuse.isTrusted, withdrawals]).toEqual([false, 0])
+  expect([reuse.isTrusted, reuse.arePassesWithdrawn]).toEqual([false, false])
   reuse.distrust('it read other data')
-  reuse.distrust('it read other data again')
-  expect(withdrawals).toBe(1)
+  expect(reuse.arePassesWithdrawn).toBe(true)
 })
 
 describe('a search', () => {
   it('checks most states of a correct program only in a reused process', async () => {
     const subject = new ReusingSubject([], () => undefined)
     const search = await searched(subject)
-    expect([resultOf(search), search.shared.reuse.isTrusted]).toEqual(['pass', true])
+    expect([resultOf(search), search.reuse.isTrusted]).toEqual(['pass', true])
     expect(subject.passedIn.new.length).toBeLessThan(subject.passedIn.reused.length / 4)
   })
 
@@ -215,11 +221,36 @@ describe('a search', () => {
   it('repeats the earlier passes of a reused process after its first disagreement', async () => {
     const subject = new ReusingSubject([], checks => (checks === 100 ? LOSS : undefined))
     const search = await searched(subject)
-    expect([resultOf(search), search.shared.reuse.isTrusted]).toEqual(['pass', false])
+    expect([resultOf(search), search.reuse.isTrusted]).toEqual(['pass', false])
     expect(subject.passedIn.reused).toHaveLength(100)
     const withoutReuse = new ReusingSubject([], () => LOSS)
     await searched(withoutReuse)
     const confirmed = new Set(subject.passedIn.new)
     expect(withoutReuse.passedIn.new.filter(state => !confirmed.has(state))).toEqual([])
+  })
+
+  it.each<[string, CheckOutcome, string]>([
+    ['a failure', LOSS, 'fail'],
+    ['a check without a verdict', {result: 'unknown', because: 'it was stopped'}, 'unknown'],
+  ])('keeps %s when it starts again, although no later check repeats that', async (_, once, expected) => {
+    const subject = new ReusingSubject([], () => undefined)
+    const check = subject.check.bind(subject)
+    let first: CrashState | undefined
+    let isOver = false
+    subject.check = async (state, options) => {
+      if (options.reusesProcess || subject.passedIn.reused.length === 0) return check(state, options)
+      first ??= state
+      // Only the checks that directly follow the first pass of the reused process have this outcome.
+      isOver ||= state !== first
+      return isOver ? check(state, options) : once
+    }
+    const search = await searched(subject)
+    expect([resultOf(search), search.reuse.arePassesWithdrawn]).toEqual([expected, true])
+  })
+
+  it('gives each worker its failures again when it starts again', async () => {
+    const subjects = [0, 1].map(() => new ReusingSubject(['log unsynced'], () => PASS))
+    const {findings, reuse} = await searchOn(subjects, {}, () => 0)
+    expect([reuse.arePassesWithdrawn, findings.suspects.size, findings.hasFailure]).toEqual([true, 0, true])
   })
 })

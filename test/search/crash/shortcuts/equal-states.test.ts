@@ -1,11 +1,11 @@
 import {expect, it} from 'vitest'
 import {DiskHistory} from '../../../../src/disk/power-loss/states/disk-history.ts'
-import {Checker} from '../../../../src/search/crash/check/checker.ts'
+import {EqualStates} from '../../../../src/search/crash/shortcuts/equal-states.ts'
 import {withPowerLoss} from '../../../../src/search/crash/trace/state-losses.ts'
-import {killAt} from '../../../../src/search/crash/trace/timeline.ts'
+import {type CrashState, killAt} from '../../../../src/search/crash/trace/timeline.ts'
 import {FakeRun} from '../fake-program.ts'
 
-const OPTIONS = {skipped: [], keys: 'sample', wantsTrace: () => false} as const
+const OPTIONS = {skipped: [], keys: 'sample'} as const
 const EVERYTHING = {loses: 'everything', fileSystem: 'ext4'} as const
 
 /** n1 writes and syncs a file. After that, only n2 changes its disk, and then a write is acknowledged. */
@@ -29,24 +29,19 @@ function twoNodes() {
   return {a, b, acknowledged: {...acknowledged, atMs: acknowledged.atMs - 0.5}}
 }
 
-async function checksOf(states: Parameters<Checker['check']>[0][], result: 'pass' | 'unknown' = 'pass') {
-  const checker = new Checker(async () => ({result, because: ''}))
-  for (const state of states) await checker.check(state, OPTIONS)
-  return checker.states
+async function checksOf(states: CrashState[], result: 'pass' | 'unknown' = 'pass') {
+  let checks = 0
+  const check = new EqualStates({comparesTraces: true}).skippingIn(async () => {
+    checks++
+    return {result, because: ''}
+  })
+  for (const state of states) await check(state, OPTIONS)
+  return checks
 }
 
 it('checks a disk of the crashed node once, if only its peers have moved on', async () => {
   const {a, b} = twoNodes()
   expect([await checksOf([a, b]), await checksOf([a, b], 'unknown')]).toEqual([1, 2])
-})
-
-it('checks it again once the passes are withdrawn', async () => {
-  const {a, b} = twoNodes()
-  const checker = new Checker(async () => ({result: 'pass'}))
-  await checker.check(a, OPTIONS)
-  checker.forgetAll()
-  await checker.check(b, OPTIONS)
-  expect(checker.states).toBe(2)
 })
 
 it('checks it again after an acknowledgement, and if a peer has lost something', async () => {

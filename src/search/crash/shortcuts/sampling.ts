@@ -1,22 +1,29 @@
-// Chooses the checks that start the program a second time, which shows whether the writes after a recovery survive.
+// Makes the check of a cluster shorter. It reads a sample of the keys, and only some checks start the program a second
+// time, which shows whether the writes after a recovery survive.
 
 import {isWrite} from '../../../disk/power-loss/states/step.ts'
 import {siteName} from '../../../disk/tracer/sites.ts'
 import {isShortAppend} from '../plan/after-error.ts'
-import type {Crash, Purpose} from '../plan/task.ts'
+import type {Crash} from '../plan/task.ts'
+import type {Scope} from '../subject.ts'
 import {lostSteps} from '../trace/state-losses.ts'
 import {type CrashState, isCleanStop} from '../trace/timeline.ts'
 
-/** Of the other optional states, one in so many has it. */
+/** Of the other optional states, one in so many has a second start. */
 const SAMPLE = 4
 
-export class SecondStarts {
-  /** The crash that has it, for each site and each way to leave a partial record there. */
+export class Sampling {
+  /** The crash that has a second start, for each site and each way to leave a partial record there. */
   readonly #chosen = new Map<string, Crash>()
   #optional = 0
 
+  of(crash: Crash, state: CrashState): Pick<Scope, 'startsOnce' | 'keys'> {
+    return {startsOnce: !this.#hasSecondStart(crash, state) || undefined, keys: crash.isAtEnd ? 'once' : 'sample'}
+  }
+
   /** A recovery that keeps a partial record loses what it appends, so the first such state of each site has one. */
-  wants(crash: Crash, state: CrashState, {group, key}: Purpose): boolean {
+  #hasSecondStart(crash: Crash, state: CrashState): boolean {
+    const {group, key} = crash
     if (isCleanStop(state) || crash.writes !== undefined) return true
     if (state.timeline.injected) return mayKeepDamageOfFault(state)
     // These are planned for the harm that only later writes show.

@@ -6,7 +6,6 @@ const TIMEOUTS_MAX = 2
 
 export class ProcessReuse {
   readonly #seen = new Set<string>()
-  readonly #listeners: Array<() => void> = []
   #passes = 0
   #timeouts = 0
   #whyDistrusted: string | undefined
@@ -16,6 +15,7 @@ export class ProcessReuse {
     return this.#whyDistrusted === undefined
   }
 
+  /** A reused process has disagreed with a new one, so the search must start again without reuse. */
   get arePassesWithdrawn(): boolean {
     return this.#arePassesWithdrawn
   }
@@ -40,16 +40,10 @@ export class ProcessReuse {
     return ++this.#passes % sample !== 0 && !isFirst && this.isTrusted
   }
 
-  /** The listener must have every pass repeated that may come from a reused process. */
-  onDistrust(listener: () => void): void {
-    this.#listeners.push(listener)
-  }
-
   distrust(why: string): void {
     if (this.#arePassesWithdrawn) return
     this.#arePassesWithdrawn = true
     this.#whyDistrusted = why
-    for (const listener of this.#listeners) listener()
   }
 
   /**

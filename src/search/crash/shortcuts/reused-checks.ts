@@ -2,16 +2,18 @@
 
 import {PAGE_BYTES} from '../../../disk/power-loss/states/sparse-file.ts'
 import type {Step} from '../../../disk/power-loss/states/step.ts'
-import type {CheckOptions, CheckOutcome, Subject} from '../subject.ts'
+import type {CheckState} from '../check/checker.ts'
+import {withoutAcceptedLoss} from '../finding/accepted-loss.ts'
+import type {SearchState} from '../search-state.ts'
+import type {CheckOutcome, Scope, Subject} from '../subject.ts'
 import {asKill, lostSteps} from '../trace/state-losses.ts'
 import {type CrashState, faultOf, killAt, type Timeline} from '../trace/timeline.ts'
-import type {ProcessReuse} from './process-reuse.ts'
 import {isBehindSuspicion} from './suspicious-states.ts'
 
 /** How far the passes of a reused process are trusted. */
 interface Policy {
   /** A new process repeats the first pass of each kind, and one in `sample` of all passes. */
-  kindOfCrash(state: CrashState, options: CheckOptions): string
+  kindOfCrash(state: CrashState, scope: Scope): string
   sample?: number
   /** The program may have cached what an earlier state held. */
   hasCaches: boolean
@@ -41,50 +43,54 @@ const OF_RUNTIME: Policy = {
   timeoutsPerPass: 1 / 16,
 }
 
-export async function checkReusing(
+/** Only a request with `reusesProcess` goes to a reused process. */
+export function reusingProcesses(
+  inNewProcess: CheckState,
   subject: Subject,
-  reuse: ProcessReuse,
-  state: CrashState,
-  options: CheckOptions,
-): Promise<CheckOutcome> {
-  const inNewProcess = (): Promise<CheckOutcome> => subject.check(state, {...options, reusesProcess: false})
-  if (!options.reusesProcess || !subject.stopReusedProcesses) return inNewProcess()
-  if (!reuse.isTrusted) {
-    await subject.stopReusedProcesses()
-    return inNewProcess()
-  }
-
+  search: Pick<SearchState, 'reuse' | 'findings' | 'severity' | 'options'>,
+): CheckState {
+  const {reuse} = search
   const policy = subject.reusesOnlyRuntime ? OF_RUNTIME : OF_PROGRAM
-  const kinds = [policy.kindOfCrash(state, options)]
-  if (policy.hasCaches && reuse.isNew(kinds[0])) await fillCaches(subject, state, options)
-  // The trace of a reused process has no stacks, so a recovery that gets second crashes is made again.
-  let isTraceWanted = false
-  const wantsTrace = (recovery: Timeline): boolean => {
-    if (policy.hasCaches) kinds.push(shapeOfRecovery(recovery))
-    isTraceWanted = options.wantsTrace?.(recovery) ?? false
-    return false
-  }
-  const reused = await subject.check(state, {...options, wantsTrace})
-  const needsNew = isTraceWanted || (policy.hasCaches && isBehindSuspicion(state))
-  if (reused.result === 'pass' && reuse.acceptsPass(kinds, policy.sample) && !needsNew) return reused
-  if (reused.result === 'fail' && options.isAccepted?.(reused)) return reused
 
-  let outcome = await inNewProcess()
-  // A new process starts far more slowly, so its timeout is a disagreement only after the whole time limit.
-  if (reused.result === 'pass' && subject.reusesOnlyRuntime && policy.isTimeout(outcome))
-    outcome = await subject.check(state, {...options, reusesProcess: false, isThorough: true})
-  if (reused.result === 'pass' && outcome.result !== 'pass') {
-    await subject.stopReusedProcesses()
-    reuse.distrust('it passed a state that a new one failed')
-    // The new process may not have started only because the reused one held a port, or a lock outside the directory.
-    if (!showsDamage(outcome) && !subject.reusesOnlyRuntime) outcome = await inNewProcess()
+  return async (state, request) => {
+    if (!request.reusesProcess || request.isThorough) return inNewProcess(state, request)
+    if (!reuse.isTrusted) {
+      await subject.stopReusedProcesses?.()
+      return inNewProcess(state, request)
+    }
+
+    const kinds = [policy.kindOfCrash(state, request)]
+    if (policy.hasCaches && reuse.isNew(kinds[0])) await fillCaches(subject, state, request)
+    // The trace of a reused process has no stacks, so a recovery that gets second crashes is made again.
+    let hasSecondCrashes = false
+    const wantsTrace = (recovery: Timeline): boolean => {
+      if (policy.hasCaches) kinds.push(shapeOfRecovery(recovery))
+      hasSecondCrashes = request.secondCrashesOf?.(recovery) !== undefined
+      return false
+    }
+    const reused = await subject.check(state, {...request, wantsTrace})
+    const needsNew = hasSecondCrashes || (policy.hasCaches && isBehindSuspicion(state))
+    if (reused.result === 'pass' && reuse.acceptsPass(kinds, policy.sample) && !needsNew) return reused
+    // A new process need not confirm a failure that the run accepts.
+    if (reused.result === 'fail' && withoutAcceptedLoss(state, reused, search)) return reused
+
+    let outcome = await inNewProcess(state, request)
+    // A new process starts far more slowly, so its timeout is a disagreement only after the whole time limit.
+    if (reused.result === 'pass' && subject.reusesOnlyRuntime && policy.isTimeout(outcome))
+      outcome = await inNewProcess(state, {...request, isThorough: true})
+    if (reused.result === 'pass' && outcome.result !== 'pass') {
+      await subject.stopReusedProcesses?.()
+      reuse.distrust('it passed a state that a new one failed')
+      // The new process may not have started only because the reused one held a port, or a lock outside the directory.
+      if (!showsDamage(outcome) && !subject.reusesOnlyRuntime) outcome = await inNewProcess(state, request)
+    }
+    if (outcome.result !== 'pass') return outcome
+    if (reused.result === 'pass') {
+      if (reused.responses !== outcome.responses) reuse.distrust('it read other data than a new one')
+    } else if (policy.isTimeout(reused)) reuse.noteTimeout(policy.timeoutsPerPass)
+    else reuse.distrust('it failed a state that a new one passed')
+    return outcome
   }
-  if (outcome.result !== 'pass') return outcome
-  if (reused.result === 'pass') {
-    if (reused.responses !== outcome.responses) reuse.distrust('it read other data than a new one')
-  } else if (policy.isTimeout(reused)) reuse.noteTimeout(policy.timeoutsPerPass)
-  else reuse.distrust('it failed a state that a new one passed')
-  return outcome
 }
 
 /** The site of the crash, and those of the changes that it has lost or torn. */
@@ -109,7 +115,7 @@ function nameOf({site, operation: {kind, length}}: Step): string {
  * Lets the reused process read the data that a state lacks. If it has a cache, it then disagrees with a new process,
  * whichever states it has checked before.
  */
-async function fillCaches(subject: Subject, state: CrashState, {skipped}: CheckOptions): Promise<void> {
+async function fillCaches(subject: Subject, state: CrashState, {skipped}: Scope): Promise<void> {
   const {timeline, node, atMs, losses} = state
   const next = timeline.acknowledgements().find(one => one.atMs > atMs)
   const intact = [...(next ? [killAt(timeline, node, next.atMs)] : []), ...(losses.size > 0 ? [asKill(state)] : [])]
