@@ -4,19 +4,9 @@ import {createHash} from 'node:crypto'
 import {includesAll} from '../../../checks/accepted-findings.ts'
 import {isChange} from '../../../disk/power-loss/states/disk-history.ts'
 import type {Probe} from '../diagnosis/hypothesis.ts'
-import type {Crash} from '../plan/task.ts'
-import {type CheckOptions, type CheckOutcome, type Scope, SearchTimeOver, type Violation} from '../subject.ts'
+import {type CheckOutcome, type Scope, SearchTimeOver, type Violation} from '../subject.ts'
 import {type CrashState, getsSecondCrashes, type Timeline} from '../trace/timeline.ts'
-
-export interface CheckRequest extends Omit<CheckOptions, 'wantsTrace'> {
-  /** The crash that has left the state. It is absent in a diagnosis. */
-  crash?: Crash
-  /** Says which second crashes a recovery adds. If it adds any, a pass has the trace of that recovery. */
-  secondCrashesOf?(recovery: Timeline): 'required' | 'optional' | undefined
-}
-
-/** Starts the program from a state, and checks what it has recovered. */
-export type CheckState = (state: CrashState, request: CheckRequest) => Promise<CheckOutcome>
+import type {CheckRequest, CheckState} from './interfaces.ts'
 
 export class Checker {
   /** The number of different states that were checked. */

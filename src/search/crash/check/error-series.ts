@@ -6,7 +6,8 @@ import type {SearchState} from '../search-state.ts'
 import type {Replay, Subject} from '../subject.ts'
 import type {Injection, Timeline} from '../trace/timeline.ts'
 import type {FullCheck} from './full-check.ts'
-import {type ErrorCheck, type Injector, type OfGroup, OUT_OF_TIME} from './injector.ts'
+import {type Injector, OUT_OF_TIME} from './injector.ts'
+import type {ErrorCheck, OfGroup} from './interfaces.ts'
 
 /** Each error adds to the disks of the later ones, and a trace that is not exact costs the whole series. */
 const ERRORS_MAX = 12

@@ -9,15 +9,8 @@ import type {SearchState} from '../search-state.ts'
 import type {CheckOutcome, Scope, Subject} from '../subject.ts'
 import {asKill} from '../trace/state-losses.ts'
 import {type CrashState, endOf, type Timeline} from '../trace/timeline.ts'
-import type {CheckState} from './checker.ts'
-import type {ErrorCheck} from './injector.ts'
+import type {CheckState, ErrorCheck, TaskCheck} from './interfaces.ts'
 import type {Recoveries} from './recoveries.ts'
-
-export interface TaskCheck {
-  readonly activity: 'check' | 'screen'
-  /** Returns undefined if the task is optional, and this check has nothing to say about it. */
-  run(group: TaskGroup, task: Task, isRequired: boolean): Promise<Ending | undefined>
-}
 
 interface FullCheckParts {
   subject: Subject

@@ -3,22 +3,13 @@ import type {Ending} from '../../../base/contracts/work.ts'
 import {siteName} from '../../../disk/tracer/sites.ts'
 import {investigateReplay} from '../diagnosis/investigation.ts'
 import {atAnyOperation, crashesAfterKills} from '../plan/injections.ts'
-import type {Crash, TaskGroup} from '../plan/task.ts'
+import type {Crash} from '../plan/task.ts'
 import type {Screen} from '../screen/screen.ts'
 import type {SearchState} from '../search-state.ts'
 import type {Subject} from '../subject.ts'
 import {type Injection, savedStateOf, type Timeline} from '../trace/timeline.ts'
 import type {FullCheck} from './full-check.ts'
-
-/** The group of an error's task, and the key of its item in the ledger if it is required. */
-export interface OfGroup {
-  group: TaskGroup
-  key?: string
-}
-
-export interface ErrorCheck {
-  run(injection: Injection, purpose: OfGroup): Promise<Ending>
-}
+import type {ErrorCheck, OfGroup} from './interfaces.ts'
 
 interface CrashAfterFault {
   crash: Crash

@@ -2,7 +2,7 @@
 import type {SearchState} from '../search-state.ts'
 import type {CheckOutcome, Subject} from '../subject.ts'
 import type {Timeline} from '../trace/timeline.ts'
-import type {CheckState} from './checker.ts'
+import type {CheckState} from './interfaces.ts'
 
 /** A kill between an operation and its record makes one trace inexact, but hardly so many in a row. */
 const RECOVERIES_MAX = 6

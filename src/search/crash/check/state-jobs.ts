@@ -10,7 +10,7 @@ import {addStartJobs} from '../screen/start-jobs.ts'
 import type {SearchState} from '../search-state.ts'
 import type {Checks} from '../shortcuts/checks.ts'
 import {firstCrashOf, type Timeline} from '../trace/timeline.ts'
-import type {TaskCheck} from './full-check.ts'
+import type {TaskCheck} from './interfaces.ts'
 import {OptionalJobs} from './optional-jobs.ts'
 import type {Recoveries} from './recoveries.ts'
 

@@ -1,10 +1,11 @@
 // Assembles the checks of one worker. Each shortcut wraps a check, and has the interface of that check: `CheckState`
 // for one state, `ErrorCheck` for an injected error, or `TaskCheck` for a task of the plan.
 
-import {Checker, type CheckState} from '../check/checker.ts'
+import {Checker} from '../check/checker.ts'
 import {ErrorSeries} from '../check/error-series.ts'
-import {FullCheck, type TaskCheck} from '../check/full-check.ts'
-import {type ErrorCheck, Injector} from '../check/injector.ts'
+import {FullCheck} from '../check/full-check.ts'
+import {Injector} from '../check/injector.ts'
+import type {CheckState, ErrorCheck, TaskCheck} from '../check/interfaces.ts'
 import type {Recoveries} from '../check/recoveries.ts'
 import {confirmingTimeouts, inNewProcess} from '../check/retries.ts'
 import type {Task, TaskGroup} from '../plan/task.ts'

@@ -2,7 +2,7 @@
 
 import {isChange} from '../../../disk/power-loss/states/disk-history.ts'
 import {digestOf} from '../../../disk/power-loss/states/image-digest.ts'
-import type {CheckRequest, CheckState} from '../check/checker.ts'
+import type {CheckRequest, CheckState} from '../check/interfaces.ts'
 import type {CheckOutcome, Scope} from '../subject.ts'
 import {contentsOf} from '../trace/state-digest.ts'
 import {type CrashState, imageOf, isCleanStop, type Timeline} from '../trace/timeline.ts'

@@ -3,8 +3,8 @@
 // first crashes have been checked.
 
 import type {Ending} from '../../../base/contracts/work.ts'
-import type {CheckRequest, CheckState} from '../check/checker.ts'
 import type {FullCheck} from '../check/full-check.ts'
+import type {CheckRequest, CheckState} from '../check/interfaces.ts'
 import type {TimelinePlans} from '../plan/timeline-plans.ts'
 import type {Jobs} from '../scheduling/jobs.ts'
 import type {SearchState} from '../search-state.ts'

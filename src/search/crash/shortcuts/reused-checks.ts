@@ -2,7 +2,7 @@
 
 import {PAGE_BYTES} from '../../../disk/power-loss/states/sparse-file.ts'
 import type {Step} from '../../../disk/power-loss/states/step.ts'
-import type {CheckState} from '../check/checker.ts'
+import type {CheckState} from '../check/interfaces.ts'
 import {withoutAcceptedLoss} from '../finding/accepted-loss.ts'
 import type {SearchState} from '../search-state.ts'
 import type {CheckOutcome, Scope, Subject} from '../subject.ts'

@@ -1,8 +1,8 @@
 // Injects an error into a reused process first. Only a pass counts, and anything else is tried again in a new process.
 
-import type {CheckState} from '../check/checker.ts'
 import type {FullCheck} from '../check/full-check.ts'
-import type {ErrorCheck, Injector, OfGroup} from '../check/injector.ts'
+import type {Injector} from '../check/injector.ts'
+import type {CheckState, ErrorCheck, OfGroup} from '../check/interfaces.ts'
 import type {SearchState} from '../search-state.ts'
 import type {Subject} from '../subject.ts'
 import type {Injection, Timeline} from '../trace/timeline.ts'

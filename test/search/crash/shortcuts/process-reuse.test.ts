@@ -1,6 +1,6 @@
 // A reused process may remember something between two states. That must neither hide a bug nor invent one.
 import {describe, expect, it} from 'vitest'
-import type {CheckRequest} from '../../../../src/search/crash/check/checker.ts'
+import type {CheckRequest} from '../../../../src/search/crash/check/interfaces.ts'
 import {inNewProcess} from '../../../../src/search/crash/check/retries.ts'
 import {ADAPTER_PLAN} from '../../../../src/search/crash/plan/command-plan.ts'
 import {momentAfter, powerLossAt} from '../../../../src/search/crash/plan/crashes.ts'
