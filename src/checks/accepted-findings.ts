@@ -14,7 +14,7 @@ import type {Limit} from '../base/contracts/limits.ts'
 import {sameJson} from '../base/same-json.ts'
 import type {Judgement} from './verdict.ts'
 
-const EXACT = ['cause', 'call', 'file', 'fault', 'harm', 'workload'] as const
+const EXACT = ['call', 'file', 'fault', 'harm', 'workload'] as const
 /** One signature can stand for findings that differ in these. */
 export const LISTS = ['requests', 'during', 'callPaths'] as const
 
@@ -36,6 +36,11 @@ export function isOfCheck(signature: Signature): signature is CheckSignature {
 
 export function isOfCrash(signature: Signature): signature is CrashSignature {
   return !isOfRestart(signature) && !isOfCheck(signature)
+}
+
+/** The pattern that identifies a bug of the crash search, whether or not it is also the bug's cause. */
+export function patternOf({cause, resembles}: Pick<CrashSignature, 'cause' | 'resembles'>): string | undefined {
+  return cause ?? resembles
 }
 
 /** An entry also covers the same finding with less harm: fewer kinds of anomaly or request, or nothing acknowledged. */
@@ -68,6 +73,7 @@ function coversCrash(entry: CrashSignature, found: CrashSignature, how: 'every' 
     return !listed || seen.length === 0 || seen[how](one => listed.some(other => isSame(one, other)))
   }
   return (
+    patternOf(entry) === patternOf(found) &&
     EXACT.every(field => entry[field] === found[field]) &&
     includesAll(entry.anomalies, found.anomalies) &&
     LISTS.every(coversList) &&
@@ -83,7 +89,8 @@ function isSameCallPath(one: string, other: string): boolean {
 
 /** Says whether the entry accepts the bug of a regression test. */
 export function isOfTest(entry: Signature, bug: TestedBug): boolean {
-  return isOfCrash(entry) && (['cause', 'call', 'file', 'harm'] as const).every(field => entry[field] === bug[field])
+  if (!isOfCrash(entry) || patternOf(entry) !== bug.cause) return false
+  return (['call', 'file', 'harm'] as const).every(field => entry[field] === bug[field])
 }
 
 export function includesAll(all: readonly string[] = [], some: readonly string[] = []): boolean {

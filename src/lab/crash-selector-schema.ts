@@ -14,6 +14,7 @@ const change = z.strictObject({
 const finding = z.strictObject({
   harm: z.enum(HARMS),
   cause: text,
+  resembles: text,
   crashAt: text,
   between: z.tuple([z.string(), z.string()]).optional(),
   occurrence: index.optional(),

@@ -156,7 +156,7 @@ function readEntries(file: string): AcceptedFinding[] {
     if ('differences' in entry || 'case' in entry) return parsed(ofRestart, entry, where)
     if ('check' in entry) return parsed(ofCheck, entry, where)
     const found = parsed(ofCrash, entry, where)
-    if ((found.cause ?? found.call ?? found.file) !== undefined && !(found.call && found.file))
+    if ((found.cause ?? found.resembles ?? found.call ?? found.file) !== undefined && !(found.call && found.file))
       throw invalid(`${where}: it needs both call and file.`)
     return found
   })

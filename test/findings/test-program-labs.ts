@@ -6,6 +6,7 @@ import {execa} from 'execa'
 import {expect, it, onTestFinished} from 'vitest'
 import {EXIT} from '../../src/base/errors.ts'
 import {onPath} from '../../src/base/io/node/on-path.ts'
+import {patternOf} from '../../src/checks/accepted-findings.ts'
 import {PROGRAM_RUNNER, type ProgramLab} from '../../src/engines/findings/finding.ts'
 import {FINDINGS} from '../../src/engines/findings/index.ts'
 import {cacheDir} from '../../src/engines/releases.ts'
@@ -48,6 +49,7 @@ async function expectFinding(id: string, lab: ProgramLab, cancelSignal: AbortSig
   const check = report.steps.flatMap(step => step.checks).find(one => one.result === result)
   expect(check?.seen, output).toMatch(seen)
   if (!crash) return
-  const {fault, ...diagnosis} = crash
+  const {fault, cause, ...diagnosis} = crash
   expect(check?.crash, output).toMatchObject({...diagnosis, selector: {fault}})
+  if (cause) expect(check?.signature, output).toSatisfy(signature => patternOf(signature) === cause)
 }

@@ -13,8 +13,10 @@ export const CALLER_SEPARATOR = ' < '
 
 /** What identifies a finding of the crash search in other traces. */
 export interface CrashSignature {
-  /** Absent: it has none, and the site is that of the crash. */
+  /** The pattern of the guilty operation, if that is also the tested cause. */
   cause?: string
+  /** That pattern otherwise. Without either field, no operation is guilty, and the site is that of the crash. */
+  resembles?: string
   /** The site of the guilty operation. Absent: a restart after a clean stop fails. */
   call?: string
   file?: string

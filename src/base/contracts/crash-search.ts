@@ -117,7 +117,9 @@ export interface TestedBug {
 /** A bug as `crash-points` has found it. Sites are written as `rename manifest`. */
 export interface ExpectedFinding {
   harm: Harm
+  /** As in the bug's signature. */
   cause?: string
+  resembles?: string
   /** The site at which the crash happened, if that is not the selected one. */
   crashAt?: string
   /** The sites of the operations just before and after the crash. Similar occurrences are tried first. */
@@ -279,8 +281,9 @@ export interface FailedCell {
 }
 
 export interface CrashFinding extends Finding {
-  /** The class of the bug, and the site to blame. Absent: no cause was established. */
+  /** The cause whose prediction has held. Absent: none has. */
   cause?: string
+  /** The site of the guilty operation. Absent: none was found. */
   call?: string
   file?: string
   isPossibleOnExt4: boolean

@@ -170,7 +170,8 @@ export class FakeSubject implements Subject {
       const run = this.#live(new FakeRun(state))
       const values = this.#code.start(
         new FakeRun({
-          ...state,
+          node: state.node,
+          step: state.step,
           timeline: run,
           atMs: run.endedAtMs,
           cuts: new Map([[1, run.disk(1).steps.length]]),
@@ -207,7 +208,7 @@ export type TestOptions = Partial<SearchOptions & Pick<Subject, 'scripts' | 'eve
 export async function searched(program: FakeProgram, options: TestOptions = {}, checkMs = 1_000) {
   const subject = new FakeSubject(program)
   const search = await searchOn([subject], options, () => checkMs * subject.checked.length)
-  const causes = search.findings.all.map(({culprit}) => culprit && `${culprit.cause} ${culprit.file}`)
+  const causes = search.findings.all.map(({culprit}) => culprit && `${culprit.pattern} ${culprit.file}`)
   return {search, subject, causes, findings: search.findings.all}
 }
 

@@ -1,6 +1,6 @@
 // What the checks of a search have tried and shown, for its report. The ledger decides the verdict.
 import type {ControlResult, Sensitivity} from '../../../base/contracts/crash-search.ts'
-import {type Culprit, keyOf} from '../diagnosis/causes.ts'
+import {type Culprit, keyOf} from '../diagnosis/patterns.ts'
 import type {EvidencePolicy} from '../plan/search-plan.ts'
 import type {Task, TaskGroup} from '../plan/task.ts'
 import type {Ledger} from '../scheduling/ledger.ts'

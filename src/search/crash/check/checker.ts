@@ -3,6 +3,7 @@
 import {createHash} from 'node:crypto'
 import {includesAll} from '../../../checks/accepted-findings.ts'
 import {isChange} from '../../../disk/power-loss/states/disk-history.ts'
+import {digestOf} from '../../../disk/power-loss/states/image-digest.ts'
 import type {Probe} from '../diagnosis/hypothesis.ts'
 import {type CheckOutcome, type Scope, SearchTimeOver, type Violation} from '../subject.ts'
 import {type CrashState, getsSecondCrashes, type Timeline} from '../trace/timeline.ts'
@@ -79,7 +80,7 @@ export class Checker {
 
 /** Equal for states of one timeline with the same disks and responses. */
 function identityOf(
-  {timeline, atMs, cuts, losses, mappedWrites = []}: CrashState,
+  {timeline, atMs, cuts, losses, mappedWrites = [], alteredDisk}: CrashState,
   {skipped, writes, startsFirst, startsOnce, keys}: Scope,
 ): string {
   const disks = [...cuts].map(([node, cut]) => {
@@ -92,6 +93,7 @@ function identityOf(
     return [changed, timeline.origin ? 0 : disk.unsyncedAt(cut).length]
   })
   const early = mappedWrites.map(({node, step}) => [node, step.index])
-  const parts = [disks, early, timeline.responsesBy(atMs), skipped, writes, startsFirst, startsOnce, keys]
+  const altered = alteredDisk && digestOf(alteredDisk.image)
+  const parts = [disks, early, altered, timeline.responsesBy(atMs), skipped, writes, startsFirst, startsOnce, keys]
   return createHash('sha1').update(JSON.stringify(parts)).digest('base64')
 }

@@ -115,7 +115,12 @@ export class Injector implements ErrorCheck {
     const {timeline, failed, whyInexact, whyUndecided} = replay
     const endings: Ending[] = []
     if (failed) {
-      const finding = await investigateReplay({timeline, failed}, timeline.injected ?? injection, this.#subject, search)
+      const finding = await investigateReplay(
+        {...replay, failed},
+        timeline.injected ?? injection,
+        this.#subject,
+        search,
+      )
       search.results.firstStep.addFailure(group)
       search.findings.addCell(finding, group)
       search.knownBugs.addDuplicate(group)

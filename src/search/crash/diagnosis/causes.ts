@@ -1,169 +1,263 @@
-// The usual mistakes in crash recovery, and how a trace shows them.
-import {dirname} from 'node:path'
-import {changesData, type DiskHistory, isChange, type Step} from '../../../disk/power-loss/states/disk-history.ts'
-import {filePattern, isSync, siteOf} from '../../../disk/tracer/sites.ts'
+// The causes that a finding can have, each with the prediction that tells it from the others. A finding gets the first
+// cause that lists its pattern, and whose prediction holds. If there is none, it has no cause and no advice.
+import type {Step} from '../../../disk/power-loss/states/step.ts'
+import {callWords, directoryWords, fileWords} from '../finding/file-words.ts'
+import {cutOf} from '../trace/timeline.ts'
+import type {Pattern} from './patterns.ts'
+import {
+  diskOf,
+  endOfUpdate,
+  endsWithAnotherChange,
+  failsBeforeRecovery,
+  failsOnlyOnceReliedOn,
+  failsOnlyWhileIncomplete,
+  failsWithoutNameAlone,
+  type Isolated,
+  isDeletion,
+  lostStepOf,
+  needsNoFileUntilRename,
+  type Outcome,
+  passesBeforeCleanUp,
+  passesBeforeRecovery,
+  passesBeforeRename,
+  passesOnceFilled,
+  passesOnceOverwritten,
+  passesRightAfterError,
+  passesWithoutFile,
+  passesWithoutStaleContents,
+  survivesOnceWritten,
+} from './predictions.ts'
+import {runOf} from './same-faults.ts'
+import {overwritesData, reuseBefore} from './writes.ts'
 
-/** `FILE` stands for the file's pattern. */
+/** What the words of a cause may refer to. */
+interface Terms extends Isolated {
+  /** The guilty step, and the words for its file. */
+  step: Step
+  file: string
+  /** The step that the prediction has returned, or else the guilty one. */
+  named: Step
+}
+
+interface Cause {
+  patterns: readonly Pattern[]
+  /** What must be so if this is the cause. A finding prints it as its proof. */
+  prediction: string
+  holds(failure: Isolated): Promise<Outcome>
+  text(terms: Terms): string
+  /** It says what the program must do, and does not assume that the program lacks a checksum or the like. */
+  advice(terms: Terms): string
+  /** The writer may be correct, and the recovery does not handle what it has left. */
+  isOfRecovery?: true
+  /** Causes with the same remedy are fixed by the same kind of change. Default: the cause's own name. */
+  remedy?: string
+}
+
+/** The patterns of a kill between two operations of one update. */
+const INTERRUPTED: readonly Pattern[] = [
+  'rewritten-in-place',
+  'created-in-place',
+  'truncated-before-unlink',
+  'temporary-file-left',
+  'deleted-too-early',
+  'incomplete-write',
+  'not-atomic',
+]
+const REPLACE = 'write a temporary file, fsync it, rename it, and fsync the directory'
+
 export const CAUSES = {
-  'rewritten-in-place': {
-    text: 'FILE is truncated and rewritten in place',
-    advice: 'write a temporary file, fsync it, rename it, and fsync the directory',
-  },
-  'created-in-place': {
-    text: 'FILE is created under its final name, and recovery cannot handle it until its contents are complete',
-    advice: 'write a temporary file, fsync it, rename it, and fsync the directory',
+  'stale-contents': {
+    patterns: [...INTERRUPTED, 'not-recovered'],
+    prediction: 'the same crash passes without the earlier contents of that file',
+    holds: passesWithoutStaleContents,
+    text: ({named}) => `${fileWords(named)} is reused, and recovery reads what its earlier use has left in it`,
+    advice: () =>
+      'let recovery tell the old records from the new ones, or erase them durably before the file is reused',
+    isOfRecovery: true,
   },
   'truncated-before-unlink': {
-    text: 'FILE is truncated before it is deleted, and recovery cannot handle the empty file',
-    advice: 'delete the file without truncating it first, or let recovery remove an empty one',
+    patterns: ['truncated-before-unlink'],
+    prediction: 'the same kill passes without the empty file',
+    holds: passesWithoutFile,
+    text: ({file}) => `${file} is truncated before it is deleted, and recovery cannot handle the empty file`,
+    advice: () => 'delete the file without truncating it first, or let recovery remove an empty one',
+  },
+  'rewritten-in-place': {
+    patterns: ['rewritten-in-place', 'incomplete-write', 'not-atomic', 'error-ignored'],
+    prediction: 'the same crash passes once that file is complete',
+    holds: async failure => (await passesOnceFilled(failure, 'truncate')) || passesOnceOverwritten(failure),
+    text: ({file, step}) =>
+      `${file} is ${step.operation.kind === 'truncate' ? 'truncated and rewritten' : 'rewritten'} in place`,
+    advice: () => REPLACE,
+    remedy: 'replace the file',
+  },
+  'created-in-place': {
+    patterns: ['created-in-place', 'incomplete-write'],
+    prediction: 'the same crash passes once that file has its first contents',
+    holds: failure => passesOnceFilled(failure, 'create'),
+    text: ({file}) =>
+      `${file} is created under its final name, and recovery cannot handle it until its first contents are complete`,
+    advice: () => `let recovery treat the incomplete file as absent; or ${REPLACE}`,
+    remedy: 'replace the file',
   },
   'temporary-file-left': {
-    text: 'the program does not handle the FILE that an interrupted update leaves behind',
-    advice: 'delete temporary files during recovery, and truncate one when it is opened again',
-  },
-  'renamed-before-fsync': {
-    text: 'FILE is renamed before its contents are fsynced',
-    advice: 'fsync the file before the rename, and the directory after it',
+    patterns: ['temporary-file-left'],
+    prediction: 'without that file, this kill passes, and so does one just before its rename',
+    holds: needsNoFileUntilRename,
+    text: ({file}) => `an interrupted update leaves ${file} behind, and the program does not handle that file`,
+    advice: () => 'delete temporary files during recovery, and truncate one when it is opened again',
+    isOfRecovery: true,
   },
   'deleted-too-early': {
-    text: 'FILE is deleted before its replacement is durable',
-    advice: 'make the replacement and every reference to it durable first, and delete last',
-  },
-  'directory-not-synced': {
-    text: 'FILE is not fsynced after its entries change',
-    advice: 'fsync the directory after a create, rename or unlink, before anything depends on it',
-  },
-  'not-synced': {
-    text: 'a change to FILE is not fsynced before something depends on it',
-    advice: 'fsync the file before the acknowledgement, and before any write that refers to it',
-  },
-  'acknowledged-before-write': {
-    text: 'a record is acknowledged before it is written to FILE',
-    advice: 'respond only after the write and its fsync have returned',
+    patterns: ['deleted-too-early'],
+    prediction: 'the same kill passes once that later operation is made',
+    holds: endsWithAnotherChange,
+    text: ({file, named}) => `${file} is deleted too early: recovery needs it until the ${callWords(named)}`,
+    advice: () => 'make the replacement and every reference to it durable first, and delete last',
   },
   'incomplete-write': {
-    text: 'recovery does not handle an incomplete write to FILE',
-    advice: 'checksum each record, and truncate an invalid tail before appending to it',
-  },
-  'fsync-error-ignored': {
-    text: 'the program continues after a failed fsync of FILE',
-    advice:
-      'fail the request, and truncate or rewrite its data; Linux never writes those pages, but still reads them from its cache, even after a restart of the program',
-  },
-  'error-ignored': {
-    text: 'the program does not handle a failed or short operation on FILE',
-    advice: 'check the result and the number of bytes written; then exit, or fail the request and undo its changes',
+    patterns: ['incomplete-write', 'not-synced', 'error-ignored'],
+    prediction: 'a crash that leaves a part of that write fails, and one without the write passes',
+    holds: failsOnlyWhileIncomplete,
+    text: ({file}) => `recovery does not handle an incomplete write to ${file}`,
+    advice: adviceOnIncompleteWrite,
+    isOfRecovery: true,
   },
   'not-atomic': {
-    text: 'recovery cannot handle an update of FILE that is interrupted here',
-    advice: 'let recovery complete or undo the update, or commit it with one rename or one checksummed record',
+    patterns: INTERRUPTED,
+    prediction: 'the same kill passes once the rest of that update is made',
+    holds: endOfUpdate,
+    text: ({step, named}) =>
+      `recovery cannot handle an update that is interrupted between this ${callWords(step)} and a later ${callWords(named)}`,
+    advice: ({step, named}) =>
+      isDeletion(step) && isDeletion(named)
+        ? 'delete the files in an order that recovery can handle at each step, or let recovery complete the deletion'
+        : 'let recovery complete or undo the update, or commit it with one rename or one record',
+    isOfRecovery: true,
   },
-  'not-recovered': {
-    text: 'recovery goes wrong after this change to FILE, also long after it is complete',
-    advice: 'compare what is in memory after this change with what a restart rebuilds from the files',
+  'renamed-before-fsync': {
+    patterns: ['renamed-before-fsync'],
+    prediction: 'the same loss does no harm just before the rename',
+    holds: passesBeforeRename,
+    text: terms => `${fileWords(terms.step, 'old name')} is renamed before its contents are fsynced`,
+    advice: terms => `fsync the file before the rename, and the directory after it${noteOnWriteback(terms)}`,
   },
-} as const satisfies Record<string, {text: string; advice: string}>
-type Cause = keyof typeof CAUSES
+  'not-synced': {
+    patterns: ['not-synced', 'renamed-before-fsync'],
+    prediction: 'the loss of that change does harm only once something depends on it',
+    holds: failsOnlyOnceReliedOn,
+    text: ({named}) => `a change to ${fileWords(named)} is not fsynced before something depends on it`,
+    advice: terms =>
+      runOf(terms.state.timeline, terms.named) === terms.state.timeline
+        ? `fsync the file before the acknowledgement, and before any write that refers to it${noteOnWriteback(terms)}`
+        : 'let recovery fsync the file before it relies on what an earlier process has written there',
+  },
+  'directory-not-synced': {
+    patterns: ['directory-not-synced'],
+    prediction: 'the loss of that entry does harm even if the contents of the files survive',
+    holds: failsWithoutNameAlone,
+    text: ({step}) => `${directoryWords(step)} is not fsynced after its entries change`,
+    advice: () => 'fsync the directory after a create, rename or unlink, before anything depends on it',
+  },
+  'acknowledged-before-write': {
+    patterns: ['acknowledged-before-write'],
+    prediction: 'the record survives a kill once that write is made',
+    holds: survivesOnceWritten,
+    text: ({file}) => `a record is acknowledged before it is written to ${file}`,
+    advice: () => 'respond only after the write and its fsync have returned',
+    remedy: 'not-synced',
+  },
+  'fsync-error-ignored': {
+    patterns: ['fsync-error-ignored'],
+    prediction: 'the power loss does harm without any recovery between the error and the loss',
+    holds: failsBeforeRecovery,
+    text: ({file}) => `the program continues after a failed fsync of ${file}`,
+    advice: adviceOnFailedSync,
+  },
+  'failed-fsync-trusted': {
+    patterns: ['fsync-error-ignored'],
+    prediction: 'the same power loss passes before that recovery',
+    holds: passesBeforeRecovery,
+    text: ({file}) => `after a failed fsync of ${file}, the next recovery relies on changes that only the cache has`,
+    advice: () =>
+      'let recovery write the last changes again before it builds on them, or undo them after the error; Linux still reads those pages from its cache, but no later fsync writes them',
+    isOfRecovery: true,
+  },
+  'harmful-error-handler': {
+    patterns: ['error-ignored'],
+    prediction: 'a kill passes just before that operation of the handler, and fails just after it',
+    holds: passesBeforeCleanUp,
+    text: ({step, named}) =>
+      `after a failed ${callWords(step)}, the error handler's ${callWords(named)} destroys what recovery needs`,
+    advice: () => 'let the error handler remove only what the failed update has created',
+  },
+  'error-ignored': {
+    patterns: ['error-ignored'],
+    prediction: 'a kill right after the error passes',
+    holds: passesRightAfterError,
+    text: terms =>
+      hasReportedError(terms)
+        ? `the program reports a failed ${callWords(terms.step)}, but what it does after that error does harm`
+        : `the program does not handle a failed or short ${callWords(terms.step)}`,
+    advice: terms =>
+      hasReportedError(terms)
+        ? 'undo the failed request on the disk and in memory, or refuse further writes until the store is reopened'
+        : 'check the result and the number of bytes written; then exit, or fail the request and undo its changes',
+  },
+} as const satisfies Record<string, Cause>
+export type CauseName = keyof typeof CAUSES
 
-/** The step at which a mistake shows. Culprits with the same cause and file are one bug. */
-export interface Culprit {
-  cause: Cause
-  file: string
-  step: Step
-  /** With an error that the program has noticed: the operation of its error handler that does the harm. */
-  inHandler?: Step
+/** A cause whose prediction has held, in the words for one finding. */
+export interface TestedCause extends Pick<Cause, 'prediction' | 'isOfRecovery'> {
+  name: CauseName
+  text: string
+  advice: string
+  remedy: string
 }
 
-/** With these, the writer may be correct, and the recovery does not handle what it has left. */
-const OF_RECOVERY: readonly Cause[] = ['incomplete-write', 'not-atomic', 'temporary-file-left', 'not-recovered']
-
-export function isFaultOfRecovery({cause}: Culprit): boolean {
-  return OF_RECOVERY.includes(cause)
-}
-
-/** How many steps around one are searched for the operation that it belongs to. */
-const WINDOW = 200
-
-export function culprit(cause: Cause, step: Step): Culprit {
-  const {path, to} = step.operation.generic ?? step.operation
-  if (cause === 'directory-not-synced') return {cause, step, file: filePattern(dirname(to || path))}
-  return {cause, step, file: cause === 'renamed-before-fsync' ? filePattern(path) : siteOf(step.operation).file}
-}
-
-export function keyOf({cause, file}: Pick<Culprit, 'cause' | 'file'>): string {
-  return `${cause} ${file}`
-}
-
-export function describeCause({cause, file}: Pick<Culprit, 'cause' | 'file'>): string {
-  const directory = file === 'data' || file === '.' ? 'the data directory' : `the directory ${file}`
-  const isOfDirectory = cause === 'directory-not-synced' || (cause === 'fsync-error-ignored' && file === 'data')
-  return CAUSES[cause].text.replace('FILE', () => (isOfDirectory ? directory : file))
-}
-
-/** The next operations on the same file. */
-function laterOnFile({steps}: DiskHistory, step: Step): Step[] {
-  return steps.slice(step.index + 1, step.index + WINDOW).filter(other => other.inode === step.inode)
-}
-
-function empties(step: Step): boolean {
-  return changesData(step) && step.operation.kind === 'truncate' && step.operation.at === 0 && step.sizeBefore > 0
-}
-
-/** The creation or truncation after which this write fills its file again. */
-export function emptiedBefore({steps}: DiskHistory, step: Step): Step | undefined {
-  const last = steps
-    .slice(Math.max(0, step.index - WINDOW), step.index + 1)
-    .findLast(other => other.inode === step.inode && other.operation.kind !== 'write')
-  return last && (empties(last) || last.operation.kind === 'create') ? last : undefined
-}
-
-/** The mistake if a kill right after a step does harm. It holds only if a kill after one of `ends` does none. */
-export interface InterruptedUpdate {
-  culprit: Culprit
-  /** The steps that may complete the update, in order. */
-  ends: Step[]
-}
-
-/** The possible explanations for harm that begins at this step, the most specific first. */
-export function updatesAt(history: DiskHistory, step: Step): InterruptedUpdate[] {
-  const {kind, at, length} = step.operation
-  const later = laterOnFile(history, step)
-  const next = later.find(isChange)
-  const untilSync = later.findIndex(other => !changesData(other))
-  const writes = untilSync < 0 ? later : later.slice(0, untilSync)
-  const rename = later.find(other => other.operation.kind === 'rename')
-  const isContinued = kind === 'write' && writes[0]?.operation.at === at + length
-  const changes = history.steps.slice(step.index + 1, step.index + WINDOW).filter(isChange)
-  const updates: Array<[Cause, Step[] | false | undefined]> = [
-    ['truncated-before-unlink', empties(step) && next?.operation.kind === 'unlink' && [next]],
-    ['rewritten-in-place', empties(step) && later.filter(changesData)],
-    ['created-in-place', kind === 'create' && !rename && later.filter(changesData)],
-    ['incomplete-write', isContinued && writes],
-    ['temporary-file-left', (kind === 'create' || changesData(step)) && rename && [rename]],
-    [kind === 'unlink' || kind === 'rmdir' ? 'deleted-too-early' : 'not-atomic', changes],
-  ]
-  return updates.flatMap(([cause, ends]) => (ends && ends.length > 0 ? {culprit: culprit(cause, step), ends} : []))
-}
-
-/** The rename that gives a step's file its final name before the cut, while the step is not durable. */
-export function renameAfter(history: DiskHistory, step: Step, cut: number): Step | undefined {
-  return history.steps
-    .slice(step.index, Math.min(cut, step.durableAt))
-    .find(other => other.inode === step.inode && other.operation.kind === 'rename')
-}
-
-/** A pattern that is often a bug. */
-export function suspicionOf(history: DiskHistory, step: Step): Culprit | undefined {
-  const {kind} = step.operation
-  const unsynced = (distance: number): Step[] =>
-    history.steps.slice(Math.max(0, step.index - distance), step.index).filter(other => other.durableAt > step.index)
-  if (empties(step)) {
-    const kinds = laterOnFile(history, step).flatMap(({operation}) => (isSync(operation) ? [] : operation.kind))
-    if (kinds.includes('rename')) return undefined
-    return culprit(kinds[0] === 'unlink' ? 'truncated-before-unlink' : 'rewritten-in-place', step)
+/** Returns undefined if no prediction holds. Throws `SearchTimeOver`. */
+export async function testCauses(failure: Isolated): Promise<TestedCause | undefined> {
+  const {step, pattern} = failure.culprit
+  for (const [name, cause] of Object.entries(CAUSES) as Array<[CauseName, Cause]>) {
+    const outcome = cause.patterns.includes(pattern) && (await cause.holds(failure))
+    if (!outcome) continue
+    const terms = {...failure, step, file: fileWords(step), named: outcome === true ? step : outcome}
+    const {prediction, isOfRecovery, remedy = name} = cause
+    return {name, prediction, isOfRecovery, remedy, text: cause.text(terms), advice: cause.advice(terms)}
   }
-  if (kind === 'rename' && unsynced(WINDOW).some(one => one.inode === step.inode && one.operation.kind === 'write'))
-    return culprit('renamed-before-fsync', step)
-  const followsRename = kind === 'unlink' && unsynced(10).some(other => other.operation.kind === 'rename')
-  return followsRename ? culprit('deleted-too-early', step) : undefined
+  return undefined
+}
+
+/** The harm says what the recovery has done with the incomplete write. */
+function adviceOnIncompleteWrite(terms: Terms): string {
+  const {state, violation, step} = terms
+  const disk = diskOf(terms)
+  if (overwritesData(disk, step) && reuseBefore(disk, cutOf(state, state.node), step)?.inode !== step.inode)
+    return 'let recovery detect a torn overwrite, and restore the data from a second copy or a log that was fsynced first'
+  if (violation.traceback)
+    return 'correct the code that crashes, so that recovery discards the incomplete write and goes on'
+  if (violation.harm === 'wrong-data') return 'let recovery detect an incomplete write, and discard all of it'
+  if (violation.harm === 'loss')
+    return 'let recovery cut off exactly the incomplete write, before it appends to the file'
+  return 'let recovery cut off an incomplete last write and go on; any of its pages can be missing'
+}
+
+function adviceOnFailedSync(terms: Terms): string {
+  const first = hasReportedError(terms) ? 'refuse further writes' : 'fail every request that waits for that fsync'
+  if (terms.step.operation.isDirectory) return `${first}, because the new names in that directory are not durable`
+  return `${first}, and truncate or rewrite its data; Linux still reads those pages from its cache, but no later fsync writes them`
+}
+
+/** Says whether every request that was in progress at the error has failed. */
+function hasReportedError({state, step}: Terms): boolean {
+  const {endedMs: atMs} = step.operation
+  const requests = runOf(state.timeline, step).requestsBy?.(state.atMs) ?? []
+  const overlapping = requests.filter(({beganMs, endedMs}) => beganMs < atMs && atMs <= endedMs)
+  return overlapping.length > 0 && overlapping.every(({response}) => response?.startsWith('error'))
+}
+
+function noteOnWriteback(terms: Terms): string {
+  const {inode} = lostStepOf(terms) ?? terms.step
+  const isWrittenBack = diskOf(terms).writebacks.some(writeback => writeback.inode === inode)
+  return isWrittenBack ? "; the program's sync_file_range makes nothing durable" : ''
 }

@@ -1,16 +1,19 @@
-// Reduces a failure to the one operation that causes it, and tests that explanation before anybody sees it.
+// Reduces a failure to its guilty operation, confirms that with a control, and then tests the causes that may apply.
 
 import {type Failure, SearchTimeOver} from '../subject.ts'
 import {asKill} from '../trace/state-losses.ts'
+import {type TestedCause, testCauses} from './causes.ts'
 import {explainByCachedPages, explainError, injectedStep} from './error.ts'
 import type {Experiments, Hypothesis, Probe} from './hypothesis.ts'
 import {explainKill} from './kill.ts'
 import {explainPowerLoss} from './power-loss.ts'
 
-/** A cause needs a state that fails this often in a row, and a control that passes as often. */
+/** A culprit needs a state that fails this often in a row, and a control that passes as often. */
 export const REPEATS = 3
 
 export interface Diagnosis extends Failure, Partial<Pick<Hypothesis, 'culprit' | 'lost'>> {
+  /** Absent: no prediction has held. It is not tested again for a bug that is known. */
+  cause?: TestedCause
   repeats: {tried: number; failed: number}
   /** Why there is no culprit. `no crash`: the traced run has failed. `clean stop`: the restart after one fails. */
   undecided?: 'intermittent' | 'not isolated' | 'no time' | 'no crash' | 'clean stop'
@@ -34,12 +37,24 @@ export async function diagnose(failure: Failure, context: DiagnosisContext): Pro
     const [seen] = hypothesis ? (await probe(hypothesis.state)).failures : []
     const times = hypothesis && seen && isKnown({...hypothesis, violation: seen.violation}) ? 1 : REPEATS
     const confirmed = hypothesis && (await confirm(hypothesis, probe, times))
-    if (confirmed) return confirmed
+    if (confirmed)
+      return isKnown({...hypothesis, violation: confirmed.violation}) ? confirmed : withCause(confirmed, probe)
     const undecided = (await repeat(REPEATS)) ? 'not isolated' : 'intermittent'
     return {...failure, repeats, undecided}
   } catch (error) {
     if (!(error instanceof SearchTimeOver)) throw error
     return {...failure, repeats, undecided: repeats.failed < repeats.tried ? 'intermittent' : 'no time'}
+  }
+}
+
+/** A finding whose predictions get no time keeps its culprit, and has no cause. */
+export async function withCause<T extends Diagnosis>(diagnosis: T, probe: Probe): Promise<T> {
+  const {state, violation, culprit, lost} = diagnosis
+  try {
+    return {...diagnosis, cause: culprit && (await testCauses({state, violation, culprit, lost, probe}))}
+  } catch (error) {
+    if (error instanceof SearchTimeOver) return diagnosis
+    throw error
   }
 }
 
@@ -52,7 +67,7 @@ async function explain(failure: Failure, experiments: Experiments): Promise<Hypo
 }
 
 async function confirm(
-  {state, control, ...cause}: Hypothesis,
+  {state, control, ...found}: Hypothesis,
   probe: Probe,
   times: number,
 ): Promise<Diagnosis | undefined> {
@@ -60,5 +75,5 @@ async function confirm(
   if (failures.length < tried) return undefined
   const ofControl = await probe(control, times)
   if (ofControl.passed < ofControl.tried) return undefined
-  return {...failures[0], ...cause, repeats: {tried, failed: tried}}
+  return {...failures[0], ...found, repeats: {tried, failed: tried}}
 }

@@ -5,9 +5,9 @@ import {isSync} from '../../../disk/tracer/sites.ts'
 import {type Failure, harmKindOf} from '../subject.ts'
 import {asKill, keeping, withPowerLoss} from '../trace/state-losses.ts'
 import {type CrashState, cutOf, endOf, killAt, killBefore, type Timeline} from '../trace/timeline.ts'
-import {culprit} from './causes.ts'
 import {type Experiments, fails, firstHarmful, type Hypothesis, type Probe} from './hypothesis.ts'
 import {explainKill} from './kill.ts'
+import {culprit} from './patterns.ts'
 import {explainPowerLoss} from './power-loss.ts'
 import {crashesLike} from './similar-crashes.ts'
 
@@ -151,7 +151,7 @@ async function explainFailedSync(
   if (!state || !(await fails(probe, state))) {
     const ofLoss = await explainPowerLoss(failure, experiments)
     const wouldHaveBeenSynced =
-      (ofLoss?.culprit.cause === 'directory-not-synced' || ofLoss?.culprit.cause === 'not-synced') &&
+      (ofLoss?.culprit.pattern === 'directory-not-synced' || ofLoss?.culprit.pattern === 'not-synced') &&
       isCoveredBy(sync, ofLoss.culprit.step)
     // Other states still lose the same operation without an error, so it is not named as lost.
     return wouldHaveBeenSynced && hasContinued

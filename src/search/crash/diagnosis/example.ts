@@ -7,11 +7,11 @@ import {isBeforeFirstAcknowledgement} from '../finding/signature.ts'
 import {type Failure, harmKindOf, SearchTimeOver, type Subject, Untraceable, type Workloads} from '../subject.ts'
 import {fileSystemsAllowing} from '../trace/state-losses.ts'
 import {type CrashState, endOf, isCleanStop, type Timeline} from '../trace/timeline.ts'
-import {keyOf} from './causes.ts'
 import {type Diagnosis, diagnose, REPEATS} from './diagnose.ts'
 import {injectedStep} from './error.ts'
 import type {Probe} from './hypothesis.ts'
 import {faultRankOf, withMildestFaults} from './milder-faults.ts'
+import {keyOf} from './patterns.ts'
 import {FaultRepeater, faultsOf} from './same-faults.ts'
 
 export interface ExampleLimits {
@@ -172,9 +172,17 @@ class ExampleSearch {
   }
 
   #asFinding(diagnosis: Diagnosis): Finding {
-    const {subject, scope, fileSystems} = this.#finding
+    const {subject, scope, fileSystems, culprit} = this.#finding
+    // A short run may lack the operations that a prediction needs, such as a second append, so the original decides.
+    const {cause} = culprit && diagnosis.culprit ? this.#finding : diagnosis
     const isOfPowerLoss = faultsOf(diagnosis.state).some(fault => 'crash' in fault && fault.crash.losses.size > 0)
-    return {...diagnosis, subject, scope, fileSystems: isOfPowerLoss ? fileSystems : fileSystemsAllowing(undefined)}
+    return {
+      ...diagnosis,
+      cause,
+      subject,
+      scope,
+      fileSystems: isOfPowerLoss ? fileSystems : fileSystemsAllowing(undefined),
+    }
   }
 }
 

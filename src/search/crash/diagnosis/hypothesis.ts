@@ -1,6 +1,6 @@
 import type {Failure} from '../subject.ts'
 import type {CrashState} from '../trace/timeline.ts'
-import type {Culprit} from './causes.ts'
+import type {Culprit} from './patterns.ts'
 
 /** The results of one state so far. Those that were unknown count only as tried. */
 export interface Tally {
@@ -15,7 +15,7 @@ export type Probe = (state: CrashState, times?: number) => Promise<Tally>
 /** The means by which a hypothesis is tested. */
 export interface Experiments {
   probe: Probe
-  /** Two mistakes get two causes even if one fix removes both, because only one of them may be accepted. */
+  /** Two mistakes get two culprits even if one fix removes both, because only one of them may be accepted. */
   separatesBugs?: boolean
   /**
    * Does a real kill at the same site do harm? Undefined: the site was not reached. Absent for a program that need not
@@ -24,7 +24,7 @@ export interface Experiments {
   failsAfterRealKill?(state: CrashState): Promise<boolean | undefined>
 }
 
-/** A cause, with the two states that test it. */
+/** A guilty operation, with the two states that test it. */
 export interface Hypothesis {
   culprit: Culprit
   /** It must always fail. Its `node` has made the culprit's operation. */

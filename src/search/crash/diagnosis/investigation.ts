@@ -2,7 +2,7 @@
 import {FILE_SYSTEM_MODELS, type FileSystemModel} from '../../../base/contracts/power-loss.ts'
 import {nameOfSite} from '../../../disk/power-loss/states/power-loss.ts'
 import {canMeetFault} from '../../../disk/tracer/sites.ts'
-import type {Checker} from '../check/checker.ts'
+import {Checker} from '../check/checker.ts'
 import type {Finding, Suspect} from '../finding/finding.ts'
 import {guiltyStepOf} from '../finding/signature.ts'
 import {killsAt} from '../plan/injections.ts'
@@ -10,13 +10,13 @@ import type {SearchState} from '../search-state.ts'
 import {type Failed, harmKindOf, type Replay, type Scope, SearchTimeOver, type Subject, symptomOf} from '../subject.ts'
 import {fileSystemsAllowing, keeping, withPowerLoss} from '../trace/state-losses.ts'
 import {type CrashState, endOf, type Injection} from '../trace/timeline.ts'
-import {culprit} from './causes.ts'
-import {type Diagnosis, type DiagnosisContext, diagnose, REPEATS} from './diagnose.ts'
+import {type Diagnosis, type DiagnosisContext, diagnose, REPEATS, withCause} from './diagnose.ts'
 import {injectedStep} from './error.ts'
 import {smallestExampleOf} from './example.ts'
 import {fails, type Probe} from './hypothesis.ts'
 import {learnInterpreterStack, withInterpreterStacks} from './interpreter-stacks.ts'
 import {withMildestFaults} from './milder-faults.ts'
+import {culprit} from './patterns.ts'
 import {withRecoveryOperation} from './recovery-operation.ts'
 import {FaultRepeater} from './same-faults.ts'
 
@@ -171,7 +171,7 @@ async function fileSystemsWithHarm({state, lost}: Diagnosis, probe: Probe): Prom
 
 /** Adds the finding for a failure during the run with an error. The run without the error is its control. */
 export async function investigateReplay(
-  {timeline, failed}: Replay & {failed: Failed},
+  {timeline, failed, whyInexact}: Replay & {failed: Failed},
   injection: Injection,
   subject: Subject,
   search: SearchState,
@@ -200,6 +200,10 @@ export async function investigateReplay(
       finding.culprit = undefined
       finding.undecided = repeats.failed < repeats.tried ? 'intermittent' : 'no time'
     }
+    const checker = new Checker((other, options) => subject.check(other, options))
+    const probe = checker.probeFor(finding.violation, finding.scope, () => search.budget.canDiagnose)
+    // A trace that does not describe its disk gives no state that could test a prediction.
+    if (whyInexact === undefined) finding.cause = (await withCause(finding, probe)).cause
   }
   await addWithDetails(finding, search)
   return finding

@@ -13,12 +13,12 @@ import {
   type NodeStep,
   type Timeline,
 } from '../trace/timeline.ts'
-import {type Culprit, culprit, updatesAt} from './causes.ts'
 import {type Experiments, fails, firstHarmful, type Hypothesis, type Probe} from './hypothesis.ts'
 import {explainMappedWrites} from './mapped.ts'
+import {type Culprit, culprit, updatesAt} from './patterns.ts'
 
 /** If a kill still does harm after so many more changes, it has not interrupted an update. */
-const UPDATE_STEPS_MAX = 32
+export const UPDATE_STEPS_MAX = 32
 
 /** The state of a kill lacks the unsynced writes through mappings, so they may be the cause, and not the kill. */
 export async function explainKill(failure: Failure, experiments: Experiments): Promise<Hypothesis | undefined> {
@@ -69,7 +69,7 @@ async function classify(timeline: Timeline, {node, step}: NodeStep, probe: Probe
   for (const {culprit: found, ends} of updates)
     for (let count = 1; count < 2 * ends.length && count <= UPDATE_STEPS_MAX; count *= 2) {
       const end = ends[Math.min(count, ends.length) - 1]
-      if ((await probe(killAfter(timeline, {node, step: end}))).passed > 0) return found
+      if ((await probe(killAfter(timeline, {node, step: end}))).passed > 0) return {...found, harmlessAfter: end}
     }
   // A run that was cut short does not show whether the harm would have lasted.
   const isCutShort = (injected || timeline.origin) && (updates.at(-1)?.ends.length ?? 0) < UPDATE_STEPS_MAX

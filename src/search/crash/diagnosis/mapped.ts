@@ -3,8 +3,8 @@ import type {Inode} from '../../../disk/power-loss/states/image.ts'
 import {nameOfSite} from '../../../disk/power-loss/states/power-loss.ts'
 import {isSync} from '../../../disk/tracer/sites.ts'
 import type {CrashState, NodeStep} from '../trace/timeline.ts'
-import {culprit} from './causes.ts'
 import type {Hypothesis, Probe} from './hypothesis.ts'
+import {culprit} from './patterns.ts'
 
 /** The writes that the next sync of each existing file shows. They may have been made before the crash. */
 export function pendingMappedWrites({timeline, cuts}: CrashState): NodeStep[] {

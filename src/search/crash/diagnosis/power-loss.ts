@@ -4,11 +4,12 @@ import {nameOfSite} from '../../../disk/power-loss/states/power-loss.ts'
 import {PAGE_BYTES} from '../../../disk/power-loss/states/sparse-file.ts'
 import {isChange, isWrite, type Step} from '../../../disk/power-loss/states/step.ts'
 import type {Failure} from '../subject.ts'
-import {asKill, keeping, type LostStep, lostSteps, withPowerLoss} from '../trace/state-losses.ts'
+import {asKill, keeping, type LostStep, lostSteps} from '../trace/state-losses.ts'
 import {type CrashState, cutOf, killAt, killBefore} from '../trace/timeline.ts'
-import {culprit, emptiedBefore, renameAfter} from './causes.ts'
+import {losingSite, sameDamageAfter} from './altered-states.ts'
 import {type Experiments, fails, type Hypothesis, type Probe} from './hypothesis.ts'
 import {explainKill} from './kill.ts'
+import {culprit, emptiedBefore, renameAfter} from './patterns.ts'
 
 /** A kill at the same moment must be harmless. */
 export async function explainPowerLoss(failure: Failure, experiments: Experiments): Promise<Hypothesis | undefined> {
@@ -30,7 +31,7 @@ export async function explainPowerLoss(failure: Failure, experiments: Experiment
   if (ofKill) return ofKill
   if (step.entries.length > 0) return {...tested, culprit: culprit('directory-not-synced', step)}
   // An incomplete write is the cause only if its absence does no harm.
-  const whole = withPowerLoss(state, {loses: 'site', site, fileSystem: 'posix'}, state.losses.keys())
+  const whole = losingSite(state, site, state.losses.keys())
   const isIncomplete = !(await fails(probe, whole ?? killBefore(timeline, guilty)))
   if (!isIncomplete || (await isOvertaken(state, guilty, probe)))
     return {...tested, culprit: culprit('not-synced', step)}
@@ -53,9 +54,7 @@ async function isOvertaken(state: CrashState, {node, step}: LostStep, probe: Pro
   const writes = later.filter(one => isWrite(one) && one.inode === step.inode)
   const last = writes.reduce((previous, next) => (continues(next, previous) ? next : previous), step)
   if (losses.size > 1 || !later.some(({index}) => index > last.index)) return false
-  const loss = new Map([...(losses.get(node) ?? [])].filter(([{index}]) => index <= last.index))
-  const kill = killAt(timeline, node, last.operation.endedMs)
-  return !(await fails(probe, {...kill, variant: state.variant, losses: new Map([[node, loss]])}))
+  return !(await fails(probe, sameDamageAfter({...state, node}, last)))
 }
 
 /** Whole pages that are overwritten one after another are separate updates. */

@@ -1,11 +1,15 @@
 // Finds the operation with which a recovery that fails handles the guilty file. Its stack shows the recovery's code.
 import type {Finding} from '../finding/finding.ts'
-import {isFaultOfRecovery} from './causes.ts'
+
+/** Without a cause, the fault may be on either side. */
+export function mayBeFaultOfRecovery({cause, isOfErrorRun}: Finding): boolean {
+  return cause ? cause.isOfRecovery === true : !isOfErrorRun
+}
 
 /** Returns the finding unchanged if its fault is the writer's, or if the recovery makes no operation on that file. */
 export async function withRecoveryOperation(finding: Finding): Promise<Finding> {
   const {culprit, state, subject} = finding
-  if (!culprit || !isFaultOfRecovery(culprit) || !subject.traceRecovery) return finding
+  if (!culprit || !mayBeFaultOfRecovery(finding) || !subject.traceRecovery) return finding
   const timeline = await subject.traceRecovery(state)
   const {inode, operation} = culprit.step
   const name = operation.to || operation.path

@@ -1,4 +1,5 @@
 // Repeats the faults of a crash state in another run of the program, at the operations that correspond to them.
+import type {Step} from '../../../disk/power-loss/states/step.ts'
 import {errorsAt} from '../plan/injections.ts'
 import type {Replay, Scope, Subject} from '../subject.ts'
 import type {CrashState, Injection, Timeline} from '../trace/timeline.ts'
@@ -21,6 +22,12 @@ export function faultsOf(state: CrashState): Fault[] {
 export function firstRunOf(timeline: Timeline): Timeline {
   const earlier = timeline.injected?.source ?? timeline.origin?.timeline
   return earlier ? firstRunOf(earlier) : timeline
+}
+
+/** The run that has made a step. A recovery also lists the steps from before the first crash. */
+export function runOf(timeline: Timeline, step: Step): Timeline {
+  const {origin} = timeline
+  return origin && step.operation.endedMs <= origin.atMs ? runOf(origin.timeline, step) : timeline
 }
 
 export class FaultRepeater {

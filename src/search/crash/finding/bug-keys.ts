@@ -1,7 +1,7 @@
 // Decides which diagnoses show the same bug.
-import {type Culprit, keyOf} from '../diagnosis/causes.ts'
+import {keyOf, type Pattern} from '../diagnosis/patterns.ts'
 import {harmKindOf, symptomOf} from '../subject.ts'
-import {type Diagnosed, signatureOf} from './signature.ts'
+import {type Diagnosed, keyOfSignature, signatureOf} from './signature.ts'
 
 /**
  * A check may quote its data, so that no two failures have the same message. At most this many kinds of harm of one
@@ -9,8 +9,8 @@ import {type Diagnosed, signatureOf} from './signature.ts'
  */
 const HARMS_MAX = 3
 
-/** Causes that one fix removes, if they concern the same file. */
-const SAME_BUG: ReadonlyArray<ReadonlyArray<Culprit['cause']>> = [
+/** Patterns that one fix removes, if they concern the same file. */
+const SAME_BUG: ReadonlyArray<ReadonlyArray<Pattern>> = [
   ['created-in-place', 'rewritten-in-place'],
   ['acknowledged-before-write', 'not-synced'],
 ]
@@ -28,7 +28,7 @@ export class BugKeys {
   /** The key is equal for diagnoses with the same cause and the same kind of harm. */
   of(diagnosis: Diagnosed): string {
     const signature = this.#usesSignatures && signatureOf(diagnosis)
-    if (signature) return JSON.stringify(signature)
+    if (signature) return keyOfSignature(signature)
     const cause = causeOf(diagnosis)
     const harm = harmKindOf(diagnosis)
     const harms = [...(this.#harmsOfCause.get(cause) ?? [])]
@@ -44,10 +44,10 @@ export class BugKeys {
   }
 }
 
-/** Returns the key of the cause. If the cause is not known, the symptom is the key. */
+/** Returns the key of the culprit. Without one, the symptom is the key. */
 function causeOf(diagnosis: Diagnosed): string {
   const {culprit} = diagnosis
   if (!culprit) return symptomOf(diagnosis)
-  const cause = SAME_BUG.find(causes => causes.includes(culprit.cause))?.[0] ?? culprit.cause
-  return keyOf({...culprit, cause})
+  const pattern = SAME_BUG.find(patterns => patterns.includes(culprit.pattern))?.[0] ?? culprit.pattern
+  return keyOf({...culprit, pattern})
 }

@@ -5,6 +5,7 @@ import {partitionPoint} from '../../../base/lists.ts'
 import type {Step} from '../../../disk/power-loss/states/step.ts'
 import {linesOf} from '../../../disk/source-lines/lookup.ts'
 import {knownInterpreterStack} from '../diagnosis/interpreter-stacks.ts'
+import {runOf} from '../diagnosis/same-faults.ts'
 import type {SentRequest, Timeline} from '../trace/timeline.ts'
 
 /** The number of functions in a call path. In etcd, 14 frames lie between a compaction and the commit that it makes. */
@@ -49,12 +50,6 @@ export function callPathOf(timeline: Timeline, step: Step): string | undefined {
   const names = (stack ? linesOf(stack).frames : []).map(frame => frame.function).filter(name => !ADDRESS.test(name))
   const distinct = new Set(names.map(name => name.replace(GENERATED_NUMBER, '')))
   return [...distinct].slice(0, DEPTH).join(CALLER_SEPARATOR) || undefined
-}
-
-/** Returns the run that has made a step. A recovery also lists the steps that were not durable at the first crash. */
-function runOf(timeline: Timeline, step: Step): Timeline {
-  const {origin} = timeline
-  return origin && step.operation.endedMs <= origin.atMs ? runOf(origin.timeline, step) : timeline
 }
 
 function withoutArguments({request, beganMs, endedMs}: SentRequest): SentRequest {

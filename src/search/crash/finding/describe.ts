@@ -7,9 +7,10 @@ import {formatCount} from '../../../base/units.ts'
 import {grows, type Step} from '../../../disk/power-loss/states/disk-history.ts'
 import {isTorn, keptBytes, type Remainder} from '../../../disk/power-loss/states/loss.ts'
 import {describeOperation, shownPath, siteOf} from '../../../disk/tracer/sites.ts'
-import type {Culprit} from '../diagnosis/causes.ts'
 import {injectedStep} from '../diagnosis/error.ts'
+import type {Culprit} from '../diagnosis/patterns.ts'
 import {type CrashState, cutOf, firstCrashOf, type Injection, isCleanStop, type Timeline} from '../trace/timeline.ts'
+import {callWords, fileWords} from './file-words.ts'
 
 /** Without a cause, the last operation may have nothing to do with the harm, so the headline names no operation. */
 export function headlineOf({state, culprit}: {state: CrashState; culprit?: Culprit}): string {
@@ -38,10 +39,8 @@ export function describeState(state: CrashState, culprit?: Culprit): string {
 function describeError(state: CrashState, culprit: Culprit | undefined): string {
   const {timeline, atMs, losses} = state
   const {step, source} = timeline.injected as Injection
-  if (culprit && !culprit.step.operation.isInjected) {
-    const {call, file} = siteOf(step.operation)
-    return `error in ${call} of ${file}, then a ${describeCrash(state, culprit)}`
-  }
+  if (culprit && !culprit.step.operation.isInjected)
+    return `error in ${callWords(step)}, then a ${describeCrash(state, culprit)}`
   // A cluster is killed at the end of such a run, but a command has ended by itself.
   const hasEnded = timeline.printedBy !== undefined && atMs >= timeline.endedAtMs && losses.size === 0
   return `error in ${operationWords(step, source)}${hasEnded ? '' : `, then a ${faultWords(state)}`}`
@@ -58,7 +57,7 @@ function describeCrash(state: CrashState, culprit: Culprit | undefined): string 
   const step = culprit?.step ?? state.step
   if (!step) return `${fault} before the first file operation`
   // For a write through a mapping, the trace has the time at which the write was seen, and not when it was made.
-  if (step.operation.isMapped) return `${fault} after write of ${siteOf(step.operation).file} through a mapping`
+  if (step.operation.isMapped) return `${fault} after write of ${fileWords(step)} through a mapping`
   return `${fault} ${step.index < cutOf(state, state.node) ? 'after' : 'before'} ${operationWords(step, timeline)}`
 }
 
@@ -67,8 +66,7 @@ function faultWords({losses}: CrashState): string {
 }
 
 function operationWords(step: Step, timeline: Timeline): string {
-  const {call, file} = siteOf(step.operation)
-  return `${call} of ${file}, during ${timeline.phaseOf(step)}`
+  return `${callWords(step)}, during ${timeline.phaseOf(step)}`
 }
 
 /** The operations near the crash, those near the cause of the failure, and the first few operations that were lost. */

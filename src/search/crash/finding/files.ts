@@ -11,7 +11,6 @@ import {injectedStep} from '../diagnosis/error.ts'
 import {faultsOf} from '../diagnosis/same-faults.ts'
 import type {Program} from '../subject.ts'
 import {disksAfter, firstCrashOf, isCleanStop} from '../trace/timeline.ts'
-import {explanationOf} from './advice.ts'
 import {codeLines, codeOf, wholeCodeOf} from './code.ts'
 import {describeLosses, describeState, headlineOf, traceLines} from './describe.ts'
 import {type Finding, shownOf} from './finding.ts'
@@ -61,13 +60,12 @@ function programOf({subject, state}: Finding): Program {
 
 function bugReportOf(findings: SameFix, known: KnownFinding | undefined): BugReport {
   const finding = shownOf(findings[0])
-  const {state, violation, culprit} = finding
+  const {state, violation, culprit, cause} = finding
   const program = programOf(finding)
   const first = firstCrashOf(state)
   const losses = describeLosses(state)
   const code = codeLines(codeOf(finding))
   const harm = describeHarm(finding)
-  const explanation = culprit && explanationOf(state, culprit)
   const others = describeOthers(findings)
   const hasCrash = culprit !== undefined || !isCleanStop(state)
   const facts = [
@@ -87,7 +85,7 @@ function bugReportOf(findings: SameFix, known: KnownFinding | undefined): BugRep
       {caption: 'The output after the crash:', block: violation.traceback ?? violation.output ?? []},
     ],
     cause: [
-      explanation && `In short, ${explanation.cause}.`,
+      cause && `In short, ${cause.text}.`,
       {block: code},
       hasCrash && {
         caption: 'The file operations around the crash:',
@@ -95,7 +93,7 @@ function bugReportOf(findings: SameFix, known: KnownFinding | undefined): BugRep
       },
       others.length > 0 && 'The same mistake also causes:',
       {list: others},
-      explanation && `Suggested fix: ${explanation.advice}.`,
+      cause && `Suggested fix: ${cause.advice}.`,
     ],
     reproduce: [
       `${methodOf(finding)} The failure was ${describeRepeats(finding)}.`,

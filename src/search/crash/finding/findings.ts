@@ -81,7 +81,7 @@ export class Findings {
    */
   isOfOtherFile({culprit}: Diagnosed): boolean {
     const isOfUpdate = ({culprit: known}: Finding): boolean =>
-      known?.file === culprit?.file && known?.cause !== 'not-recovered'
+      known?.file === culprit?.file && known?.pattern !== 'not-recovered'
     return culprit !== undefined && !this.diagnosed.some(one => isOfUpdate(one) && !this.#severity.isWarning(one))
   }
 

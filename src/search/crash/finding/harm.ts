@@ -40,7 +40,7 @@ function conditionOfFile({state, culprit}: Pick<Finding, 'state' | 'culprit'>): 
     if (file.size === 0) return 'is empty'
     if (!intact) return 'is back after its deletion'
     if (!(intact instanceof SparseFile) || file.equals(intact)) return `has ${formatCount(file.size)} bytes`
-    if (culprit.cause === 'directory-not-synced') return 'has its old contents'
+    if (culprit.pattern === 'directory-not-synced') return 'has its old contents'
     return file.size < intact.size
       ? `has ${formatCount(file.size)} of its ${formatCount(intact.size)} bytes`
       : 'lacks data that was written to it'

@@ -2,9 +2,9 @@
 
 import {nameOfSite} from '../../../disk/power-loss/states/power-loss.ts'
 import {areSiblings, siteName} from '../../../disk/tracer/sites.ts'
-import {culprit, keyOf} from '../diagnosis/causes.ts'
 import type {Hypothesis} from '../diagnosis/hypothesis.ts'
 import {pendingMappedWrites} from '../diagnosis/mapped.ts'
+import {culprit, keyOf} from '../diagnosis/patterns.ts'
 import type {FailurePolicy} from '../plan/search-plan.ts'
 import type {TaskGroup} from '../plan/task.ts'
 import {type Failure, harmKindOf, symptomOf} from '../subject.ts'
@@ -72,7 +72,7 @@ export class KnownBugs {
     this.#diagnosedHarms.add(harmKindOf(finding)).add(harmKindOf(suspect))
     if (lost)
       this.#harmfulLosses.push({...lost, cause: found && keyOf(found), isWarning: !this.#severity.isPossible(state)})
-    if (this.#severity.isWarning(finding) || (found && found.cause !== 'not-recovered')) return
+    if (this.#severity.isWarning(finding) || (found && found.pattern !== 'not-recovered')) return
     if (found) this.#lasting.push({symptom: symptomOf(finding), site: nameOfSite(found.step)})
     if (violation.workload) this.#failingWorkloads.add(violation.workload)
   }

@@ -5,8 +5,9 @@ import {
   type KnownFinding,
   type KnownSignature,
 } from '../../../base/contracts/accepted-findings.ts'
+import {patternOf} from '../../../checks/accepted-findings.ts'
 
-const EXACT = ['cause', 'call', 'file', 'fault', 'beforeFirstAcknowledgement'] as const
+const EXACT = ['call', 'file', 'fault', 'beforeFirstAcknowledgement'] as const
 
 /** `signatures`: those of one verdict. A verdict that also has any other bug gets no label. */
 export function knownAs(
@@ -19,5 +20,10 @@ export function knownAs(
 function matches(found: CrashSignature, known: KnownSignature): boolean {
   const isOnPath = (path: string): boolean => (path + CALLER_SEPARATOR).startsWith(known.callPath + CALLER_SEPARATOR)
   const hasSameCallers = found.callPaths?.every(isOnPath) === true
-  return hasSameCallers && known.harms.includes(found.harm) && EXACT.every(part => found[part] === known[part])
+  return (
+    hasSameCallers &&
+    patternOf(found) === known.cause &&
+    known.harms.includes(found.harm) &&
+    EXACT.every(part => found[part] === known[part])
+  )
 }

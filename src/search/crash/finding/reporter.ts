@@ -14,8 +14,8 @@ import {
   writeFindingFile,
 } from '../../../base/finding/folder.ts'
 import {some} from '../../../base/lists.ts'
-import {describeCause} from '../diagnosis/causes.ts'
 import {changedFiles} from './changed-files.ts'
+import {directoryWords} from './file-words.ts'
 import {filesOf, testOf, writeDisks} from './files.ts'
 import {type Finding, shownOf} from './finding.ts'
 import type {Findings} from './findings.ts'
@@ -90,7 +90,9 @@ export class FindingReporter {
   /** The findings that get one sentence instead of a verdict. */
   get notes(): string[] {
     const causes = this.#findings.all.flatMap(one =>
-      one.culprit && this.#severity.isNote(one) ? describeCause(one.culprit) : [],
+      one.culprit && this.#severity.isNote(one)
+        ? `${directoryWords(one.culprit.step)} is not fsynced after its entries change`
+        : [],
     )
     return causes.length > 0 ? [`Only --file-system posix would fail because ${some([...new Set(causes)])}.`] : []
   }
@@ -126,7 +128,7 @@ export class FindingReporter {
 
   #newDir(finding: Finding): string {
     for (let number = this.#saved.length + this.#provisional.length + 1; ; number++) {
-      const dir = `${CRASH_STATES_DIR}/${number}-${shownOf(finding).culprit?.cause ?? 'crash'}`
+      const dir = `${CRASH_STATES_DIR}/${number}-${shownOf(finding).cause?.name ?? 'crash'}`
       // A lab may search more than once.
       if (!existsSync(join(this.#options.runDir, dir))) return dir
     }

@@ -2,10 +2,8 @@
 import type {AcceptedList} from '../../../base/contracts/accepted-findings.ts'
 import type {SourceFrame} from '../../../base/contracts/source-lines.ts'
 import {covers} from '../../../checks/accepted-findings.ts'
-import {isFaultOfRecovery} from '../diagnosis/causes.ts'
 import {faultRankOf} from '../diagnosis/milder-faults.ts'
 import {harmKindOf} from '../subject.ts'
-import {explanationOf} from './advice.ts'
 import {ownFramesOf} from './code.ts'
 import {type Finding, shownOf} from './finding.ts'
 import {isBeforeFirstAcknowledgement, keyWithoutCallers, signatureOf} from './signature.ts'
@@ -24,7 +22,7 @@ interface Traits {
   stack: string
   line: string
   function: string
-  /** Present if the recovery is at fault: the line at which the recovery handles the file. */
+  /** Present if the recovery may be at fault: the line at which the recovery handles the file. */
   recoveryLine?: string
 }
 
@@ -60,12 +58,12 @@ function haveSameFix(one: Finding, other: Finding): boolean {
 }
 
 function traitsOf(finding: Finding): Traits | undefined {
-  const {state, culprit} = finding
+  const {culprit, cause} = finding
   if (!culprit || traits.has(finding)) return traits.get(finding)
-  const {remedy} = explanationOf(state, culprit)
+  const remedy = `${cause?.remedy ?? `unknown ${culprit.pattern}`}${culprit.inHandler?.site ?? ''}`
   const frames = ownFramesOf(finding, 'guilty')
   const textOf = (some: readonly SourceFrame[]): string => (some.length > 0 ? JSON.stringify(some) : '')
-  const isOfRecovery = isFaultOfRecovery(culprit) && remedy === culprit.cause
+  const isOfRecovery = !cause || cause.isOfRecovery
   traits.set(finding, {
     remedy,
     file: culprit.file,

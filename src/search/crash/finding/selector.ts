@@ -7,6 +7,7 @@ import {siteOf} from '../../../disk/tracer/sites.ts'
 import {neighboursOf} from '../plan/regression.ts'
 import {type CrashState, faultOf, isCleanStop} from '../trace/timeline.ts'
 import type {Finding} from './finding.ts'
+import {namesOf} from './signature.ts'
 
 export function selectorOf(finding: Finding, original?: OriginalProgram): CrashSelector {
   const {state, culprit, lost, violation, scope, fileSystems} = finding
@@ -14,7 +15,7 @@ export function selectorOf(finding: Finding, original?: OriginalProgram): CrashS
   const {harm} = violation
   const after = origin && (isCleanStop(origin) ? {} : selectorOfState(origin, {harm}))
   const fileSystem = fileSystems.includes(DEFAULT_FILE_SYSTEM) ? undefined : fileSystems.at(-1)
-  const expected = {harm, cause: culprit?.cause, lost: lost?.site, writes: scope.writes, fileSystem, after, original}
+  const expected = {harm, ...namesOf(finding), lost: lost?.site, writes: scope.writes, fileSystem, after, original}
   if (!culprit && isCleanStop(state)) return {script, finding: {harm, original}}
   // The operation that failed before a restart is not in the trace of the recovery.
   const isInherited = culprit?.step.operation.isInjected && !state.timeline.injected

@@ -43,7 +43,7 @@ export class Severity {
    */
   isNote({culprit, fileSystems}: Finding): boolean {
     const isOnlyOfPosix = this.#request.fileSystem !== 'posix' && fileSystems.every(model => model === 'posix')
-    return isOnlyOfPosix && !this.#policy.warnsOfDirectories && culprit?.cause === 'directory-not-synced'
+    return isOnlyOfPosix && !this.#policy.warnsOfDirectories && culprit?.pattern === 'directory-not-synced'
   }
 
   /** Says whether a file system of the run can leave this state. */

@@ -2,12 +2,14 @@
 import * as z from 'zod'
 import {SIGNATURE_FAULTS} from '../../../base/contracts/accepted-findings.ts'
 import {HARMS} from '../../../base/contracts/crash-search.ts'
-import {CAUSES} from '../diagnosis/causes.ts'
+import {PATTERNS} from '../diagnosis/patterns.ts'
 
 const text = z.string().min(1)
+const pattern = z.enum<string[]>([...PATTERNS])
 
 export const crashSignatureSchema = z.strictObject({
-  cause: z.enum(Object.keys(CAUSES)).optional(),
+  cause: pattern.optional(),
+  resembles: pattern.optional(),
   call: text.optional(),
   file: text.optional(),
   fault: z.enum(SIGNATURE_FAULTS),

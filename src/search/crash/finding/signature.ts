@@ -1,27 +1,27 @@
 // Gives a finding a signature, by which a list of accepted findings names it. Seeds and timing do not change a
 // signature.
 import type {CrashSignature} from '../../../base/contracts/accepted-findings.ts'
-import {LISTS} from '../../../checks/accepted-findings.ts'
+import {LISTS, patternOf} from '../../../checks/accepted-findings.ts'
 import {SparseFile} from '../../../disk/power-loss/states/sparse-file.ts'
 import type {Step} from '../../../disk/power-loss/states/step.ts'
 import {siteOf} from '../../../disk/tracer/sites.ts'
-import {type Culprit, suspicionOf} from '../diagnosis/causes.ts'
 import type {Diagnosis} from '../diagnosis/diagnose.ts'
 import {injectedStep} from '../diagnosis/error.ts'
+import {type Culprit, type Pattern, suspicionOf} from '../diagnosis/patterns.ts'
 import {firstRunOf} from '../diagnosis/same-faults.ts'
 import {type CrashState, isCleanStop, type Timeline} from '../trace/timeline.ts'
 import {callPathOf, requestDuring} from './callers.ts'
 
-export type Diagnosed = Pick<Diagnosis, 'state' | 'culprit' | 'violation' | 'undecided'> & {
+export type Diagnosed = Pick<Diagnosis, 'state' | 'culprit' | 'cause' | 'violation' | 'undecided'> & {
   /** Only optional work has shown the failure. */
   isOptional?: boolean
 }
 
 /**
- * With these causes, a request is acknowledged without being durable. That may hold for some kinds of request only, for
+ * With these patterns, a request is acknowledged without being durable. That may hold for some kinds of request only, for
  * example for `delete` and not for `put`, so the signature names the kind.
  */
-const OF_REQUESTS: ReadonlyArray<Culprit['cause']> = [
+const OF_REQUESTS: ReadonlyArray<Pattern> = [
   'not-synced',
   'directory-not-synced',
   'renamed-before-fsync',
@@ -42,7 +42,7 @@ export function signatureOf(finding: Diagnosed): CrashSignature | undefined {
   if (!step && !isCleanStop(state)) return undefined
   const site = step && siteOf(step.operation)
   return {
-    cause: culprit?.cause,
+    ...namesOf(finding),
     call: site?.call,
     file: site?.file,
     // An error that has only preceded the guilty operation is no part of the bug.
@@ -54,6 +54,19 @@ export function signatureOf(finding: Diagnosed): CrashSignature | undefined {
     ...callersOf(state.timeline, step ? [step] : []),
     beforeFirstAcknowledgement: isBeforeFirstAcknowledgement(state) || undefined,
   }
+}
+
+/**
+ * The pattern identifies a bug, so that an entry matches whether or not a prediction has held. It is stored as the
+ * `cause` only if it has been shown to be that.
+ */
+export function namesOf({culprit, cause}: Diagnosed): Pick<CrashSignature, 'cause' | 'resembles'> {
+  return !culprit || cause?.name === culprit.pattern ? {cause: culprit?.pattern} : {resembles: culprit.pattern}
+}
+
+/** Returns a key that is equal for the signatures of one bug, whether or not its cause has been tested. */
+export function keyOfSignature({cause, resembles, ...others}: CrashSignature): string {
+  return JSON.stringify([patternOf({cause, resembles}), others])
 }
 
 /**
@@ -76,7 +89,7 @@ function distinct(names: readonly string[]): string[] | undefined {
 
 /** Returns a key that is equal for the signatures of one bug in different requests and call paths. */
 export function keyWithoutCallers(signature: CrashSignature): string {
-  return JSON.stringify({...signature, requests: undefined, during: undefined, callPaths: undefined})
+  return keyOfSignature({...signature, requests: undefined, during: undefined, callPaths: undefined})
 }
 
 /** Returns the first signature, with the requests and call paths of both signatures. */
@@ -101,8 +114,8 @@ export function signaturesOf(findings: readonly Diagnosed[], of = signatureOf): 
   return [...all.values()]
 }
 
-export function isMissingSync({cause}: Culprit): boolean {
-  return cause === 'not-synced' || cause === 'directory-not-synced'
+export function isMissingSync({pattern}: Culprit): boolean {
+  return pattern === 'not-synced' || pattern === 'directory-not-synced'
 }
 
 /**
@@ -120,7 +133,7 @@ export function widestSignatureOf(finding: Diagnosed): CrashSignature | undefine
   const disk = run.disk(state.node)
   const atSite = (steps: readonly Step[]): Step[] => steps.filter(({site}) => site === culprit.step.site)
   if (!isMissingSync(culprit)) {
-    const alike = atSite(run.ownSteps(state.node)).filter(step => suspicionOf(disk, step)?.cause === culprit.cause)
+    const alike = atSite(run.ownSteps(state.node)).filter(step => suspicionOf(disk, step)?.pattern === culprit.pattern)
     return joined(signature, callersOf(run, alike))
   }
   const unsynced = run.acknowledgements().flatMap((acknowledgement, nth, all) => {
@@ -138,10 +151,10 @@ export function widestSignatureOf(finding: Diagnosed): CrashSignature | undefine
  * background.
  */
 function requestsOf({state: {timeline, atMs}, culprit, violation}: Diagnosed): string[] | undefined {
-  if (!timeline.requestOf || !culprit || !OF_REQUESTS.includes(culprit.cause)) return undefined
+  if (!timeline.requestOf || !culprit || !OF_REQUESTS.includes(culprit.pattern)) return undefined
   const acknowledgements = timeline.acknowledgements().filter(one => one.atMs <= atMs)
   const acknowledgement =
-    culprit.cause === 'acknowledged-before-write'
+    culprit.pattern === 'acknowledged-before-write'
       ? acknowledgements.at(-1)
       : acknowledgements.find(one => one.atMs >= culprit.step.operation.endedMs)
   const request = acknowledgement && timeline.requestOf(acknowledgement, violation.lost ?? [])

@@ -8,7 +8,6 @@ import {withAcceptance} from '../../../checks/accepted-findings.ts'
 import {fail, filesLines, type Judgement, labelled, unknown} from '../../../checks/verdict.ts'
 import {siteOf} from '../../../disk/tracer/sites.ts'
 import {firstCrashOf, isCleanStop} from '../trace/timeline.ts'
-import {explanationOf} from './advice.ts'
 import {codeLines, codeOf} from './code.ts'
 import {describeLosses, describeState, headlineOf, operationsAround, traceLines} from './describe.ts'
 import {type Finding, shownOf} from './finding.ts'
@@ -30,6 +29,8 @@ const UNDECIDED = {
   'no crash': 'it happened in the traced run itself',
   'clean stop': 'it needs no crash and no error, so no file operation is to blame',
 } as const
+
+const NO_CAUSE = 'no cause is given, because the checks have confirmed none'
 
 export interface TitledJudgement {
   title: string
@@ -53,24 +54,23 @@ export function verdictOf(findings: SameFix, presentation: Presentation): Titled
   const finding = shownOf(findings[0])
   const {known, original, accepted, saved, files, cells = []} = presentation
   const whyWarning = presentation.whyWarning === 'accepted' ? undefined : presentation.whyWarning
-  const {state, violation, culprit, repeats, fileSystems} = finding
+  const {state, violation, culprit, cause, repeats, fileSystems} = finding
   const first = firstCrashOf(state)
   // A loss concerns the writes that were acknowledged after the crash.
   const isEarly = isBeforeFirstAcknowledgement(state) && violation.harm !== 'loss'
   const hasCrash = culprit !== undefined || !isCleanStop(state)
   const harm = describeHarm(finding)
   const code = codeOf(finding)
-  const explanation = culprit && explanationOf(state, culprit)
   const lines = [
     ...labelled('first', first && [describeState(first)]),
     ...labelled('calls', requestLines(finding)),
     ...labelled('trace', hasCrash ? traceLines(state, culprit?.step, DISTANCE.terminal) : []),
     ...labelled('lost', hasCrash ? describeLosses(state) : []),
     ...labelled('log', violation.output),
-    ...labelled('cause', explanation && [explanation.cause]),
+    ...labelled('cause', cause && [cause.text]),
     ...labelled('code', codeLines(code)),
     ...labelled('also', describeOthers(findings)),
-    ...labelled('fix', explanation && [explanation.advice]),
+    ...labelled('fix', cause && [cause.advice]),
     ...labelled('where', finding.undecided === 'no crash' || !hasCrash ? [] : [describeFileSystems(finding)]),
     ...labelled('when', isEarly ? ['nothing had been acknowledged yet'] : []),
     ...labelled('known', known && [`docs/findings.md lists this bug as ${known.id}`]),
@@ -80,7 +80,7 @@ export function verdictOf(findings: SameFix, presentation: Presentation): Titled
   ]
   const site = culprit && siteOf(culprit.step.operation)
   const crash: CrashFinding = {
-    cause: culprit?.cause,
+    cause: cause?.name,
     call: site?.call,
     file: site?.file,
     isPossibleOnExt4: fileSystems.includes('ext4'),
@@ -101,7 +101,7 @@ export function verdictOf(findings: SameFix, presentation: Presentation): Titled
   }
   const title = headlineOf(finding)
   const parts = {expected: 'the program recovers', seen: harm, nodes: violation.nodes, lines}
-  const failed = {...fail({...parts, because: explanation?.cause}), crash}
+  const failed = {...fail({...parts, because: cause?.text}), crash}
   if (whyWarning) return {title, judgement: {...failed, result: 'not applicable', warning: true}}
   if (findings[0].isUnconfirmed) {
     const because = 'a real kill did not repeat it, and the trace does not show every change to mapped files'
@@ -134,6 +134,7 @@ function describeWarning(why: WarningReason, {fileSystems}: Finding): string {
   return `it fails the run with --file-system ${fileSystems.at(-1)}`
 }
 
-export function describeRepeats({repeats: {failed, tried}, undecided}: Finding): string {
-  return `reproduced ${failed} of ${count(tried, 'time')}${undecided ? `; ${UNDECIDED[undecided]}` : ', and never without this cause'}`
+export function describeRepeats({repeats: {failed, tried}, undecided, cause}: Finding): string {
+  const conclusion = undecided ? UNDECIDED[undecided] : (cause?.prediction ?? NO_CAUSE)
+  return `reproduced ${failed} of ${count(tried, 'time')}; ${conclusion}`
 }

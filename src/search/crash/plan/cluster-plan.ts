@@ -3,7 +3,7 @@
 import {partCounts} from '../../../disk/power-loss/states/changes.ts'
 import {isWrite} from '../../../disk/power-loss/states/step.ts'
 import {canMeetFault, siteOf} from '../../../disk/tracer/sites.ts'
-import {culprit} from '../diagnosis/causes.ts'
+import {culprit} from '../diagnosis/patterns.ts'
 import {earlyAcknowledgements, logSiteOf} from '../trace/acknowledgements.ts'
 import {killAfter, killAt, killDuring, type NodeStep, type Timeline} from '../trace/timeline.ts'
 import {planErrorRun} from './cluster-error-run.ts'
@@ -23,7 +23,7 @@ const HEADER_BYTES_MAX = 32
  * A file with one acknowledged write may hold only its header, so a second crash with more writes at stake counts as
  * different.
  */
-const bySuspicion: ContextClassifier = ({suspicion, atStake}) => [suspicion?.cause, atStake > 1]
+const bySuspicion: ContextClassifier = ({suspicion, atStake}) => [suspicion?.pattern, atStake > 1]
 const byPlace: ContextClassifier = ({place, isLarge}) => [place, isLarge]
 
 export const CLUSTER_PLAN: Planner = {

@@ -5,7 +5,7 @@ import type {NodeId} from '../../../base/ids.ts'
 import {persistedAt} from '../../../disk/power-loss/states/loss.ts'
 import {PAGE_BYTES} from '../../../disk/power-loss/states/sparse-file.ts'
 import type {Step} from '../../../disk/power-loss/states/step.ts'
-import {type Culprit, suspicionOf} from '../diagnosis/causes.ts'
+import {type Culprit, suspicionOf} from '../diagnosis/patterns.ts'
 import type {NodeStep, Timeline} from '../trace/timeline.ts'
 import {type Deviation, deviationsOf} from './deviations.ts'
 import {recordsAtStake} from './records-at-stake.ts'
@@ -129,7 +129,17 @@ class Candidates {
       all.map(id => this.#names[id]),
     )
     const {site} = occurrences[0].step
-    const parts = [site, phase, hasRecords, atStake, isLarge, suspicion?.cause, before, after, unsyncedSites.toSorted()]
+    const parts = [
+      site,
+      phase,
+      hasRecords,
+      atStake,
+      isLarge,
+      suspicion?.pattern,
+      before,
+      after,
+      unsyncedSites.toSorted(),
+    ]
     const key = createHash('sha1').update(parts.join('|')).digest('base64')
     const neighbours = [`-1 ${before[0]}`, `1 ${after[0]}`, `2 ${after[1]}`]
     const place = [...after, undefined].findIndex(other => other !== site)
@@ -151,7 +161,7 @@ class Candidates {
   #add(candidate: Candidate): void {
     const {phase, hasRecords, atStake, suspicion, deviation, isLarge, before, after, unsynced, occurrences} = candidate
     const {site} = occurrences[0].step
-    const group = [site, phase, suspicion?.cause ?? '', deviation ?? ''].map(name => this.#idOf(name))
+    const group = [site, phase, suspicion?.pattern ?? '', deviation ?? ''].map(name => this.#idOf(name))
     const flags = 2 * Number(hasRecords) + Number(isLarge)
     const key = String.fromCodePoint(
       ...group,
@@ -210,7 +220,7 @@ function ordered(candidates: readonly Candidate[]): Candidate[] {
   const left = candidates.map(candidate => {
     const {phase, before, after, suspicion, deviation, occurrences} = candidate
     const isLarge = occurrences[0].step.operation.length > PAGE_BYTES
-    const kind = suspicion ? `${suspicion.cause} ${isLarge}` : isLarge
+    const kind = suspicion ? `${suspicion.pattern} ${isLarge}` : isLarge
     return {candidate, features: [deviation ?? phase, before[0], after[0], after[1], kind].map(featureOf)}
   })
   const result: Candidate[] = []

@@ -6,7 +6,7 @@ import type {NodeId} from '../../../base/ids.ts'
 import type {Step} from '../../../disk/power-loss/states/step.ts'
 import type {OperationKind} from '../../../disk/tracer/records.ts'
 import {isSync} from '../../../disk/tracer/sites.ts'
-import {suspicionOf} from '../diagnosis/causes.ts'
+import {suspicionOf} from '../diagnosis/patterns.ts'
 import type {NodeStep, Timeline} from '../trace/timeline.ts'
 import {UnsyncedSites} from './unsynced-sites.ts'
 
@@ -99,7 +99,7 @@ function* situationsOf(
   const unsynced = new UnsyncedSites(fileSystem, ({site}) => site)
   for (const step of timeline.ownSteps(node).filter(({index}) => index >= firstIndex)) {
     unsynced.advance(step)
-    const site = `${step.site}|${suspicionOf(disk, step)?.cause}`
+    const site = `${step.site}|${suspicionOf(disk, step)?.pattern}`
     const withEachUnsyncedSite = unsynced.latest.map(other => `${site}|with ${other}`)
     yield [step, {site, withPredecessor: `${site}|after ${disk.steps[step.index - 1]?.site}`, withEachUnsyncedSite}]
   }

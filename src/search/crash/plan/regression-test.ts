@@ -1,6 +1,6 @@
 // The plan of the regression test that is written for a finding. regression.ts has its tasks.
 import type {CrashSelector, TestedBug} from '../../../base/contracts/crash-search.ts'
-import {isOfTest} from '../../../checks/accepted-findings.ts'
+import {isOfTest, patternOf} from '../../../checks/accepted-findings.ts'
 import type {Timeline} from '../trace/timeline.ts'
 import {isEvidenceFor, lacksOperationOf, type RegressionOptions, regressionGroups} from './regression.ts'
 import type {SearchPlan} from './search-plan.ts'
@@ -23,7 +23,7 @@ export function regressionTest(
   const {work, checks, workers, failures} = selectedSites(subject, request, selector)
   const isAtOperation = selector.file !== undefined
   const bug: TestedBug = {
-    cause: selector.finding?.cause,
+    cause: selector.finding && patternOf(selector.finding),
     call: selector.call,
     file: selector.file,
     harm: selector.finding?.harm,

@@ -6,7 +6,7 @@ import type {NodeId} from '../../../base/ids.ts'
 import type {Variant} from '../../../disk/power-loss/states/power-loss.ts'
 import type {Step} from '../../../disk/power-loss/states/step.ts'
 import type {Site} from '../../../disk/tracer/sites.ts'
-import type {Culprit} from '../diagnosis/causes.ts'
+import type {Culprit} from '../diagnosis/patterns.ts'
 import {keeping, type LostStep, withPowerLoss} from '../trace/state-losses.ts'
 import type {CrashState, Injection, Timeline} from '../trace/timeline.ts'
 

@@ -2,7 +2,7 @@
 
 import type {DiskHistory} from '../../../disk/power-loss/states/disk-history.ts'
 import {changesData, type Step} from '../../../disk/power-loss/states/step.ts'
-import {suspicionOf} from '../diagnosis/causes.ts'
+import {suspicionOf} from '../diagnosis/patterns.ts'
 import {type CrashState, cutOf, type Timeline} from '../trace/timeline.ts'
 
 /** The cuts after the step `from`, up to and including `until`. */

@@ -14,8 +14,8 @@ import {openLines} from '../../../checks/open-work.ts'
 import {type Judgement, pass, unknown} from '../../../checks/verdict.ts'
 import {siteName, siteOf} from '../../../disk/tracer/sites.ts'
 import {isCovered} from '../check/coverage.ts'
-import {describeCause} from '../diagnosis/causes.ts'
 import {describeState} from '../finding/describe.ts'
+import {describeSuspicion} from '../finding/file-words.ts'
 import {countedFileSystems} from '../plan/file-systems.ts'
 import type {SearchState} from '../search-state.ts'
 import {sensitivityItem, sensitivityNotes} from '../sensitivity/verdict.ts'
@@ -157,7 +157,7 @@ export function notesOf(search: SearchState): string[] {
   return [
     ...traces.caveats,
     harmless.length > 0 &&
-      `These patterns did no harm in the states tried: ${some(harmless.map(describeCause), NOTES_MAX)}.`,
+      `These patterns did no harm in the states tried: ${some(harmless.map(describeSuspicion), NOTES_MAX)}.`,
     unconfirmed.length > 0 &&
       `${count(unconfirmed.length, 'state')} failed on a lone node, and passed on the cluster. The first: ${unconfirmed[0]}.`,
     ...gapsOf(coverage),

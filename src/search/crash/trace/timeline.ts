@@ -116,6 +116,9 @@ export abstract class Timeline {
    */
   requestOf?(acknowledgement: Acknowledgement, lost: readonly string[]): string | undefined
 
+  /** Present if chronik chooses the values. Says whether the step stores a value of this acknowledgement verbatim. */
+  hasValueOf?(id: string, step: Step): boolean
+
   /** Present if chronik sends the requests. It returns those of this run that had begun, without plain reads. */
   requestsBy?(atMs: number): SentRequest[]
 
@@ -178,6 +181,8 @@ export interface CrashState<T extends Timeline = Timeline> {
   mappedWrites?: readonly NodeStep[]
   /** Every file is empty. No crash does that; it shows whether a check notices a loss. */
   isEmptied?: true
+  /** The disk of one node, as the test of a cause has altered it. No crash needs to be able to leave it. */
+  alteredDisk?: {node: NodeId; image: Image}
 }
 
 export function cutOf({cuts}: CrashState, node: NodeId): number {
@@ -185,6 +190,7 @@ export function cutOf({cuts}: CrashState, node: NodeId): number {
 }
 
 export function imageOf(state: CrashState, node: NodeId): Image {
+  if (state.alteredDisk?.node === node) return state.alteredDisk.image.copy()
   const disk = state.timeline.disk(node)
   const cut = cutOf(state, node)
   const loss = state.losses.get(node)
@@ -197,6 +203,7 @@ export function imageOf(state: CrashState, node: NodeId): Image {
 export function disksAfter(state: CrashState): Map<NodeId, DiskHistory> {
   return new Map(
     [...state.timeline.disks].map(([node, disk]) => {
+      if (state.alteredDisk?.node === node) return [node, new DiskHistory(imageOf(state, node))]
       const cut = cutOf(state, node)
       const early = state.mappedWrites?.flatMap(write => (write.node === node ? write.step : [])) ?? []
       if (early.length > 0) return [node, new DiskHistory(withMappedWrites(disk.imageAt(cut), early))]

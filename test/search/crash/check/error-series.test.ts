@@ -74,7 +74,7 @@ it('injects each error once, although two workers have its trace', async () => {
 
 it('reports a bug from the run with its error alone', async () => {
   const {findings} = await search([new SeriesSubject(store('ignores fsync error'))])
-  const found = findings.all.map(({culprit, state}) => [culprit?.cause, state.timeline.injected?.isInSeries])
+  const found = findings.all.map(({culprit, state}) => [culprit?.pattern, state.timeline.injected?.isInSeries])
   expect(found).toEqual([['fsync-error-ignored', undefined]])
 })
 

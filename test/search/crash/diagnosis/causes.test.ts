@@ -1,71 +1,315 @@
-import {expect, it} from 'vitest'
-import {filePattern} from '../../../../src/disk/tracer/sites.ts'
-import {suspicionOf, updatesAt} from '../../../../src/search/crash/diagnosis/causes.ts'
-import {durable, historyOf} from '../trace.ts'
+// For each cause, a program that makes this mistake, and one whose trace only resembles it.
+import {describe, expect, it} from 'vitest'
+import type {CrashSelector} from '../../../../src/base/contracts/crash-search.ts'
+import {covers} from '../../../../src/checks/accepted-findings.ts'
+import type {OperationKind} from '../../../../src/disk/tracer/records.ts'
+import {Checker} from '../../../../src/search/crash/check/checker.ts'
+import {CAUSES, type CauseName} from '../../../../src/search/crash/diagnosis/causes.ts'
+import {diagnose} from '../../../../src/search/crash/diagnosis/diagnose.ts'
+import type {Finding} from '../../../../src/search/crash/finding/finding.ts'
+import {selectorOf} from '../../../../src/search/crash/finding/selector.ts'
+import {signatureOf} from '../../../../src/search/crash/finding/signature.ts'
+import {verdictOf} from '../../../../src/search/crash/finding/verdict.ts'
+import {errorsAt} from '../../../../src/search/crash/plan/injections.ts'
+import type {Passed, Replay} from '../../../../src/search/crash/subject.ts'
+import {withPowerLoss} from '../../../../src/search/crash/trace/state-losses.ts'
+import {type CrashState, endOf, killAt} from '../../../../src/search/crash/trace/timeline.ts'
+import {Exit, type FakeProgram, type FakeRun, FakeSubject, failedWith, searched, store} from '../fake-program.ts'
 
-it.each([
-  ['data/000012.log', '*.log'],
-  ['data/orders-0/00000000000000000120.timeindex', 'orders-*/*.timeindex'],
-  ['data/member/wal/0000000000000001-00000000000003af.wal', 'member/wal/*.wal'],
-  ['wal/__meta/wal_3_120.log', 'wal/__meta/wal_*.log'],
-  ['data/segment12', 'segment*'],
-  ['data/_js_/S-R3F-yLQpoWxb/tav.idx', '_js_/S-R*F-*/tav.idx'],
-  ['data/S-laEqmws3/CQKjRj4x/abc4defg', 'S-*/*/*'],
-  ['data/HardState/raftLog2', 'HardState/raftLog*'],
-  ['data/streams/.queue-traced-limits/o.dat', 'streams/.*/o.dat'],
-  ...['qzkxwvbn', 'QZKXWVBN', 'AbcdEfgh', 'qzkxwv12'].map(id => [`C-R3F-${id}/tav.idx`, 'C-R*F-*/tav.idx']),
-  ['quorum/2F_CRAQZKXWVBNHJK7/config', 'quorum/*/config'],
-  ['coordination/RABBITQZKXWVBNHJKL', 'coordination/*'],
-  ['0b9f41c2-face-4abc-beef-0123456789ab.sst', '*.sst'],
-  ['topics/q-Xk3Lw9ZpTfa0RbNcV_ab.meta', 'topics/*.meta'],
-  ['orders-0.0b9f41c2face4abcbeef0123456789ab-stray', 'orders-*.*-stray'],
-  ['state.tmp.qzkxwv', 'state.tmp.*'],
-  ['tmpqz_xwvbn', '*'],
-  ['snap/tmp12345678', 'snap/tmp*'],
-  ['WAL0000000000000012', 'WAL*'],
-  ['replorigin_checkpoint', 'replorigin_checkpoint'],
-  ['data/MANIFEST', 'MANIFEST'],
-  ['data/leader-epoch-checkpoint.tmp', 'leader-epoch-checkpoint.tmp'],
-])('%s belongs to %s', (path, pattern) => {
-  expect(filePattern(path)).toBe(pattern)
+type Files = Record<string, string | undefined>
+
+interface Example {
+  program: FakeProgram
+  /** Selects the crashes that are searched. */
+  only?: CrashSelector
+  /** Builds the failing state instead. */
+  state?(subject: FakeSubject): Promise<CrashState>
+}
+
+/** Makes calls such as `open f; write f text; write f text 0; rename f g; fsync .`. */
+function run(disk: FakeRun, script: string): void {
+  for (const [call, path, text, at] of script.split('; ').map(command => command.split(' '))) {
+    if (call === 'open') disk.open(path)
+    else if (call === 'write') disk.write(path, text, at === undefined ? undefined : Number(at))
+    else disk.call(call as OperationKind, path, call === 'rename' ? {to: text} : {})
+  }
+}
+
+const save = (name: string, text: string) => `open new; write new ${text}; fsync new; rename new ${name}; fsync .`
+
+/** A correct store that also makes this update once, and does not start while its files are `isBroken`. */
+function updating(
+  update: string | ((disk: FakeRun) => void),
+  isBroken: (files: Files) => boolean,
+  only: CrashSelector,
+): Example {
+  const program: FakeProgram = {
+    start(disk) {
+      if (isBroken(new Proxy({}, {get: (_, name: string) => disk.read(name)}))) throw new Exit()
+      return store().start(disk)
+    },
+    put(disk, value, count) {
+      store().put(disk, value, count)
+      if (count === 2) typeof update === 'string' ? run(disk, update) : update(disk)
+    },
+  }
+  return {program, only}
+}
+
+const at = (fault: CrashSelector['fault'], call: string, file: string): CrashSelector => ({fault, call, file})
+const isNot = (text: string | undefined, ...valid: string[]) => text !== undefined && !valid.includes(text)
+
+/** Runs the script, and the handler if one of its calls fails. */
+const handling = (script: string, handler: string) => (disk: FakeRun) => {
+  try {
+    run(disk, script)
+  } catch {
+    run(disk, handler)
+  }
+}
+
+/** It exits after a failed fsync, and its recovery builds on whatever it reads. */
+const trustsCache: Example = {
+  program: {
+    put(disk, value) {
+      run(disk, `write log >${value.padEnd(9_000, '.')}; fsync log`)
+      disk.acknowledge(value)
+    },
+    start(disk) {
+      if (disk.read('log') === undefined) run(disk, 'open log; fsync log')
+      const [valid] = disk.read('log')!.match(/^(>v\d{3}\.{8996})*/)!
+      disk.call('truncate', 'log', {at: valid.length})
+      run(disk, 'fsync log; fsync .')
+      return valid.match(/v\d+/g) ?? []
+    },
+  },
+  async state(subject) {
+    const source = await subject.trace()
+    const step = source.ownSteps(1).findLast(({site}) => site === 'fsync log')!
+    const {timeline} = (await subject.replay(errorsAt(source, {node: 1, step})[0])) as Replay
+    const {recovery} = (await subject.check(endOf(timeline), {skipped: [], wantsTrace: () => true})) as Passed
+    return withPowerLoss(endOf(recovery!), {loses: 'everything', fileSystem: 'ext4'}, [1])!
+  },
+}
+
+const RECYCLE = `${save('a', 'stale')}; rename a b; fsync .; ${save('current', 'b')}; write b fresh 0; fsync b`
+const TWO_WRITES = 'open f; write f begin; write f end; fsync f'
+const TWO_COPIES = `${save('a', 'x')}; ${save('b', 'x')}; ${save('made', 'x')}`
+const BACKUP = `${save('a', 'x')}; ${save('made', 'x')}`
+
+const afterBackup = (handler: string) => (disk: FakeRun) => {
+  run(disk, BACKUP)
+  handling('open f; write f text; fsync f', handler)(disk)
+}
+
+/** `resembles` has a pattern of this cause, and gets the cause `instead`. */
+const EXAMPLES: Record<CauseName, {has: Example; resembles: Example; instead: CauseName | undefined}> = {
+  'stale-contents': {
+    has: updating(RECYCLE, ({current, b}) => !!current && b === 'stale', at('kill', 'rename', 'current')),
+    resembles: updating(RECYCLE, ({current, b}) => !!current && b !== 'fresh', at('kill', 'rename', 'current')),
+    instead: 'not-atomic',
+  },
+  'truncated-before-unlink': {
+    has: updating(`${save('f', 'x')}; truncate f; unlink f`, ({f}) => f === '', at('kill', 'truncate', 'f')),
+    resembles: updating(
+      `${save('f', 'x')}; ${save('index', 'f')}; truncate f; unlink index; unlink f`,
+      ({f, index}) => !!index && !f,
+      at('kill', 'truncate', 'f'),
+    ),
+    instead: 'not-atomic',
+  },
+  'rewritten-in-place': {
+    has: updating(`${save('f', 'x')}; open f; write f y; fsync f`, ({f}) => f === '', at('kill', 'open(O_TRUNC)', 'f')),
+    resembles: updating(
+      `${save('f', 'x')}; open f; write f y; fsync f; ${save('sum', 'y')}; write f z`,
+      ({f, sum}) => isNot(f, 'x') && !sum,
+      at('kill', 'open(O_TRUNC)', 'f'),
+    ),
+    instead: 'not-atomic',
+  },
+  'created-in-place': {
+    has: updating('open f; write f x; fsync f', ({f}) => f === '', at('kill', 'create', 'f')),
+    resembles: updating(
+      `open f; write f x; fsync f; ${save('current', 'f')}; write f y`,
+      ({f, current}) => f !== undefined && !current,
+      at('kill', 'create', 'f'),
+    ),
+    instead: 'not-atomic',
+  },
+  'temporary-file-left': {
+    has: updating('open t; write t x; fsync t; rename t f', ({t}) => t !== undefined, at('kill', 'create', 't')),
+    resembles: updating(
+      `open t; ${save('index', 't')}; write t x; fsync t; rename t f`,
+      ({t, f, index}) => t === 'x' || (!!index && t === undefined && !f),
+      at('kill', 'write', 't'),
+    ),
+    instead: 'not-atomic',
+  },
+  'deleted-too-early': {
+    has: updating(
+      `${BACKUP}; unlink a; ${save('b', 'x')}`,
+      ({a, b, made}) => !!made && !a && !b,
+      at('kill', 'unlink', 'a'),
+    ),
+    resembles: updating(`${TWO_COPIES}; unlink a; unlink b`, ({a, b}) => !a && !!b, at('kill', 'unlink', 'a')),
+    instead: 'not-atomic',
+  },
+  'incomplete-write': {
+    has: updating(
+      `${save('f', 'head')}; write f begin; write f end; fsync f`,
+      ({f}) => isNot(f, 'head', 'headbeginend'),
+      at('kill', 'write', 'f'),
+    ),
+    resembles: updating(
+      `${save('f', 'head')}; write f begin; write f end; fsync f`,
+      ({f}) => f === 'headbegin',
+      at('kill', 'write', 'f'),
+    ),
+    instead: 'not-atomic',
+  },
+  'not-atomic': {
+    has: updating(`${save('a', 'x')}; ${save('b', 'x')}`, ({a, b}) => a !== b, at('kill', 'rename', 'a')),
+    // The harm ends only because a later request overwrites the lost value.
+    resembles: {
+      program: {
+        ...store(),
+        outcome({timeline, atMs, cuts, alteredDisk}) {
+          const writes = timeline.ownSteps(1, cuts.get(1)).filter(({site}) => site === 'write log').length
+          const isLost = (writes >= 4 || alteredDisk) && timeline.responsesBy(atMs) < 3
+          return isLost ? failedWith({harm: 'wrong-data'}) : undefined
+        },
+      },
+      only: at('kill', 'write', 'log'),
+    },
+    instead: undefined,
+  },
+  'renamed-before-fsync': {
+    has: {program: store('manifest unsynced'), only: at('power-loss', 'rename', 'manifest')},
+    resembles: updating(
+      `open t; fsync .; write t x; ${save('index', 't')}; rename t f; fsync .`,
+      ({t, f, index}) => !!index && (t ?? f) !== 'x',
+      at('power-loss', 'rename', 'f'),
+    ),
+    instead: 'not-synced',
+  },
+  'not-synced': {
+    has: {program: store('log unsynced'), only: at('power-loss', 'write', 'log')},
+    // The second page of one append survives without the first.
+    resembles: updating(
+      `${save('f', '\0'.repeat(8_192))}; write f ${'x'.repeat(4_096)} 0; write f ${'y'.repeat(4_096)} 4096; fsync f`,
+      ({f = ''}) => f.startsWith('\0') && f.includes('y'),
+      at('power-loss', 'write', 'f'),
+    ),
+    instead: 'incomplete-write',
+  },
+  'directory-not-synced': {
+    has: updating(
+      `${save('f', 'old')}; open t; write t x; fsync t; rename t g; write f new 0`,
+      ({f, g}) => f === 'new' && !g,
+      at('power-loss', 'rename', 'g'),
+    ),
+    // The name is needed only because an unsynced write is lost too.
+    resembles: {
+      ...updating(
+        `${save('f', 'old')}; ${save('copy', 'old')}; open g; write copy new 0; write f new 0; fsync f`,
+        ({f, g, copy}) => f === 'new' && g === undefined && copy !== 'new',
+        {},
+      ),
+      async state(subject) {
+        const timeline = await subject.trace()
+        const {operation} = timeline.ownSteps(1).find(({site}) => site === 'fsync f')!
+        return withPowerLoss(killAt(timeline, 1, operation.endedMs), {loses: 'everything', fileSystem: 'posix'}, [1])!
+      },
+    },
+    instead: undefined,
+  },
+  'acknowledged-before-write': {
+    has: {program: store('responds first')},
+    // The value is written only to a file that recovery does not read.
+    resembles: {
+      program: {
+        ...store(),
+        put(disk, value, count) {
+          if (disk.origin) return store().put(disk, value, count)
+          disk.acknowledge(value)
+          run(disk, `write notes ${value}`)
+        },
+      },
+      state: async subject => {
+        const timeline = await subject.trace()
+        return killAt(timeline, 1, timeline.acknowledgements()[0].atMs)
+      },
+    },
+    instead: undefined,
+  },
+  'fsync-error-ignored': {
+    has: {program: store('ignores fsync error')},
+    resembles: trustsCache,
+    instead: 'failed-fsync-trusted',
+  },
+  'failed-fsync-trusted': {
+    has: trustsCache,
+    resembles: {program: store('ignores fsync error')},
+    instead: 'fsync-error-ignored',
+  },
+  'harmful-error-handler': {
+    has: updating(afterBackup('unlink a'), ({a, made}) => !!made && !a, at('error', 'write', 'f')),
+    resembles: updating(afterBackup('unlink f; write a y'), ({a}) => isNot(a, 'x'), at('error', 'write', 'f')),
+    instead: 'error-ignored',
+  },
+  'error-ignored': {
+    has: updating(handling(TWO_WRITES, 'open done'), ({done}) => done !== undefined, at('error', 'write', 'f')),
+    resembles: updating(afterBackup('unlink a'), ({a, made}) => !!made && !a, at('error', 'write', 'f')),
+    instead: 'harmful-error-handler',
+  },
+}
+
+async function findingOf({program, only, state: stateOf}: Example): Promise<Finding> {
+  if (stateOf) {
+    const [subject, scope] = [new FakeSubject(program), {skipped: []}]
+    const probe = new Checker(subject.check.bind(subject)).probeFor({harm: 'loss', message: ''}, scope, () => true)
+    const [failure] = (await probe(await stateOf(subject))).failures
+    return {...(await diagnose(failure, {probe, isKnown: () => false})), subject, scope, fileSystems: ['ext4']}
+  }
+  const {findings} = await searched(program, {only, failFast: true, fileSystem: 'posix', forMs: 400_000})
+  return findings[0]
+}
+
+describe.each(Object.keys(CAUSES) as CauseName[])('%s', name => {
+  const {has, resembles, instead} = EXAMPLES[name]
+
+  it('is the cause of a program that makes this mistake', async () => {
+    expect((await findingOf(has))?.cause?.name).toBe(name)
+  })
+
+  it('is not the cause of a program that only resembles it', async () => {
+    const {culprit, cause} = await findingOf(resembles)
+    expect(CAUSES[name].patterns).toContain(culprit?.pattern)
+    expect(cause?.name).toBe(instead)
+  })
 })
 
-it.each([
-  [
-    ['open-trunc m 0', 'write m 0 new'],
-    ['rewritten-in-place', 'not-atomic'],
-  ],
-  [
-    ['truncate m 0', 'unlink m'],
-    ['truncated-before-unlink', 'not-atomic'],
-  ],
-  [
-    ['create n', 'write n 0 x'],
-    ['created-in-place', 'not-atomic'],
-  ],
-  [
-    ['create n', 'write n 0 x', 'rename n m'],
-    ['temporary-file-left', 'not-atomic'],
-  ],
-  [
-    ['write m 3 head', 'write m 7 value'],
-    ['incomplete-write', 'not-atomic'],
-  ],
-  [['write m 3 one', 'fsync m', 'write m 6 two'], ['not-atomic']],
-  [['unlink m', 'create n'], ['deleted-too-early']],
-])('a kill after the first step of %j may interrupt %j', (commands, causes) => {
-  const history = historyOf(...durable('m', 'old'), ...commands)
-  expect(updatesAt(history, history.steps[4]).map(({culprit}) => culprit.cause)).toEqual(causes)
-})
+describe('a finding whose predictions have failed', () => {
+  const example = EXAMPLES['acknowledged-before-write'].resembles
 
-it.each([
-  [[...durable('m', 'old'), 'open-trunc m 0'], 'rewritten-in-place'],
-  [['create m', 'open-trunc m 0'], undefined],
-  [['create t', 'write t 0 x', 'rename t m'], 'renamed-before-fsync'],
-  [['create t', 'write t 0 x', 'fsync t', 'rename t m'], undefined],
-  [[...durable('a', 'x'), 'create t', 'rename t m', 'unlink a'], 'deleted-too-early'],
-  [[...durable('a', 'x'), 'create t', 'rename t m', 'fsync .', 'unlink a'], undefined],
-])('the last step of %j is suspected of %s', (commands, cause) => {
-  const history = historyOf(...commands)
-  expect(suspicionOf(history, history.steps.at(-1)!)?.cause).toBe(cause)
+  it('has no cause and no advice', async () => {
+    const {judgement} = verdictOf([await findingOf(example)], {})
+    const labels = judgement.lines.map(({label}) => label)
+    expect([judgement.result, judgement.crash?.cause, labels.includes('trace')]).toEqual(['fail', undefined, true])
+    expect(labels.filter(label => label === 'cause' || label === 'fix')).toEqual([])
+  })
+
+  it('has a regression test that fails', async () => {
+    const only = selectorOf(await findingOf(example))
+    expect(only).toMatchObject({call: 'write', file: 'notes'})
+    expect((await searched(example.program, {only})).search.findings.hasFailure).toBe(true)
+  })
+
+  it('is accepted by its own entry and by one with its pattern as the cause, but by no other', async () => {
+    const signature = signatureOf(await findingOf(example))!
+    const {resembles, cause, ...others} = signature
+    expect([resembles, cause]).toEqual(['acknowledged-before-write', undefined])
+    const entries = [signature, {...others, cause: resembles}, {...others, cause: 'not-synced'}, others]
+    expect(entries.map(entry => covers(entry, signature))).toEqual([true, true, false, false])
+  })
 })

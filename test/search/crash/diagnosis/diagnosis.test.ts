@@ -85,7 +85,7 @@ describe('a lab', () => {
       disk.call('fsync', '.')
     }
     const {search, findings} = await searched({...store(), put}, {only})
-    expect([findings[0].culprit?.cause, resultOf(search)]).toEqual(['not-atomic', 'fail'])
+    expect([findings[0].culprit?.pattern, resultOf(search)]).toEqual(['not-atomic', 'fail'])
   })
 
   it('is unknown if no trace has an operation on its file', async () => {
@@ -221,7 +221,7 @@ describe('an index that is written through a mapping, and never synced', () => {
   const causeOf = async (state: CrashState) => {
     const context = {probe, isKnown: () => false, failsAfterRealKill: async () => false}
     const {culprit} = await diagnose((await probe(state)).failures[0], context)
-    return `${culprit?.cause} ${culprit?.file}`
+    return `${culprit?.pattern} ${culprit?.file}`
   }
 
   it('is the cause of a failure that an injected error only precedes', async () => {

@@ -1,7 +1,8 @@
 import {expect, it} from 'vitest'
 import type {CallStack} from '../../../../src/base/contracts/source-lines.ts'
 import {Image} from '../../../../src/disk/power-loss/states/image.ts'
-import {culprit} from '../../../../src/search/crash/diagnosis/causes.ts'
+import {CAUSES, type CauseName} from '../../../../src/search/crash/diagnosis/causes.ts'
+import {culprit, type Pattern} from '../../../../src/search/crash/diagnosis/patterns.ts'
 import {codeLines, codeOf} from '../../../../src/search/crash/finding/code.ts'
 import {describeLosses} from '../../../../src/search/crash/finding/describe.ts'
 import type {Finding} from '../../../../src/search/crash/finding/finding.ts'
@@ -12,7 +13,7 @@ import {killAt} from '../../../../src/search/crash/trace/timeline.ts'
 import {historyOf} from '../trace.ts'
 
 /** `frames`: `save:3 put:9`. Each ten lines are in one file. */
-function findingAt(frames: string, cause: Parameters<typeof culprit>[0] = 'not-synced', path = 'f', harm = 'exit') {
+function findingAt(frames: string, cause: Pattern & CauseName = 'not-synced', path = 'f', harm = 'exit') {
   const disk = historyOf(`create ${path}`, `write ${path} 0 a`, `write ${path} 1 b`, `fsync ${path}`)
   const step = disk.steps[2]
   const named = frames.split(' ').flatMap(frame => {
@@ -25,8 +26,9 @@ function findingAt(frames: string, cause: Parameters<typeof culprit>[0] = 'not-s
   return {
     state: killAt(timeline, 1, step.operation.endedMs),
     culprit: culprit(cause, step),
+    cause: {remedy: cause, ...CAUSES[cause]},
     violation: {harm},
-  } as Finding
+  } as unknown as Finding
 }
 
 it.each([

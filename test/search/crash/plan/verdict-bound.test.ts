@@ -24,5 +24,5 @@ it.each<[Partial<Design>, string]>([
   [{recovery: 'rewrite if damaged and long', recoverySave: 'in place'}, 'rewritten-in-place'],
 ])('names the mistake of %o', async (changes, cause) => {
   const search = await searchOn([new GeneratedProgram({...CORRECT, ...changes})], {}, () => 0)
-  expect(search.findings.all.map(({culprit}) => culprit?.cause)).toContain(cause)
+  expect(search.findings.all.map(({culprit}) => culprit?.pattern)).toContain(cause)
 })

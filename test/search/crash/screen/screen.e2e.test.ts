@@ -70,7 +70,7 @@ function checksWithoutErrors({checked}: ScreenedSubject) {
 async function screened(subject: ScreenedSubject, options: TestOptions = {}, begins?: (one: SearchState) => void) {
   const now = () => MS.alone * subject.starts + MS.cluster * subject.checked.length
   const search = await searchOn([subject], options, now, begins)
-  const findings = search.findings.all.map(one => [one.culprit?.cause, search.severity.whyWarning(one)])
+  const findings = search.findings.all.map(one => [one.culprit?.pattern, search.severity.whyWarning(one)])
   const cells = new Set(search.results.coverage.sites.flatMap(site => Object.values(site.faults)))
   return {search, findings, cells, coverage: coverageOf(search), result: judgeCoverage(search).result}
 }

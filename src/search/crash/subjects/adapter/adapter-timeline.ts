@@ -130,6 +130,10 @@ export class AdapterTimeline extends CommandTimeline {
     return lost.includes(id) ? calls.find(({number}) => `${number}` === id)?.request[0] : undefined
   }
 
+  override hasValueOf(id: string, {operation: {data}}: Step): boolean {
+    return data !== undefined && Buffer.from(data).includes(`v${id}.`)
+  }
+
   override acknowledgements(): Acknowledgement[] {
     const all = [...this.earlier.map(call => ({call, answeredAtMs: -Infinity})), ...this.#calls]
     return all.flatMap(({call, answeredAtMs: atMs}) =>

@@ -2,7 +2,6 @@ import {readFileSync, writeFileSync} from 'node:fs'
 import {join} from 'node:path'
 import {describe, expect, it} from 'vitest'
 import type {Judgement} from '../../../../../src/checks/verdict.ts'
-import {CAUSES} from '../../../../../src/search/crash/diagnosis/causes.ts'
 import {summaryOf} from '../../../../../src/search/crash/subjects/directory/program.ts'
 import {tempDir} from '../../../../helpers/temp-dir.ts'
 import {canTrace, searched} from './search.ts'
@@ -42,9 +41,9 @@ describe.runIf(canTrace)('a finding in a command', () => {
   it.each([
     ['a header', 'echo HEAD > f; sync f .; echo made', 'created-in-place'],
     ['a record', 'for n in 1 2; do echo HEAD >> f; sync f .; echo made; done', 'incomplete-write'],
-  ] as const)('has the advice for %s', async (_, run, cause) => {
-    const {verdicts} = await searched({run: `set -e; ${run}`, check: '[ ! -s f ] || ! grep -aqvx HEAD f'})
-    expect(failuresIn(verdicts).map(one => lineOf(one, 'fix'))).toEqual([expect.stringContaining(CAUSES[cause].advice)])
+  ] as const)('has the cause for %s', async (_, run, cause) => {
+    const {causes} = await searched({run: `set -e; ${run}`, check: '[ ! -s f ] || ! grep -aqvx HEAD f'})
+    expect(causes).toEqual([`${cause} f`])
   })
 
   it('names the line, is one for all files of that line, and has a report without local paths', async () => {

@@ -6,7 +6,6 @@ import {join} from 'node:path'
 import {describe, expect, it} from 'vitest'
 import type {CrashProgram} from '../../../../../src/base/contracts/crash-search.ts'
 import type {Judgement} from '../../../../../src/checks/verdict.ts'
-import {CAUSES} from '../../../../../src/search/crash/diagnosis/causes.ts'
 import {tempDir} from '../../../../helpers/temp-dir.ts'
 import {canTrace, searched} from './search.ts'
 
@@ -43,18 +42,18 @@ describe.runIf(canTrace)('a finding', {timeout: 60_000}, () => {
   it('blames the clean-up after an error that the program has noticed', async () => {
     const save = 'if ! { echo new > next && sync next; }; then rm -f data.bak; exit 1; fi; mv next data && sync .'
     const run = `mv data data.bak && sync . || exit 1; ${save}`
-    const {line} = await findingOf({setup, run, check: 'cat data data.bak 2>/dev/null | grep -qx -e old -e new'})
-    expect([line('cause'), line('fix') === CAUSES['error-ignored'].advice]).toEqual([
-      expect.stringContaining('unlink data.bak'),
-      false,
+    const {line, crash} = await findingOf({setup, run, check: 'cat data data.bak 2>/dev/null | grep -qx -e old -e new'})
+    expect([crash.cause, line('cause')]).toEqual([
+      'harmful-error-handler',
+      expect.stringContaining('unlink of data.bak'),
     ])
   })
 
   it('advises a rename for a file that is overwritten, and shows both versions of it', async () => {
     const run = 'printf new 1<>data && sync data && truncate -s 3 data'
     const command = {setup: 'printf older > data', run, check: 'grep -qx -e older -e new data'}
-    const {line, crash} = await findingOf(command, {only: {fault: 'kill'}})
-    expect(line('fix')).toBe(CAUSES['rewritten-in-place'].advice)
+    const {crash} = await findingOf(command, {only: {fault: 'kill'}})
+    expect(crash.cause).toBe('rewritten-in-place')
     expect(crash.files).toMatchObject([
       {before: {excerpt: 'older'}, after: {excerpt: 'newer'}, differs: {from: 0, to: 2}},
     ])
