@@ -31,7 +31,7 @@ export function testProgramLabs(group: Group): void {
 }
 
 async function expectFinding(id: string, lab: ProgramLab, cancelSignal: AbortSignal): Promise<void> {
-  const {result = 'fail', crash, seen} = lab
+  const {crash, seen} = lab
   const home = new Home()
   onTestFinished(() => home.remove())
   const env = {
@@ -43,10 +43,10 @@ async function expectFinding(id: string, lab: ProgramLab, cancelSignal: AbortSig
   }
   const options = {cwd: projectRoot, env, extendEnv: false, cancelSignal, all: true, reject: false} as const
   const {exitCode, all: output} = await execa(process.execPath, [PROGRAM_RUNNER, id], options)
-  expect(exitCode, output).toBe(result === 'fail' ? EXIT.failed : EXIT.unknown)
+  expect(exitCode, output).toBe(EXIT.failed)
 
   const report: Report = JSON.parse(readFileSync(join(home.runs, 'latest', 'report.json'), 'utf8'))
-  const check = report.steps.flatMap(step => step.checks).find(one => one.result === result)
+  const check = report.steps.flatMap(step => step.checks).find(one => one.result === 'fail')
   expect(check?.seen, output).toMatch(seen)
   if (!crash) return
   const {fault, cause, ...diagnosis} = crash

@@ -8,6 +8,8 @@ export type LimitId =
   | 'io-uring'
   | 'aio-errors'
   | 'unsupported-requests'
+  | 'failing-requests'
+  | 'concurrent-writers'
   | 'large-values'
   | 'sampled-keys'
   | 'untraced-operations'

@@ -49,8 +49,6 @@ export interface Reproduction {
 export interface ProgramLab {
   /** The tool that installs the program. It must be on PATH. */
   needs: 'go' | 'cargo' | 'mvn' | 'python3' | 'npm' | 'micromamba' | 'apt-get'
-  /** Default: `fail`. If a library fails without any fault, no crash is tried, and the result is unknown. */
-  result?: 'unknown'
   /** The diagnosis, if the lab is a crash search. `file` is the pattern of the file that is at fault. */
   crash?: {fault: CrashFault; harm: Harm; cause?: string; file?: string}
   /** It matches what the check has seen, such as the program's own error message. */

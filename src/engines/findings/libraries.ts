@@ -101,7 +101,7 @@ export const LIBRARIES: readonly Finding[] = [
     programLab: {
       needs: 'cargo',
       crash: {fault: 'kill', harm: 'loss', cause: 'not-recovered', file: 'manifest/*.manifest'},
-      seen: /was acknowledged as durable/,
+      seen: /was acknowledged/,
     },
   },
   {
@@ -176,10 +176,10 @@ export const LIBRARIES: readonly Finding[] = [
     id: 'raft-wal-truncation',
     program: 'hashicorp/raft-wal 0.4.0',
     kind: 'known',
-    text: 'After a truncation of the tail and a clean reopening, the entries before it cannot be read. That needs no fault, so the result is unknown.',
+    text: 'After a truncation of the tail and a clean reopening, the entries before it cannot be read. That needs no fault.',
     upstream: 'raft-wal 31 (rledisez), fixed in 0.4.1',
     control: {text: '0.4.2'},
-    programLab: {needs: 'go', result: 'unknown', seen: /sealed segment has no index block/},
+    programLab: {needs: 'go', seen: /sealed segment has no index block/},
   },
   {
     id: 'tidwall-wal-tail',
@@ -227,7 +227,7 @@ export const LIBRARIES: readonly Finding[] = [
     programLab: {
       needs: 'cargo',
       crash: {fault: 'error', harm: 'loss', cause: 'error-ignored', file: '*.jnl'},
-      seen: /was acknowledged as durable/,
+      seen: /was acknowledged/,
     },
   },
   {
@@ -239,7 +239,7 @@ export const LIBRARIES: readonly Finding[] = [
     programLab: {
       needs: 'cargo',
       crash: {fault: 'power-loss', harm: 'loss', cause: 'not-synced', file: 'db'},
-      seen: /was acknowledged as durable/,
+      seen: /was acknowledged/,
     },
   },
 ]

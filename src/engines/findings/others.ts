@@ -131,7 +131,7 @@ export const OTHERS: readonly Finding[] = [
     programLab: {
       needs: 'go',
       crash: {fault: 'power-loss', harm: 'loss', cause: 'not-synced', file: 'log'},
-      seen: /was acknowledged as durable/,
+      seen: /was acknowledged/,
     },
   },
   {

@@ -26,6 +26,7 @@ export function headlineOf({state, culprit}: {state: CrashState; culprit?: Culpr
  */
 export function describeState(state: CrashState, culprit?: Culprit): string {
   const {event, phases, injected, origin} = state.timeline
+  if (state.timeline.failure) return 'a run without any fault'
   if (event?.failed) return `${phases.at(-1)?.name}, without a crash`
   if (!culprit && isCleanStop(state)) return 'restart after a clean stop'
   const earlier = origin?.timeline.injected

@@ -10,6 +10,7 @@ const LINES_MAX = {untilCrash: 12, ofCheck: 8}
 /** Returns no line unless chronik has sent the requests. */
 export function requestLines({state, violation, isOfErrorRun}: Finding): string[] {
   if (!state.timeline.requestsBy) return []
+  if (state.timeline.failure) return [...lastOf(violation.requests ?? [], LINES_MAX.untilCrash + LINES_MAX.ofCheck)]
   const lines = linesUntil(state)
   const ofCheck = violation.requests ?? []
   // The run with the error has shown the harm before it ended, so its end is left out.
@@ -32,9 +33,9 @@ export function requestCount({timeline, atMs}: CrashState): number | undefined {
 function linesUntil(state: CrashState): string[] {
   const {timeline, atMs, losses} = state
   const failed = injectedStep(state)?.operation
-  const lineOf = ({request, response, beganMs, endedMs}: SentRequest): string => {
+  const lineOf = ({request, response, concurrentWith, beganMs, endedMs}: SentRequest): string => {
     const hasError = failed && beganMs < failed.endedMs && failed.endedMs <= endedMs
-    const text = `${request} -> ${response ?? 'no response'}`
+    const text = `${request} -> ${response ?? 'no response'}${concurrentWith ? `   (concurrent with ${concurrentWith})` : ''}`
     return hasError ? `${text}   <- ${describeOperation(failed)}` : text
   }
   const ending = losses.size > 0 ? 'power loss' : atMs >= timeline.endedAtMs ? 'the program ends' : 'kill'

@@ -37,7 +37,7 @@ const OF_REQUESTS: ReadonlyArray<Pattern> = [
 export function signatureOf(finding: Diagnosed): CrashSignature | undefined {
   const {state, culprit, violation, undecided} = finding
   const followsError = undecided === 'intermittent' && injectedStep(state) !== undefined
-  if (!culprit && undecided !== 'not isolated' && !followsError) return undefined
+  if (!culprit && undecided !== 'not isolated' && !followsError && !state.timeline.failure) return undefined
   const step = guiltyStepOf(finding)
   if (!step && !isCleanStop(state)) return undefined
   const site = step && siteOf(step.operation)

@@ -1,8 +1,9 @@
 // The plan of a command, whose checks take milliseconds.
 
 import {PAGE_BYTES} from '../../../disk/power-loss/states/sparse-file.ts'
+import type {Step} from '../../../disk/power-loss/states/step.ts'
 import {siteOf} from '../../../disk/tracer/sites.ts'
-import {killAt, MAIN_SCRIPT, type NodeStep, type Timeline} from '../trace/timeline.ts'
+import {type Injection, killAt, MAIN_SCRIPT, type NodeStep, type Timeline} from '../trace/timeline.ts'
 import {atEndOfErrorRun, withDeviations} from './after-error.ts'
 import type {SiteContext} from './contexts.ts'
 import {everythingLost} from './crashes.ts'
@@ -70,6 +71,8 @@ export const ADAPTER_PLAN: Planner = {
     if (failedStep) return {groups: ofErrorRun(timeline, failedStep, sites, options)}
     if (origin) return {groups: ofRecovery(timeline, sites, options)}
     if (script === MAIN_SCRIPT) return ofRun(timeline, sites, options)
+    if (timeline.phases.some(({isDetailed}) => isDetailed))
+      return {groups: ofDetailedPhases(timeline, sites, options), extent: 'each kind of state'}
     return {groups: ofLongScript(timeline, sites, options), extent: 'each kind of state'}
   },
 }
@@ -122,6 +125,36 @@ function ofLongScript(timeline: Timeline, sites: readonly SiteContext[][], optio
   ]
 }
 
+/**
+ * A short further script gets a kill and the loss of everything at each crash point of its detailed phases, single
+ * changes in each of their contexts, and the first errors of each kind.
+ */
+function ofDetailedPhases(timeline: Timeline, sites: readonly SiteContext[][], options: PlanOptions): TaskGroup[] {
+  const phases = new Set(timeline.phases.flatMap(({name, isDetailed}) => (isDetailed ? name : [])))
+  const isDetailed = (step: Step | undefined): boolean => step !== undefined && phases.has(timeline.phaseOf(step))
+  const ofWholeDisks = everyState(timeline, options)
+    .filter(coversSite)
+    .map(group => ({...group, required: [...(group.optional?.() ?? [])].filter(({step}) => isDetailed(step))}))
+  const ownSites = sites.map(all => all.filter(({phase}) => phases.has(phase))).filter(all => all.length > 0)
+  const byPhase: ContextClassifier = ({phase, place, isLarge}) => [phase, place, isLarge]
+  const errors = everyError(timeline, isDetailed).map(group => ({
+    ...group,
+    required: group.required
+      .filter(task => !(task.action() as Injection).isRepetition)
+      .map(task => ({...task, key: `${timeline.script}|${task.key}`})),
+  }))
+  return markLikelyFailures(timeline, [
+    ...ofWholeDisks,
+    ...eachKind(timeline, ownSites, options, {
+      'one change lost': byPhase,
+      'one change kept': byPhase,
+      isThorough: true,
+    }),
+    ...errors,
+    ...atEachSite(timeline, sites, options),
+  ])
+}
+
 /** Most recoveries make the same operations, so all recoveries together are planned like one long trace. */
 function ofRecovery(timeline: Timeline, sites: readonly SiteContext[][], options: PlanOptions): TaskGroup[] {
   return [
@@ -164,11 +197,11 @@ function ofErrorRun(
   ]
 }
 
-function everyError(timeline: Timeline): TaskGroup[] {
+function everyError(timeline: Timeline, isWanted: (step: Step) => boolean = () => true): TaskGroup[] {
   const bySite = new Map<string, TaskGroup & {required: Task[]}>()
   const counts = new Map<string, number>()
   for (const node of timeline.disks.keys())
-    for (const step of timeline.ownSteps(node)) {
+    for (const step of timeline.ownSteps(node).filter(isWanted)) {
       const kind = [step.site, ...neighboursOf(timeline, {node, step}), step.operation.length > PAGE_BYTES].join('|')
       const earlier = counts.get(kind) ?? 0
       counts.set(kind, earlier + 1)
@@ -196,7 +229,7 @@ function atAcknowledgements(timeline: Timeline, options: PlanOptions): TaskGroup
     kinds.set(kind, [kinds.get(kind)?.[0] ?? atMs, atMs])
   }
   return [...kinds].flatMap(([between, moments]) =>
-    (['kill', 'power-loss'] as const).map(fault => ({
+    (options.powerLoss ? (['kill', 'power-loss'] as const) : (['kill'] as const)).map(fault => ({
       kind: 'acknowledgement',
       site: siteOf(disk.steps[Math.max(0, disk.cutAt(moments[0]) - 1)].operation),
       fault,

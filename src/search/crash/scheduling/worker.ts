@@ -6,6 +6,7 @@ import {diagnoseSuspect} from '../check/diagnose-suspect.ts'
 import {EventCheck} from '../check/event-check.ts'
 import {Recoveries} from '../check/recoveries.ts'
 import {StateJobs} from '../check/state-jobs.ts'
+import {reportFailedRuns} from '../failed-runs.ts'
 import type {Suspect} from '../finding/finding.ts'
 import {crashBeforeStop} from '../plan/crashes.ts'
 import {TimelinePlans} from '../plan/timeline-plans.ts'
@@ -71,6 +72,8 @@ export class Worker {
   async begin(timeline: Timeline, onPlanned?: () => void): Promise<void> {
     if (timeline.event) this.#events.addSelected(timeline)
     if (timeline.event?.failed) return
+    reportFailedRuns(timeline, this.#subject, this.#search)
+    if (timeline.failure) return this.#search.stop()
     this.#timelines.set(timeline.script, timeline)
     await this.#add(timeline, true)
     const key = restartKey(timeline.script)
@@ -154,7 +157,8 @@ export class Worker {
         if (error instanceof FailedByItself) ledger.note(`failed ${script}`, {kind: 'trace', name: script}, ending)
         return undefined
       })
-    if (!timeline) return undefined
+    if (timeline) reportFailedRuns(timeline, this.#subject, this.#search)
+    if (!timeline || timeline.failure) return undefined
     this.#timelines.set(script, timeline)
     await this.#add(timeline, isRequired)
     const jobs = [{key: restartKey(script), run: () => this.#checks.full.tryCleanRestart(timeline)}]

@@ -30,7 +30,13 @@ export class CommandCrashStates implements CrashStates {
     longestMs: {setup: 0, run: 0, check: 0},
     background: {isEndless: false},
   }
-  readonly #learned: Learned = {longestResponseMs: 0, writtenFiles: new WrittenFiles(), notes: new Set(), limits: []}
+  readonly #learned: Learned = {
+    longestResponseMs: 0,
+    writtenFiles: new WrittenFiles(),
+    notes: new Set(),
+    refused: new Map(),
+    failing: [],
+  }
 
   constructor(command: CrashProgram, context: CommandContext) {
     optimiseNow()

@@ -116,6 +116,8 @@ export class SearchReport {
     const {plan, results, findings} = this.#search
     const {firstStep, firstScript} = plan.work
     if (!firstStep || this.#hasShownFirstStep || findings.suspects.size > 0) return
+    // Harm without any fault is reported before the first crash is tried.
+    if (!firstStep.isAtOperation && findings.diagnosed.some(({state}) => state.timeline.failure)) return
     const verdict = results.firstStep.verdict(restartKey(firstScript), firstStep.isAtOperation)
     if (!verdict) return
     this.#hasShownFirstStep = true

@@ -28,6 +28,7 @@ export function startOfRecovery(state: CrashState): string {
 
 function withDisks(start: Uint8Array, state: CrashState): string {
   const hash = createHash('sha1').update(start)
+  if (state.timeline.mayLoseMoreIn?.(state)) hash.update('may lose more')
   for (const node of state.cuts.keys()) hash.update(digestOf(imageOf(state, node)))
   return hash.digest('base64')
 }

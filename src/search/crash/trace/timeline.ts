@@ -8,6 +8,7 @@ import type {Image} from '../../../disk/power-loss/states/image.ts'
 import {imageAfter, type Loss, type Variant} from '../../../disk/power-loss/states/power-loss.ts'
 import {SparseFile} from '../../../disk/power-loss/states/sparse-file.ts'
 import type {FaultRule} from '../../../disk/tracer/control.ts'
+import type {Failed} from '../violation.ts'
 import type {TracedEvent} from './event.ts'
 
 export const MAIN_SCRIPT = 'main'
@@ -23,7 +24,9 @@ export interface SentRequest {
   request: string
   /** Absent: it had none yet. */
   response?: string
-  /** The time of the previous response. */
+  /** Present if it was sent while this request was in progress. */
+  concurrentWith?: string
+  /** The time of the last response before it was sent. */
   beganMs: number
   endedMs: number
 }
@@ -39,6 +42,8 @@ export interface Phase {
   fromMs: number
   /** Its requests are meant to change several files, so each situation in them needs a crash. */
   isWide?: boolean
+  /** Its few requests differ from those of the main script in their order or timing, so each crash point counts. */
+  isDetailed?: boolean
   /** A recovery has had all its writes acknowledged, and now closes the store. */
   isClosing?: boolean
 }
@@ -78,6 +83,10 @@ export abstract class Timeline {
   injected: Injection | undefined
   /** Present if its script is that of one of Raft's events. */
   event: TracedEvent | undefined
+  /** Present if the run has done harm without any fault. No crash is derived from it. */
+  failure: (Failed & {repeats: {tried: number; failed: number}}) | undefined
+  /** The attempts at its script that have a `failure`. If no attempt has succeeded, it is one of them. */
+  failedRuns: readonly Timeline[] = []
   /** Present if the program may have made further operations after its end. */
   whyPartial: string | undefined
   /** Present if the program has misbehaved in a way that no crash state explains. The search then cannot pass. */
@@ -121,6 +130,9 @@ export abstract class Timeline {
 
   /** Present if chronik sends the requests. It returns those of this run that had begun, without plain reads. */
   requestsBy?(atMs: number): SentRequest[]
+
+  /** Says whether a check accepts more loss in this state than after a kill that leaves the same disk and output. */
+  mayLoseMoreIn?(state: CrashState): boolean
 
   /** Returns the number that the request in progress at this step had in the original workload. */
   requestNumberOf?(step: Step): number | undefined

@@ -1,42 +1,45 @@
 // A store behind an adapter as the subject of the crash search. chronik supplies its workloads and its check.
 
 import type {CrashAdapter} from '../../../../base/contracts/crash-search.ts'
-import type {Limit} from '../../../../base/contracts/limits.ts'
-import {type Explanation, explainCommand, shownLine, withLastLines} from '../../../../base/program-output.ts'
-import {formatCount, formatDuration} from '../../../../base/units.ts'
+import {formatDuration} from '../../../../base/units.ts'
 import type {Image} from '../../../../disk/power-loss/states/image.ts'
 import {monotonicMs} from '../../../../disk/tracer/records.ts'
 import {ADAPTER_PLAN} from '../../plan/command-plan.ts'
-import {type Failed, FailedByItself, type Program, type TraceScript, Untraceable} from '../../subject.ts'
-import {NODE} from '../directory/command-timeline.ts'
+import {FailedByItself, type Program, type TraceScript, Untraceable} from '../../subject.ts'
+import {MAIN_SCRIPT} from '../../trace/timeline.ts'
 import {
   type Conditions,
   DirectorySubject,
   hasCrashed,
+  type Limits,
   type Part,
   type Performed,
   type SubjectOptions,
 } from '../directory/directory-subject.ts'
-import type {TracedDirectory, TracedRun} from '../directory/traced-directory.ts'
-import type {ShellPeer} from '../directory/traced-shell.ts'
+import type {TracedDirectory} from '../directory/traced-directory.ts'
+import type {ShellPeer, ShellResult} from '../directory/traced-shell.ts'
 import {type AdapterState, AdapterTimeline} from './adapter-timeline.ts'
 import {Broken, GivenUp, StoreClient} from './client.ts'
-import {learnStore, optionalRequests, SMALL_VALUE_BYTES, tryValueSize, VALUE_SIZES} from './conformance.ts'
+import {FirstConversation, SMALL_VALUE_BYTES, tryValueSize, VALUE_SIZES} from './conformance.ts'
 import {Conversation, NoResponse} from './conversation.ts'
-import type {Anomaly} from './model.ts'
-import {evidenceOf, linesUntil, programOfAdapter} from './program.ts'
-import {isWrite, outlineOf, requestText, responseText, type Store} from './protocol.ts'
+import {exampleOf, FailedRun} from './failed-run.ts'
+import {limitsOfStore} from './limits.ts'
+import {programOfAdapter} from './program.ts'
+import {isWrite, outlineOf} from './protocol.ts'
 import {Repeats} from './repeats.ts'
+import {furtherScriptsFor, recover, reread, SCRIPTS, type Script, type ScriptContext, scriptOf} from './scripts.ts'
+import {type Feature, PLAIN_VALUE_BYTES, type Store, survivesPowerLoss, without} from './store.ts'
 import {
-  LARGEST_VALUE_BYTES,
-  LONG_SCRIPT,
-  recover,
-  reread,
-  SCRIPTS,
-  type Script,
-  type ScriptContext,
-  scriptOf,
-} from './scripts.ts'
+  breaksProtocol,
+  type Ending,
+  failureOf,
+  filesOf,
+  hasHung,
+  logOf,
+  mistakeIn,
+  type Talk,
+  whoIsWrong,
+} from './talk.ts'
 import {workloadsOf} from './variations.ts'
 import type {Workload} from './workload.ts'
 import type {WrittenFiles} from './written-files.ts'
@@ -48,31 +51,28 @@ const FIRST_RESPONSE_MS = 10_000
 const STALL = {factor: 10, minMs: 1_000}
 /** In a script, `--command-timeout` limits each response, and so many times as much the whole of it. */
 const SCRIPT_TIMEOUTS = 20
+/** A script that fails only in some runs is given up after so many failures. */
+const INTERMITTENT_FAILURES_MAX = 3
+/** The time for a response while a hang is being shrunk. */
+const TRIAL_OF_HANG_MS = 3_000
 
 /** What the first subject finds out for all. */
 export interface Learned {
   store?: Store
+  /** The features that the store has refused, with its responses. */
+  refused: Map<Feature, string>
+  /** The features that make a script fail without any fault. Those of the main script are left out of all. */
+  failing: Array<{feature: Feature; script: string}>
   longestResponseMs: number
   /** After an error, the store has not responded within its whole time limit. Further stalls get less time. */
   hasHung?: boolean
   writtenFiles: WrittenFiles
   notes: Set<string>
-  limits: Limit[]
-}
-
-/** How a conversation has ended. */
-interface Talk {
-  run: TracedRun
-  conversation: Conversation
-  ending: Broken | NoResponse | undefined
-  /** What it printed after its input had ended. */
-  lateLines: string[]
 }
 
 export class AdapterSubject extends DirectorySubject<AdapterTimeline> {
   readonly planner = ADAPTER_PLAN
   readonly program: Program
-  readonly scripts: readonly TraceScript[] = [{name: LONG_SCRIPT}]
   readonly workloads = workloadsOf((workload, script) => this.#traceWorkload(workload, script))
   readonly #adapter: CrashAdapter
   readonly #learned: Learned
@@ -88,11 +88,67 @@ export class AdapterSubject extends DirectorySubject<AdapterTimeline> {
     return this.directory.stopReusedProcesses()
   }
 
-  override async trace(script?: string): Promise<AdapterTimeline> {
+  get scripts(): TraceScript[] {
+    const {store} = this.#learned
+    return store ? furtherScriptsFor(without(store, this.#failingIn(MAIN_SCRIPT))) : []
+  }
+
+  /** If the store fails without any fault, the script is traced again without the feature that makes it fail. */
+  override async trace(script = MAIN_SCRIPT): Promise<AdapterTimeline> {
+    const failedRuns: AdapterTimeline[] = []
+    for (let intermittent = 0; ; ) {
+      try {
+        return Object.assign(await this.#traceOnce(script), {failedRuns})
+      } catch (error) {
+        if (!(error instanceof FailedRun)) throw error
+        const {timeline, needs, isIntermittent} = await exampleOf(error, (...trial) => this.#try(error, ...trial))
+        const isNew = needs !== undefined && !this.#failingIn(script).includes(needs)
+        if (isNew) this.#learned.failing.push({feature: needs, script: error.timeline.script})
+        timeline.script = script
+        timeline.failure &&= {...timeline.failure, ...this.withoutSecrets(timeline.failure)}
+        failedRuns.push(timeline)
+        const mayPass = isNew || (isIntermittent && ++intermittent < INTERMITTENT_FAILURES_MAX)
+        if (!mayPass) return Object.assign(timeline, {failedRuns})
+      }
+    }
+  }
+
+  async #traceOnce(script: string): Promise<AdapterTimeline> {
     const timeline = await super.trace(script)
-    this.#learned.writtenFiles.add(timeline)
-    timeline.limits.push(...this.#learned.limits)
+    const {writtenFiles, refused, failing} = this.#learned
+    writtenFiles.add(timeline)
+    const features = [...new Set(failing.map(({feature}) => feature))]
+    timeline.limits.push(...limitsOfStore(timeline.store as Store, refused, features))
     return timeline
+  }
+
+  #failingIn(script: string): Feature[] {
+    return this.#learned.failing.flatMap(one =>
+      one.script === script || one.script === MAIN_SCRIPT ? one.feature : [],
+    )
+  }
+
+  /** Sends a variation of a run that has failed. */
+  async #try(original: FailedRun, workload: Workload, store: Store): Promise<FailedRun | undefined> {
+    const timeline = new AdapterTimeline(await this.setUp())
+    timeline.workload = {...workload, endsWithRead: true}
+    timeline.store = store
+    const conditions = {limits: this.limitsOf('run')}
+    const talk = await this.#talk(timeline, conditions, conversation => {
+      const context = this.#contextOf(timeline, conversation, conditions)
+      if (original.failed.violations[0].anomalies?.includes('hang'))
+        conversation.isStalled = ms => ms > TRIAL_OF_HANG_MS
+      return scriptFor(timeline, conversation)(context)
+    })
+    return talk.ending && failedRunOf(timeline, talk, talk.ending)
+  }
+
+  protected override succeeding<R extends ShellResult>(part: Part, run: (limits: Limits) => Promise<R>): Promise<R> {
+    return super.succeeding(part, async limits => {
+      const result = await run(limits)
+      if ('failedRun' in result && result.failedRun instanceof FailedRun) throw result.failedRun
+      return result
+    })
   }
 
   protected override timeLimitOf(part: Part): number {
@@ -106,25 +162,36 @@ export class AdapterSubject extends DirectorySubject<AdapterTimeline> {
   protected async testBeforeRun(image: Image): Promise<void> {
     if (/\s/.test(this.directory.path))
       throw new Untraceable('the path of the temporary directory has a space, which no request may have; set TMPDIR')
-    let store = undefined as Store | undefined
+    const store = without(await this.#learnStore(image), this.#failingIn(MAIN_SCRIPT))
+    this.#learned.store = {...store, valueBytesMax: await this.#largestValue(image, store)}
+    if (!survivesPowerLoss(store)) this.promise.powerLoss = undefined
+  }
+
+  /** After a refusal, the state of the store is not known, so the conversation begins again. */
+  async #learnStore(image: Image): Promise<Store> {
+    const {refused} = this.#learned
     const timeline = new AdapterTimeline(image)
-    const first = await this.#talk(timeline, {limits: this.limitsOf('check')}, async conversation => {
+    let first = undefined as FirstConversation | undefined
+    const talk = await this.#talk(timeline, {limits: this.limitsOf('check')}, async conversation => {
       conversation.isStrict = true
       conversation.isStalled = ms => ms > (this.#adapter.timeoutMs ?? FIRST_RESPONSE_MS)
-      store = await learnStore(conversation)
+      first = await FirstConversation.begin(conversation, new Set([...refused.keys(), ...this.#failingIn(MAIN_SCRIPT)]))
+      timeline.store = first.store
+      await first.run()
     })
-    const mistake = mistakeIn(first)
-    if (mistake !== undefined || !store) throw new FailedByItself('exit', `${whoIsWrong(first)}: ${mistake}`)
-    this.requireUsable(timeline, first.run)
-    this.#learned.store = {...store, valueBytesMax: await this.#largestValue(image, store)}
-    const {kind, supports} = store
-    const lacking = optionalRequests(kind).filter(name => !supports.has(name))
-    if (lacking.length > 0)
-      this.#learned.limits.push({
-        id: 'unsupported-requests',
-        what: lacking.join(', '),
-        why: `Not tested, because the adapter lacks them: ${lacking.join(', ')}.`,
-      })
+    const {ending, run} = talk
+    const mistake = mistakeIn(talk)
+    if (first && mistake === undefined) {
+      this.requireUsable(timeline, run)
+      return first.store
+    }
+    if (first?.refusable && mistake !== undefined) {
+      refused.set(first.refusable, mistake)
+      return this.#learnStore(image)
+    }
+    if (first?.hasBasics && ending && !run.isUntraced && !breaksProtocol(talk, ending))
+      throw failedRunOf(timeline, talk, ending)
+    throw new FailedByItself('exit', `${whoIsWrong(talk)}: ${mistake}`)
   }
 
   protected async testAfterRun(end: AdapterState): Promise<void> {
@@ -135,10 +202,14 @@ export class AdapterSubject extends DirectorySubject<AdapterTimeline> {
     return part === 'setup' ? `the setup ${ending}` : `without any crash, ${ending}`
   }
 
-  protected async perform(timeline: AdapterTimeline, conditions: Conditions<AdapterTimeline>): Promise<Performed> {
+  protected async perform(
+    timeline: AdapterTimeline,
+    conditions: Conditions<AdapterTimeline>,
+  ): Promise<Performed & {failedRun?: FailedRun}> {
     const {injection, original, reusesProcess, needsTrace} = conditions
     if (!SCRIPTS[timeline.script]) throw new Untraceable(`an adapter has no script named ${timeline.script}`)
     timeline.workload ??= repeatedRunOf(conditions)?.workload
+    timeline.store ??= repeatedRunOf(conditions)?.store ?? this.#storeFor(timeline.script)
     const talk = await this.#talk(timeline, conditions, async conversation => {
       const context = this.#contextOf(timeline, conversation, conditions)
       if (!timeline.origin) return scriptFor(timeline, conversation)(context)
@@ -154,27 +225,26 @@ export class AdapterSubject extends DirectorySubject<AdapterTimeline> {
     if (original) return {...run, isSuccess: !ending}
     if (!injection && !reusesProcess && !ending)
       this.#learned.longestResponseMs = Math.max(this.#learned.longestResponseMs, conversation.longestMs)
-    const log = [...conversation.strayLines, run.log].join('\n')
-    const evidence = () => ({...evidenceOf(timeline.earlier, conversation.calls, ending?.call), [`n${NODE}.log`]: log})
+    const log = logOf(talk)
+    const evidence = () => filesOf(talk, timeline.earlier)
     const lacksOutput = reusesProcess && injection && timeline.printedBytes !== conversation.printedBytes
     // After an injected error, a store may exit. What counts is its recovery.
     if (ending instanceof NoResponse && run.hasMetFault) {
-      const hasHung = conversation.wasKilled || run.isLate
-      return {...run, log, evidence, lacksOutput, whyUndecided: hasHung ? this.#judgeHang(ending, talk) : undefined}
+      const whyUndecided = hasHung(talk) ? this.#judgeHang(ending, talk) : undefined
+      return {...run, log, evidence, lacksOutput, whyUndecided}
     }
     if (!ending && !run.isUntraced)
       return {...run, log, evidence, lacksOutput, isSuccess: true, responses: outlineOf(conversation.calls)}
     if (!ending || run.isUntraced) return {...run, ending: `the adapter ${run.ending}`}
-    const hasHung = run.isLate || conversation.wasKilled
-    const anomaly = anomalyOf(ending, run, hasHung)
     // The timeline of a run with an error has its requests already.
-    const requests = linesUntil(ending.call, timeline.origin && !injection ? conversation.calls : [])
-    const failed: Failed = {
-      result: 'fail',
-      violations: [{...anomaly, ...explanationOf(ending, hasHung, log), requests}],
-      evidence,
-    }
-    return {...run, log, isSuccess: false, isLate: run.isLate && !!injection, ending: anomaly.message, failed}
+    const failed = failureOf(talk, ending, timeline.earlier, timeline.origin && !injection ? conversation.calls : [])
+    const isLate = run.isLate && !!injection
+    const failedRun = failedRunOf(timeline, talk, ending)
+    return {...run, log, isSuccess: false, isLate, ending: failed.violations[0].message, failed, failedRun}
+  }
+
+  #storeFor(script: string): Store {
+    return without(this.#learned.store as Store, this.#failingIn(script))
   }
 
   protected override endRecovery(recovery: AdapterTimeline): void {
@@ -186,22 +256,19 @@ export class AdapterSubject extends DirectorySubject<AdapterTimeline> {
   }
 
   async #largestValue(image: Image, store: Store): Promise<number> {
-    for (const valueBytesMax of VALUE_SIZES) {
-      const limits = this.limitsOf('check')
-      const tried = await this.#talk(new AdapterTimeline(image), {limits}, one =>
-        tryValueSize(one, {...store, valueBytesMax}),
-      )
-      if (!tried.ending) return valueBytesMax
+    const {refused} = this.#learned
+    const most = this.#failingIn(MAIN_SCRIPT).includes('large values') ? PLAIN_VALUE_BYTES : Infinity
+    for (const valueBytesMax of VALUE_SIZES.filter(bytes => bytes <= most)) {
+      const timeline = new AdapterTimeline(image)
+      const tried = {...store, valueBytesMax}
+      timeline.store = tried
+      const talk = await this.#talk(timeline, {limits: this.limitsOf('check')}, one => tryValueSize(one, tried))
+      if (!talk.ending) return valueBytesMax
       // A store may refuse a value, but not crash or hang. Once it has accepted one, it must reopen and return it.
-      const {request} = tried.ending.call
-      if (!isWrite(request) || request[0] === 'pop' || tried.run.isLate || hasCrashed(tried.run))
-        throw new FailedByItself('exit', `${whoIsWrong(tried)}: ${mistakeIn(tried)}`)
-      if (valueBytesMax === LARGEST_VALUE_BYTES)
-        this.#learned.limits.push({
-          id: 'large-values',
-          what: 'large values',
-          why: `Values of ${formatCount(valueBytesMax)} bytes were not used: ${mistakeIn(tried)}.`,
-        })
+      const {request} = talk.ending.call
+      if (!isWrite(request) || request[0] === 'pop' || talk.run.isLate || hasCrashed(talk.run))
+        throw failedRunOf(timeline, talk, talk.ending)
+      if (!refused.has('large values')) refused.set('large values', mistakeIn(talk) as string)
     }
     return SMALL_VALUE_BYTES
   }
@@ -213,30 +280,29 @@ export class AdapterSubject extends DirectorySubject<AdapterTimeline> {
   ): ScriptContext {
     const {injection, reusesProcess} = conditions
     const {directory} = this
-    const client = new StoreClient(conversation, this.#learned.store as Store, timeline.earlier)
+    const client = new StoreClient(conversation, timeline.store as Store, timeline.earlier)
     client.hasShortKeys = timeline.workload?.hasShortKeys ?? false
-    if (injection) client.mayFail = () => directory.hasMetFault
+    client.error = injection && {
+      hasOccurred: () => directory.hasMetFault,
+      isLasting: injection.rule.action === 'fill' || injection.rule.times !== 1,
+      end: () => directory.endFault(),
+    }
     if (injection || !timeline.origin) conversation.isStalled = ms => this.#isStalled(ms, reusesProcess)
     return {
       client,
       phase: (name, options) => void timeline.phases.push({name, fromMs: monotonicMs(), ...options}),
       repeats: new Repeats(timeline, directory, repeatedRunOf(conditions)),
-      // The adapter has proved itself in the main script. The checks of this trace turn wrong data into a finding.
-      onWrongRead(error) {
-        if (!(error instanceof Broken) || injection || error.anomaly.harm === 'unavailable') throw error
-        timeline.whyUndecided = `without any crash, ${error.message}`
-      },
     }
   }
 
   /** A store may wait for as long as its disk is full, so it gets space again before its silence counts. */
   #isStalled(waitedMs: number, reusesProcess = false): boolean {
-    const {store, longestResponseMs, hasHung} = this.#learned
+    const {store, longestResponseMs} = this.#learned
     const stallMs = Math.max(STALL.minMs, STALL.factor * longestResponseMs)
     if (this.directory.hasMetFault && waitedMs > stallMs) {
       if (store?.mayBlock) return true
       this.directory.freeSpace()
-      const hasLessTime = reusesProcess || (hasHung && !this.options.noShortcuts)
+      const hasLessTime = reusesProcess || (this.#learned.hasHung && !this.options.noShortcuts)
       if (hasLessTime && waitedMs > 2 * stallMs) return true
     }
     return waitedMs > this.timeLimitOf('check')
@@ -263,7 +329,7 @@ export class AdapterSubject extends DirectorySubject<AdapterTimeline> {
   ): Promise<Talk> {
     let talked = undefined as Omit<Talk, 'run'> | undefined
     const talk = async (peer: ShellPeer): Promise<void> => {
-      const conversation = new Conversation(peer, this.directory.path, timeline.earlier.length + 1)
+      const conversation = new Conversation(peer, this.directory, timeline.earlier.length + 1)
       talked = {conversation, ending: undefined, lateLines: []}
       try {
         await script(conversation)
@@ -298,46 +364,12 @@ function repeatedRunOf({injection, original}: Conditions<AdapterTimeline>): Adap
 }
 
 function scriptFor({workload, script, stepNumbers}: AdapterTimeline, conversation: Conversation): Script {
-  return workload ? scriptOf(workload, ({number}) => stepNumbers.set(conversation.nextNumber, number)) : SCRIPTS[script]
+  if (!workload) return SCRIPTS[script]
+  return scriptOf(workload, ({number}, call = conversation.nextNumber) => stepNumbers.set(call, number))
 }
 
-function anomalyOf(ending: Broken | NoResponse, run: TracedRun, hasHung: boolean): Anomaly {
-  if (ending instanceof Broken) return ending.anomaly
-  const {request} = ending.call
-  if (hasHung) return {harm: 'unavailable', message: `"${requestText(request)}" does not return`, anomalies: ['hang']}
-  const when = request[0] === 'open' ? 'while it opens the store' : `in "${requestText(request)}"`
-  return {harm: 'exit', message: `the program ${run.ending} ${when}`, anomalies: [`${request[0]}: ${run.how}`]}
-}
-
-/** A store that still responds gives its error message in its response. */
-function explanationOf(ending: Broken | NoResponse, hasHung: boolean, log: string): Explanation {
-  const said = explainCommand(log, {hasExited: ending instanceof NoResponse && !hasHung})
-  if (ending instanceof NoResponse) return said
-  const {response} = ending.call
-  return {...said, error: (response?.is === 'error' && shownLine(response.words.join(' '))) || undefined}
-}
-
-function whoIsWrong({ending}: Talk): string {
-  const isOfStore = ending instanceof Broken && ending.call.request[0] !== 'describe'
-  return isOfStore ? 'the adapter or its library fails without any fault' : 'the adapter is wrong'
-}
-
-/** Quotes the request and the response. Undefined: all is well. */
-function mistakeIn({run, conversation, ending, lateLines}: Talk): string | undefined {
-  const withLog = (text: string): string => withLastLines(text, explainCommand(run.log).output)
-  if (run.isUntraced) return `it ${run.ending}`
-  if (!ending) {
-    if (lateLines.length > 0) return `it prints more lines than it gets requests, such as "${lateLines[0]}"`
-    return conversation.wasKilled ? 'it does not exit at the end of its input' : undefined
-  }
-  const {request, response} = ending.call
-  const asked = `to "${requestText(request)}"`
-  if (ending instanceof Broken) {
-    const hasNoReason = response?.is !== 'ok' && request[0] !== 'describe'
-    return `${asked}, it responds "${response && responseText(response)}"${hasNoReason ? '' : `: ${ending.message}`}`
-  }
-  if (ending.line !== undefined)
-    return `${asked}, it responds "${ending.line}". A response begins with ok, error or unsupported, and logs belong on standard error`
-  if (!conversation.wasKilled && !run.isLate) return withLog(`${asked}, it does not respond, and ${run.ending}`)
-  return `${asked}, it does not respond in time (--command-timeout). End each response with a line break, and flush it`
+/** A check that follows a clean stop continues its run, so the failure has the calls of both. */
+function failedRunOf(timeline: AdapterTimeline, talk: Talk, ending: Ending): FailedRun {
+  const calls = [...timeline.earlier, ...talk.conversation.calls]
+  return new FailedRun(timeline, failureOf(talk, ending, timeline.earlier, calls))
 }

@@ -5,10 +5,11 @@ import {partitionPoint} from '../../../../base/lists.ts'
 import type {Image} from '../../../../disk/power-loss/states/image.ts'
 import type {Step} from '../../../../disk/power-loss/states/step.ts'
 import type {Acknowledgement, CrashState, SentRequest} from '../../trace/timeline.ts'
-import {CommandTimeline} from '../directory/command-timeline.ts'
+import {CommandTimeline, NODE} from '../directory/command-timeline.ts'
 import type {TimedCall} from './conversation.ts'
 import {isOk} from './model.ts'
-import {type Call, isRead, isWrite, requestText, responseText} from './protocol.ts'
+import {type Call, concurrentWith, isRead, isWrite, requestText, responseText} from './protocol.ts'
+import type {Store} from './store.ts'
 import {stepsOf, type Workload, type WorkloadStep} from './workload.ts'
 
 export type AdapterState = CrashState<AdapterTimeline>
@@ -19,6 +20,8 @@ const PLAIN_READS = new Set(['get', 'keys', 'voted'])
 export class AdapterTimeline extends CommandTimeline {
   /** The calls before its origin. */
   readonly earlier: readonly Call[]
+  /** The store as this run has used it. Its replays and its checks use it in the same way. */
+  store: Store | undefined
   /** How many steps each open-ended part of its script has made. */
   readonly repeats: number[] = []
   /** In a recovery: the number of calls that get second crashes. */
@@ -27,7 +30,7 @@ export class AdapterTimeline extends CommandTimeline {
   workload: Workload | undefined
   /** For the first call of each step of that workload, the number of the step. */
   readonly stepNumbers = new Map<number, number>()
-  #calls: Array<{call: Call; answeredAtMs: number}> = []
+  #calls: Array<{call: Call; beganMs: number; answeredAtMs: number}> = []
   /** The beginning and the end of each call that matters, with a digest of the history up to there. */
   #events: Array<{isAfter(atMs: number): boolean; digest: Buffer}> = []
   readonly #firstDigest: Buffer
@@ -35,34 +38,45 @@ export class AdapterTimeline extends CommandTimeline {
   constructor(start: Image | AdapterState) {
     super(start)
     const origin = 'timeline' in start ? start : undefined
-    this.earlier = origin?.timeline.historyAt(origin.atMs) ?? []
+    const history = origin?.timeline.historyAt(origin.atMs) ?? []
+    const mayLoseMore = origin?.timeline.mayLoseMoreIn(origin) ?? false
+    this.earlier = mayLoseMore ? history.map(call => ({...call, precedesPowerLoss: true})) : history
+    this.store = origin?.timeline.store
     this.workload = origin?.timeline.workload
-    this.#firstDigest = origin?.timeline.printedBy(origin.atMs) ?? Buffer.alloc(0)
+    const printed = origin?.timeline.printedBy(origin.atMs) ?? Buffer.alloc(0)
+    this.#firstDigest = mayLoseMore ? Buffer.concat([printed, Buffer.from('power loss')]) : printed
+  }
+
+  /** Like a power loss, the state of a kill lacks the unsynced writes to mapped files that the trace cannot observe. */
+  override mayLoseMoreIn({losses}: CrashState): boolean {
+    return this.store?.isBuffered === true && (losses.size > 0 || this.disk(NODE).unobserved.size > 0)
   }
 
   override setOutput(_: Buffer, writes: Parameters<CommandTimeline['setOutput']>[1]): void {
     super.setOutput(Buffer.alloc(0), writes)
   }
 
-  /** After `setOutput`. A call begins right after the response to the one before it. */
+  /** After `setOutput`. A call, or a group of concurrent calls, begins right after the response to the one before it. */
   setCalls(calls: readonly TimedCall[]): void {
-    this.#calls = calls.map(call => ({
-      call,
-      answeredAtMs: call.outputEnd === undefined ? Infinity : this.printedAtMs(call.outputEnd),
-    }))
+    const answeredAtMs = calls.map(({outputEnd}) => (outputEnd === undefined ? Infinity : this.printedAtMs(outputEnd)))
+    this.#calls = calls.map((call, nth) => {
+      const firstOfGroup = (call.group ?? call).number - calls[0].number
+      return {call, beganMs: answeredAtMs[firstOfGroup - 1] ?? -Infinity, answeredAtMs: answeredAtMs[nth]}
+    })
     let digest = this.#firstDigest
     const add = (text: string, isAfter: (atMs: number) => boolean): void => {
       digest = createHash('sha1').update(digest).update(text).digest()
       this.#events.push({isAfter, digest})
     }
-    for (const [nth, {call, answeredAtMs}] of this.#calls.entries()) {
-      const {request, response} = call
-      const beganMs = this.#calls[nth - 1]?.answeredAtMs ?? -Infinity
+    for (const {call, beganMs, answeredAtMs} of this.#calls) {
+      const {number, request, response, group, followsError} = call
       if (PLAIN_READS.has(request[0])) continue
-      if (isWrite(request)) add(requestText(request), atMs => atMs > beganMs)
+      const begun = group ? calls.filter(one => one.group?.number === number) : [call]
+      for (const one of begun) if (isWrite(one.request)) add(requestText(one.request), atMs => atMs > beganMs)
       if (!response) continue
       const text = response.is === 'ok' ? responseText({...response, words: response.words.slice(-1)}) : response.is
-      add(`${request[0]} ${text}`, atMs => atMs >= answeredAtMs)
+      const promisesLess = request[0] === 'close' && followsError && this.store?.isBuffered
+      add(`${request[0]} ${text}${promisesLess ? ' after an error' : ''}`, atMs => atMs >= answeredAtMs)
     }
   }
 
@@ -74,10 +88,12 @@ export class AdapterTimeline extends CommandTimeline {
   /** The calls that had begun, with the responses that had been printed. */
   historyAt(atMs: number): Call[] {
     const answered = partitionPoint(this.#calls, ({answeredAtMs}) => answeredAtMs <= atMs)
-    const hasBegun = atMs > (this.#calls[answered - 1]?.answeredAtMs ?? -Infinity)
-    const next = hasBegun ? this.#calls.at(answered)?.call : undefined
+    const begun = partitionPoint(this.#calls, ({beganMs}) => beganMs < atMs)
     const own = this.#calls.slice(0, answered).map(({call}) => call)
-    return [...this.earlier, ...own, ...(next ? [{number: next.number, request: next.request}] : [])]
+    const open = this.#calls
+      .slice(answered, begun)
+      .map(({call: {number, request, group}}) => ({number, request, group}))
+    return [...this.earlier, ...own, ...open]
   }
 
   /** Returns the steps that had begun. A request that has failed is one of them. */
@@ -106,13 +122,14 @@ export class AdapterTimeline extends CommandTimeline {
   override requestsBy(atMs: number): SentRequest[] {
     return this.historyAt(atMs)
       .slice(this.earlier.length)
-      .map(({request, response}, nth) => ({request, response, nth}))
-      .filter(({request}) => !isRead(request))
-      .map(({request, response, nth}) => ({
-        request: requestText(request),
-        response: response && responseText(response),
-        beganMs: this.#calls[nth - 1]?.answeredAtMs ?? this.phases[0].fromMs,
-        endedMs: this.#calls[nth].answeredAtMs,
+      .map((call, nth) => ({call, times: this.#calls[nth]}))
+      .filter(({call}) => !isRead(call.request))
+      .map(({call, times}) => ({
+        request: requestText(call.request),
+        response: call.response && responseText(call.response),
+        concurrentWith: concurrentWith(call),
+        beganMs: Math.max(times.beganMs, this.phases[0].fromMs),
+        endedMs: times.answeredAtMs,
       }))
   }
 

@@ -5,9 +5,11 @@ import {SeededRandom} from '../../../../base/random.ts'
 import type {AnsweredCall, Conversation} from './conversation.ts'
 import {KvModel} from './kv-model.ts'
 import {LogModel} from './log-model.ts'
-import {type Anomaly, BATCH, type Intent, type Model} from './model.ts'
-import {type Call, type Request, type Response, requestText, type Store, shortLine} from './protocol.ts'
+import {type Anomaly, BATCH, type Intent, isOk, type Model} from './model.ts'
+import {type Call, type Request, type Response, requestText, shortLine} from './protocol.ts'
 import {QueueModel} from './queue-model.ts'
+import type {Store} from './store.ts'
+import type {Write} from './workload.ts'
 
 const MODELS = {kv: KvModel, log: LogModel, queue: QueueModel}
 /** After so many errors in a row, the store is reopened. */
@@ -36,15 +38,27 @@ export class Broken extends Error {
 /** Ends a script, because the store cannot be used after an injected error. */
 export class GivenUp extends Error {}
 
+/** The error that is injected into a run. */
+export interface InjectedError {
+  hasOccurred(): boolean
+  /** Further operations may meet it too, until `end` is called. */
+  isLasting: boolean
+  end(): void
+}
+
+export type ConcurrentAction = 'sync' | 'maintain' | Write
+
 export class StoreClient {
   readonly store: Store
-  /** True once an error has been injected. Until then, every request must succeed. */
-  mayFail: () => boolean = () => false
+  error: InjectedError | undefined
   hasShortKeys = false
   readonly #conversation: Conversation
   readonly #model: Model
   readonly #random: SeededRandom
   #errors = 0
+  #hasReopenedAfterError = false
+  /** The store has been closed and opened since the injected error ended. */
+  #hasOvercomeError = false
 
   /** `history`: the calls before the crash from which the store recovers. */
   constructor(conversation: Conversation, store: Store, history: readonly Call[] = []) {
@@ -64,9 +78,17 @@ export class StoreClient {
     await this.send(['close'])
   }
 
+  /** A lasting error gets one reopening, and ends at the next. After that, the store has to work again. */
   async reopen(): Promise<void> {
-    await this.close()
+    const {error} = this
+    const followsError = error?.hasOccurred() === true
+    const isErrorOver = followsError && (!error.isLasting || this.#hasReopenedAfterError)
+    if (isErrorOver) error.end()
+    this.#hasReopenedAfterError = followsError
+    // A close that fails may leave threads and locks behind, which only the end of the process removes.
+    const hasClosed = (await this.send(['close'])).is === 'ok'
     await this.open()
+    this.#hasOvercomeError ||= isErrorOver && hasClosed
   }
 
   async sync(): Promise<void> {
@@ -85,24 +107,69 @@ export class StoreClient {
     return request.reduce((sum, word) => sum + word.length, 0)
   }
 
-  async requestFor(intent: Intent, bytes: number, reach?: number, keys?: readonly string[]): Promise<Request> {
-    let nth = 0
-    const share = intent === 'batch' ? Math.floor(BATCH_BYTES_MAX / (reach ?? BATCH)) : Infinity
-    const most = Math.min(bytes, this.store.valueBytesMax, share)
-    const value = (): string => valueWithId(`v${this.#conversation.nextNumber}${SUFFIXES[nth++]}.`, most)
+  /**
+   * Sends the other actions while the first one is in progress, as far as the store allows that. `onCall` gets the
+   * position of each action, and the number of its call.
+   */
+  async concurrently(
+    actions: readonly ConcurrentAction[],
+    onCall?: (nth: number, number: number) => void,
+  ): Promise<void> {
+    const {supports, isBuffered} = this.store
+    let group: Request[] = []
+    for (const [nth, action] of actions.entries()) {
+      if (action === 'sync' ? !isBuffered : action === 'maintain' && !supports.has(action)) continue
+      // A sync promises nothing about the writes that are still in progress.
+      const mayJoin = group.length > 0 && action !== 'sync' && supports.has('concurrent writers')
+      let request = mayJoin ? this.#choose(action, group) : undefined
+      if (!request) {
+        await this.#sendGroup(group)
+        group = []
+        request = await this.#chooseOrRead(action, group)
+      }
+      onCall?.(nth, this.#conversation.nextNumber + group.length)
+      group.push(request)
+    }
+    await this.#sendGroup(group)
+  }
+
+  async #sendGroup(requests: readonly Request[]): Promise<void> {
+    let hasSyncFailed = false
+    const onResponse = (call: Call): void => {
+      this.#judge(call)
+      this.#errors = isOk(call) ? 0 : this.#errors + 1
+      hasSyncFailed ||= call.request[0] === 'sync' && !isOk(call)
+    }
+    if (requests.length > 1) await this.#conversation.askConcurrently(requests, onResponse)
+    else if (requests.length > 0) await this.#conversation.ask(requests, onResponse)
+    // A failed sync may have taken the concurrent writes with it, so no later one may count for them.
+    if (hasSyncFailed || this.#errors >= ERRORS_MAX) await this.reopen()
+  }
+
+  requestFor(intent: Intent, bytes: number, reach?: number, keys?: readonly string[]): Promise<Request> {
+    return this.#chooseOrRead({intent, bytes, reach, keys})
+  }
+
+  async #chooseOrRead(action: ConcurrentAction, concurrent?: readonly Request[]): Promise<Request> {
     for (let attempt = 0; ; attempt++) {
-      const request = this.#model.write(intent, {
-        random: this.#random,
-        value,
-        reach,
-        keys,
-        hasShortKeys: this.hasShortKeys,
-      })
+      const request = this.#choose(action, concurrent)
       if (request) return request
       if (attempt === 2) throw new GivenUp()
       if (attempt === 1) await this.reopen()
       await this.read()
     }
+  }
+
+  #choose(action: ConcurrentAction, concurrent?: readonly Request[]): Request | undefined {
+    if (typeof action === 'string') return [action]
+    const {intent, bytes, reach, keys} = action
+    const share = intent === 'batch' ? Math.floor(BATCH_BYTES_MAX / (reach ?? BATCH)) : Infinity
+    const most = Math.min(bytes, this.store.valueBytesMax, share)
+    const number = this.#conversation.nextNumber + (concurrent?.length ?? 0)
+    let nth = 0
+    const value = (): string => valueWithId(`v${number}${SUFFIXES[nth++]}.`, most)
+    const {hasShortKeys} = this
+    return this.#model.write(intent, {random: this.#random, value, reach, keys, hasShortKeys, concurrent})
   }
 
   /** Reads all that can be read without a change. */
@@ -129,14 +196,17 @@ export class StoreClient {
 
   #judge(call: Call): void {
     const {request, response} = call
+    if (this.error?.hasOccurred()) call.followsError = true
     const anomaly = this.#model.apply(call)
     if (anomaly) throw new Broken(anomaly, call)
-    if (response?.is === 'ok' || (response?.is === 'error' && this.mayFail())) return
+    const mayFail = call.followsError && !this.#hasOvercomeError
+    if (response?.is === 'ok' || (response?.is === 'error' && mayFail)) return
     const why = shortLine(response?.words.join(' ') || (response?.is ?? ''))
     const anomalies = [`${request[0]}: ${errorKind(why)}`]
     if (request[0] === 'open')
       throw new Broken({harm: 'exit', message: `the store does not open: ${why}`, anomalies}, call)
-    throw new Broken({harm: 'unavailable', message: `"${requestText(request)}" fails: ${why}`, anomalies}, call)
+    const when = this.#hasOvercomeError ? ', although the disk works again and the store was reopened' : ''
+    throw new Broken({harm: 'unavailable', message: `"${requestText(request)}" fails${when}: ${why}`, anomalies}, call)
   }
 }
 

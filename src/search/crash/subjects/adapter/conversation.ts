@@ -1,6 +1,8 @@
 // Sends requests to a running adapter, and records its responses.
 import {timeoutClock} from '../../../../base/io/node/timeout-clock.ts'
+import type {TracedDirectory} from '../directory/traced-directory.ts'
 import {OUTPUT_BYTES_MAX, type ShellPeer} from '../directory/traced-shell.ts'
+import {Overlap} from './overlap.ts'
 import {type Call, parseResponse, type Request, type Response, shortLine} from './protocol.ts'
 
 const STRAY_LINES_MAX = 20
@@ -37,6 +39,7 @@ export class Conversation {
   longestMs = 0
   readonly #peer: ShellPeer
   readonly #dir: string
+  readonly #overlap: Overlap
   readonly #firstNumber: number
   readonly #lines: Array<{text: string; end: number}> = []
   /** The last line of the output, which has not ended yet. */
@@ -47,9 +50,10 @@ export class Conversation {
   #hasEnded = false
   #wake = (): void => undefined
 
-  constructor(peer: ShellPeer, dir: string, firstNumber = 1) {
+  constructor(peer: ShellPeer, directory: TracedDirectory, firstNumber = 1) {
     this.#peer = peer
-    this.#dir = dir
+    this.#dir = directory.path
+    this.#overlap = new Overlap(directory, peer)
     this.#firstNumber = firstNumber
     peer.output.on('data', this.#onData).on('close', this.#onClose)
   }
@@ -77,8 +81,7 @@ export class Conversation {
     requests: readonly Request[],
     onResponse?: (call: AnsweredCall) => void,
   ): Promise<AnsweredCall | undefined> {
-    const lines = requests.map(request => `${request[0] === 'open' ? `open ${this.#dir}` : request.join(' ')}\n`)
-    this.#peer.input.write(lines.join(''))
+    this.#send(requests)
     this.#unanswered.push(...requests)
     let answered: AnsweredCall | undefined
     for (let request = this.#unanswered.shift(); request; request = this.#unanswered.shift()) {
@@ -88,6 +91,20 @@ export class Conversation {
       onResponse?.(answered)
     }
     return answered
+  }
+
+  /** Sends the other requests while the first one is in progress. Throws `NoResponse`. */
+  async askConcurrently(requests: readonly Request[], onResponse: (call: AnsweredCall) => void): Promise<void> {
+    const group = {number: this.nextNumber, request: requests[0]}
+    const calls = requests.map((request, nth): TimedCall => ({number: group.number + nth, request, group}))
+    this.calls.push(...calls)
+    await this.#overlap.send({
+      sendFirst: () => this.#send(requests.slice(0, 1)),
+      hasEnded: () => this.#lines.length > 0 || this.#hasEnded,
+      sendOthers: () => this.#send(requests.slice(1)),
+    })
+    for (const call of calls)
+      onResponse(Object.assign(call, {response: this.#takeResponse(call) ?? (await this.#awaitResponse(call))}))
   }
 
   /** Ends its input, and waits for the end of its output. Returns the lines that it has printed without a request. */
@@ -110,6 +127,11 @@ export class Conversation {
   /** Says that the rest of the conversation need not be traced. Only a reused process makes use of that. */
   pauseTrace(): void {
     this.#peer.pauseTrace?.()
+  }
+
+  #send(requests: readonly Request[]): void {
+    const lines = requests.map(request => `${request[0] === 'open' ? `open ${this.#dir}` : request.join(' ')}\n`)
+    this.#peer.input.write(lines.join(''))
   }
 
   readonly #onData = (chunk: Buffer): void => {

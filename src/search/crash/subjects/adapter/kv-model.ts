@@ -1,8 +1,9 @@
 // A key-value store. Each key is a register, and a batch changes all its keys or none.
 import {oneOf} from '../../../../base/random.ts'
-import {type Anomaly, BATCH, type Choices, type Intent, isOk, type Model} from './model.ts'
-import {type Call, callText, type Request, type Store, shortWord, valueIn} from './protocol.ts'
+import {type Anomaly, BATCH, type Choices, endsBuffer, type Intent, isOk, type Model} from './model.ts'
+import {type Call, callText, type Request, shortWord, valueIn} from './protocol.ts'
 import {Register} from './register.ts'
+import {commitsWrites, type Store} from './store.ts'
 import {shortKey} from './workload.ts'
 
 const CHURNED_KEYS = 6
@@ -22,10 +23,10 @@ export class KvModel implements Model {
     if (name === 'get') return isOk(call) ? this.#read(key, valueIn(call)) : undefined
     if (name === 'keys') return isOk(call) ? this.#judgeKeys(call.response?.words.filter(Boolean) ?? []) : undefined
     this.#seen.clear()
-    if (name === 'open' || name === 'sync')
-      for (const register of this.#keys.values()) register.endBuffer(name === 'sync' && isOk(call))
+    const commits = commitsWrites(this.#store, call)
+    if (endsBuffer(call)) for (const register of this.#keys.values()) register.endBuffer(commits && isOk(call))
     if (name === 'put' || name === 'delete' || name === 'batch')
-      for (const [one, value] of pairsOf(call.request)) this.#register(one).write(call, value, this.#store.isBuffered)
+      for (const [one, value] of pairsOf(call.request)) this.#register(one).write(call, value, commits)
     return undefined
   }
 
@@ -46,15 +47,26 @@ export class KvModel implements Model {
     return undefined
   }
 
-  write(intent: Intent, {random, value, reach, keys, hasShortKeys}: Choices): Request {
-    if (keys && intent === 'remove') return ['delete', ...keys]
-    if (keys) return [intent === 'batch' ? 'batch' : 'put', ...keys.flatMap(key => [key, value()])]
-    const all = [...this.#keys.keys()]
+  write(intent: Intent, choices: Choices): Request | undefined {
+    const busy = choices.concurrent?.flatMap(request => pairsOf(request).map(([key]) => key)) ?? []
+    const request = this.#request(intent, choices, busy)
+    return pairsOf(request).some(([key]) => busy.includes(key)) ? undefined : request
+  }
+
+  /** `busy`: the keys that concurrent requests change. */
+  #request(intent: Intent, {random, value, reach, keys, hasShortKeys}: Choices, busy: readonly string[]): Request {
+    const {supports} = this.#store
+    if (keys) {
+      if (intent === 'remove' && supports.has('delete')) return ['delete', ...keys]
+      if (intent === 'batch' && supports.has('batch')) return ['batch', ...keys.flatMap(key => [key, value()])]
+      return ['put', keys[0], value()]
+    }
+    const all = [...this.#keys.keys()].filter(key => !busy.includes(key))
     const present = all.filter(key => this.#register(key).hasValue)
+    const count = all.length + busy.length
     // The usual keys are not in order, as in most stores.
     const newKey = (nth = 0): string =>
-      hasShortKeys ? shortKey(all.length + nth) : `key${((all.length + nth + 1) * 7_919) % 10_007}`
-    const {supports} = this.#store
+      hasShortKeys ? shortKey(count + nth) : `key${((count + nth + 1) * 7_919) % 10_007}`
     if (intent === 'churn') return ['put', `large${random.below(CHURNED_KEYS)}`, value()]
     if (intent === 'add' || present.length === 0) return ['put', newKey(), value()]
     if (intent === 'batch' && supports.has('batch')) {

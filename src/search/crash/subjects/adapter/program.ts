@@ -7,17 +7,17 @@ import {NODE} from '../directory/command-timeline.ts'
 import {withRelativePrograms} from '../directory/portable.ts'
 import {shownCommand, summaryOf} from '../directory/program.ts'
 import {TEMPORARY, WORK} from '../directory/traced-directory.ts'
-import {type Call, isRead, requestText, responseText} from './protocol.ts'
+import {type Call, concurrentWith, isRead, requestText, responseText} from './protocol.ts'
 
 const HISTORY = 'history.txt'
 const REQUESTS = 'requests.txt'
 const RESPONSE = 'response.txt'
 
-const INSTRUCTIONS = `The adapter is a small program that makes one call to the library for each line of its input. Run \`start.sh\` from the directory in which the adapter's command works. It sends the requests to a copy of the store, without chronik, and exits 1 if the last response is as wrong as before. It injects no error, so it may not repeat a panic that follows one.
+const INSTRUCTIONS = `The adapter is a small program that makes one call to the library for each line of its input. Run \`start.sh\` from the directory in which the adapter's command works. It sends the requests to a copy of the store, without chronik, and exits 1 if the last response is as wrong as before. It sends one request at a time and injects no error, so it may not repeat harm that the running store has shown after concurrent requests or an error.
 
 | File | Contents |
 |---|---|
-| \`n${NODE}/${WORK}/\` | The store's directory after the crash |
+| \`n${NODE}/${WORK}/\` | The store's directory after the crash. If the bug needs no fault, it is the directory before the first request. |
 | \`${HISTORY}\` | The requests and responses before and after the crash |
 | \`${REQUESTS}\` | The requests after the crash, up to the one that shows the bug |
 | \`n${NODE}.log\` | What the program printed besides its responses |`
@@ -58,8 +58,11 @@ export function linesUntil(failed: Call, calls: readonly Call[]): string[] {
   return [...calls.filter(({number, request}) => number < failed.number && !isRead(request)), failed].map(exchangeText)
 }
 
-function exchangeText({request, response}: Call): string {
-  return `${requestText(request)} -> ${response ? responseText(response) : 'no response'}`
+function exchangeText(call: Call): string {
+  const {request, response} = call
+  const text = `${requestText(request)} -> ${response ? responseText(response) : 'no response'}`
+  const first = concurrentWith(call)
+  return first ? `${text}   (concurrent with ${first})` : text
 }
 
 function startScript(adapter: string): string {
@@ -72,9 +75,20 @@ work=$(mktemp -d)
 trap 'rm -rf "$work"' EXIT
 trap 'exit 130' INT TERM
 cp -a "$here/n${NODE}/." "$work"
-sed "s|^open$|open $work/${WORK}|" "$here/${REQUESTS}" |
-  TMPDIR="$work/${TEMPORARY}" /bin/sh -c ${shellWord(adapter)} >"$work/output" || true
-last=$(tr -cd ' -~\\n' <"$work/output" | grep -E '^(ok|error|unsupported)( |$)' | sed -n "$(($(wc -l <"$here/${REQUESTS}")))p")
+mkfifo "$work/responses"
+# The next request waits for the response, because an adapter may carry out requests concurrently.
+sed "s|^open$|open $work/${WORK}|" "$here/${REQUESTS}" | {
+  exec 3<"$work/responses"
+  while IFS= read -r request; do
+    : >"$work/last"
+    printf '%s\\n' "$request"
+    while IFS= read -r line <&3; do
+      case $line in ok | ok[!a-z]* | error* | unsupported*) printf '%s\\n' "$line" >"$work/last" && continue 2 ;; esac
+    done
+    exit
+  done
+} | TMPDIR="$work/${TEMPORARY}" /bin/sh -c ${shellWord(adapter)} >"$work/responses" || true
+last=$(tr -cd ' -~' <"$work/last")
 echo "request:  $(tail -n 1 "$here/${REQUESTS}" | cut -c 1-200)"
 echo "response: $(printf '%s\\n' "\${last:-none}" | cut -c 1-200)"
 [ "$(printf '%s\\n' "$last" | sed 's/^error .*/error/; s/ *$//')" != "$(cat "$here/${RESPONSE}")" ]

@@ -4,18 +4,6 @@ import {formatCount} from '../../../../base/units.ts'
 export const STORE_KINDS = ['kv', 'log', 'queue'] as const
 export type StoreKind = (typeof STORE_KINDS)[number]
 
-/** What an adapter has said and shown about its store. */
-export interface Store {
-  kind: StoreKind
-  /** A write is durable only at the next `sync`. */
-  isBuffered: boolean
-  /** After an error, it may never respond again. */
-  mayBlock?: boolean
-  /** The optional requests that it answers. */
-  supports: ReadonlySet<string>
-  valueBytesMax: number
-}
-
 export type Request = readonly string[]
 
 export interface Response {
@@ -30,9 +18,16 @@ export interface Call {
   request: Request
   /** Absent: the program has crashed or exited first. */
   response?: Response
+  /** Present if it was one of several concurrent calls. It is the first of those, without its response. */
+  group?: Pick<Call, 'number' | 'request'>
+  /** An error had been injected by the time of its response. */
+  followsError?: true
+  /** The power has failed since. */
+  precedesPowerLoss?: true
 }
 
-const WRITES = new Set(['put', 'delete', 'batch', 'append', 'truncate', 'compact', 'vote', 'push', 'pop', 'sync'])
+const LOG_WRITES = ['append', 'truncate', 'compact', 'snapshot', 'vote']
+const WRITES = new Set(['put', 'delete', 'batch', ...LOG_WRITES, 'push', 'pop', 'sync'])
 const READS = new Set(['get', 'keys', 'read', 'voted'])
 const WORD_CHARACTERS = 24
 const LINE_CHARACTERS = 300
@@ -79,6 +74,11 @@ export function shortLine(line: string): string {
 /** `"put k1 v3.Ab3xQ" (request 3)` */
 export function callText({request, number}: Call): string {
   return `"${requestText(request)}" (request ${number})`
+}
+
+/** `put a`, if the call was sent while that request was in progress. */
+export function concurrentWith({number, group}: Call): string | undefined {
+  return group && group.number !== number ? requestText(group.request.slice(0, 2)) : undefined
 }
 
 /**

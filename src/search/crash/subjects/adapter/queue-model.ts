@@ -1,6 +1,16 @@
 // A queue that delivers each item once, the oldest first. It is read by emptying it.
-import {type Anomaly, type Choices, type Intent, isOk, type Model, wrongValue} from './model.ts'
-import {type Call, callText, type Request, type Store, shortWord, valueIn} from './protocol.ts'
+import {
+  type Anomaly,
+  acknowledgedText,
+  type Choices,
+  endsBuffer,
+  type Intent,
+  isOk,
+  type Model,
+  wrongValue,
+} from './model.ts'
+import {type Call, callText, type Request, shortWord, valueIn} from './protocol.ts'
+import {commitsWrites, type Store} from './store.ts'
 
 /** With `churn`, a longer queue is popped. */
 const CHURNED_MAX = 16
@@ -8,6 +18,8 @@ const CHURNED_MAX = 16
 interface Item {
   value: string
   push: Call
+  /** The items of concurrent pushes have the same position, because they may be in any order. */
+  position: number
   /** Its push is durable, and no pop can have taken it. */
   isRequired: boolean
   /** The pop that has returned it, unless a crash may have undone that. */
@@ -19,8 +31,8 @@ export class QueueModel implements Model {
   readonly #items: Item[] = []
   /** The pushes and pops that the next sync makes durable. */
   #buffered: Item[] = []
-  /** The position behind the last item that was popped since the opening or the last error. */
-  #next = 0
+  /** The position of the last item that was popped since the opening or the last error. */
+  #head = 0
 
   constructor(store: Store) {
     this.#store = store
@@ -28,18 +40,18 @@ export class QueueModel implements Model {
 
   apply(call: Call): Anomaly | undefined {
     const [name, value] = call.request
-    if (name === 'open' || !isOk(call)) this.#next = 0
-    if (name === 'open' || name === 'sync') this.#endBuffer(name === 'sync' && isOk(call))
+    if (name === 'open' || !isOk(call)) this.#head = 0
+    if (endsBuffer(call)) this.#endBuffer(isOk(call) && commitsWrites(this.#store, call))
     if (name === 'push') {
-      const item = {value, push: call, isRequired: false}
+      const item = {value, push: call, position: (call.group ?? call).number, isRequired: false}
       this.#items.push(item)
-      if (isOk(call)) this.#written(item)
+      if (isOk(call)) this.#written(item, call)
     }
     if (name !== 'pop') return undefined
     if (isOk(call)) return this.#popped(call, valueIn(call))
-    const oldest = this.#items.find(item => item.isRequired || (!item.pop && this.#buffered.includes(item)))
-    if (oldest) oldest.isRequired = false
-    this.#buffered = this.#buffered.filter(item => item !== oldest)
+    const oldest = this.#items.find(item => this.#isPresent(item))?.position
+    for (const item of this.#items) if (item.position === oldest) item.isRequired = false
+    this.#buffered = this.#buffered.filter(item => item.pop || item.position !== oldest)
     return undefined
   }
 
@@ -47,16 +59,23 @@ export class QueueModel implements Model {
     return []
   }
 
-  write(intent: Intent, {value}: Choices): Request {
-    const length = this.#items.slice(this.#next).filter(({pop, push}) => !pop && isOk(push)).length
-    return length > (intent === 'churn' ? CHURNED_MAX : intent === 'remove' || intent === 'other' ? 0 : Infinity)
-      ? ['pop']
-      : ['push', value()]
+  write(intent: Intent, {value, concurrent}: Choices): Request {
+    const length = this.#items.filter(({position, pop, push}) => position >= this.#head && !pop && isOk(push)).length
+    const most = intent === 'churn' ? CHURNED_MAX : intent === 'remove' || intent === 'other' ? 0 : Infinity
+    // The result of a pop must not depend on the concurrent requests.
+    const mayPop =
+      !concurrent || (concurrent.every(([name]) => name !== 'pop') && this.#items.some(item => this.#isPresent(item)))
+    return length > most && mayPop ? ['pop'] : ['push', value()]
   }
 
-  #written(item: Item): void {
+  /** Says whether the open queue is sure to hold the item. */
+  #isPresent(item: Item): boolean {
+    return item.isRequired || (!item.pop && this.#buffered.includes(item))
+  }
+
+  #written(item: Item, call: Call): void {
     this.#buffered.push(item)
-    if (!this.#store.isBuffered) this.#endBuffer(true)
+    if (commitsWrites(this.#store, call)) this.#endBuffer(true)
   }
 
   #endBuffer(isSynced: boolean): void {
@@ -72,16 +91,16 @@ export class QueueModel implements Model {
     if (at < 0) return wrong(wrongValue(value ?? '', written()))
     const item = this.#items.at(at)
     if (item?.pop) return wrong(`${shortWord(item.value)} again, although ${callText(item.pop)} has removed it`)
-    if (item && at < this.#next) return wrong(`${shortWord(item.value)} after a later item`)
-    const lost = this.#items.slice(0, at).find(({isRequired}) => isRequired)
+    if (item && item.position < this.#head) return wrong(`${shortWord(item.value)} after a later item`)
+    const lost = this.#items.find(({isRequired, position}) => isRequired && position < (item?.position ?? Infinity))
     if (lost) {
-      const message = `the queue lacks ${shortWord(lost.value)}, although ${callText(lost.push)} was acknowledged as durable`
+      const message = `the queue lacks ${shortWord(lost.value)}, although ${acknowledgedText(lost.push)}`
       return {harm: 'loss', message, lost: [`${lost.push.number}`]}
     }
     if (!item) return undefined
-    this.#next = at + 1
+    this.#head = item.position
     Object.assign(item, {isRequired: false, pop: call})
-    this.#written(item)
+    this.#written(item, call)
     return undefined
   }
 }

@@ -1,6 +1,6 @@
 // One value of a store, such as that of a key, with all its versions.
-import {type Anomaly, isOk, wrongValue} from './model.ts'
-import {type Call, callText, shortWord} from './protocol.ts'
+import {type Anomaly, acknowledgedText, isOk, wrongValue} from './model.ts'
+import {type Call, shortWord} from './protocol.ts'
 
 export class Register {
   readonly #name: string
@@ -23,11 +23,11 @@ export class Register {
     return this.#versions.at(-1)?.value !== undefined
   }
 
-  /** Undefined deletes it. */
-  write(call: Call, value: string | undefined, isBuffered: boolean): void {
+  /** Undefined deletes it. `isCommitted`: if the call has succeeded, the store must keep the value. */
+  write(call: Call, value: string | undefined, isCommitted: boolean): void {
     const at = this.#versions.push({value, call}) - 1
     if (isOk(call)) this.#awaitsSync = at
-    if (!isBuffered) this.#durable = this.#awaitsSync
+    if (isCommitted) this.#durable = this.#awaitsSync
   }
 
   /** After a failed sync or a reopening, a later sync promises nothing about the writes before. */
@@ -50,7 +50,7 @@ export class Register {
     }
     const seen = value === undefined ? 'is missing' : `has the older value ${shortWord(value)}`
     const lost = this.#versions[this.#durable].call as Call
-    const message = `${this.#name} ${seen}, although ${callText(lost)} was acknowledged as durable`
+    const message = `${this.#name} ${seen}, although ${acknowledgedText(lost)}`
     return {harm: 'loss', message, lost: [`${lost.number}`]}
   }
 

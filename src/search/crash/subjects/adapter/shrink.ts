@@ -17,6 +17,7 @@ export async function shrink(steps: readonly WorkloadStep[], options: ShrinkOpti
   if (!(await shrinker.begin(steps))) return undefined
   await shrinker.shortenAllValues()
   await shrinker.removeSteps()
+  await shrinker.removeConcurrency()
   await shrinker.simplifyEachStep()
   await shrinker.removeSteps()
   return shrinker.smallest
@@ -33,7 +34,9 @@ class Shrinker {
 
   /** Most bugs need only the last request, the lost one, and one more write, so those are tried first. */
   async begin(all: readonly WorkloadStep[]): Promise<boolean> {
-    const isNeeded = (step: WorkloadStep): boolean => this.#options.needed.includes(step.number) || step === all.at(-1)
+    const named = all.filter(step => this.#options.needed.includes(step.number) || step === all.at(-1))
+    const isNeeded = (step: WorkloadStep): boolean =>
+      named.some(one => one === step || (one.group !== undefined && one.group === step.group))
     const needed = all.filter(isNeeded)
     const keys = new Set(needed.flatMap(keysOf))
     const earlier = all.filter(step => !isNeeded(step) && typeof step.action !== 'string')
@@ -46,6 +49,10 @@ class Shrinker {
 
   async shortenAllValues(): Promise<void> {
     await this.#attemptSteps(this.smallest.steps.map(withShortValues))
+  }
+
+  async removeConcurrency(): Promise<void> {
+    await this.#attemptSteps(this.smallest.steps.map(step => ({...step, group: undefined})))
   }
 
   /** Removes halves, then quarters, and at last single steps. */

@@ -6,12 +6,16 @@ export interface Workload {
   steps: readonly WorkloadStep[]
   /** The keys are named a, b, c and so on, in the order of their first use. */
   hasShortKeys: boolean
+  /** Everything is read after the last step. */
+  endsWithRead?: boolean
 }
 
 export interface WorkloadStep {
   /** The number of its request in the run that the workload was first derived from. */
   number: number
   action: 'sync' | 'maintain' | 'reopen' | Write
+  /** Steps with the same group are concurrent. */
+  group?: number
 }
 
 /** It names no index of a log, because that changes when earlier requests are left out. */
@@ -28,19 +32,22 @@ export const SHORTEST_VALUE_BYTES = 1
 
 /** `numberOf`: the number of a call's step, if the calls are themselves those of a workload. */
 export function stepsOf(calls: readonly Call[], numberOf: (call: Call) => number): WorkloadStep[] {
-  let lastIndex = 0
+  const log = {first: 1, last: 0}
   return calls.flatMap((call, nth) => {
     const [name, index] = call.request
     const isReopening = name === 'close' && calls.at(nth + 1)?.request[0] === 'open'
-    const action = isReopening ? 'reopen' : name === 'sync' || name === 'maintain' ? name : writeOf(call, lastIndex)
-    if (name === 'append' || name === 'truncate') lastIndex = Number(index) + call.request.length - 3
-    return action ? {number: numberOf(call), action} : []
+    const action = isReopening ? 'reopen' : name === 'sync' || name === 'maintain' ? name : writeOf(call, log)
+    if (name === 'append' || name === 'truncate') log.last = Number(index) + call.request.length - 3
+    if (name === 'compact') log.first = Number(index)
+    if (name === 'snapshot') Object.assign(log, {first: Number(index) + 1, last: Number(index)})
+    return action ? {number: numberOf(call), action, group: call.group?.number} : []
   })
 }
 
-/** `lastIndex`: that of the log before the request. */
-function writeOf({request}: Call, lastIndex: number): Write | undefined {
+/** `log`: its indexes before the request. */
+function writeOf({request}: Call, log: {first: number; last: number}): Write | undefined {
   const [name, ...words] = request
+  const index = Number(words[0])
   const bytes = words.at(-1)?.length ?? 0
   switch (name) {
     case 'put':
@@ -52,14 +59,17 @@ function writeOf({request}: Call, lastIndex: number): Write | undefined {
     case 'append':
       return {intent: words.length > 2 ? 'batch' : 'add', bytes, reach: words.length - 1}
     case 'truncate':
-      return {intent: 'replace', bytes, reach: Math.max(1, lastIndex - Number(words[0]) + 1)}
+      return {intent: index > log.first ? 'replace' : 'replace all', bytes, reach: Math.max(1, log.last - index + 1)}
     case 'push':
       return {intent: 'add', bytes}
     case 'compact':
+      return {intent: index > log.last ? 'remove all' : 'remove', bytes: SHORTEST_VALUE_BYTES, reach: index - log.first}
+    case 'snapshot':
+      return {intent: 'snapshot', bytes: SHORTEST_VALUE_BYTES}
     case 'pop':
       return {intent: 'remove', bytes: SHORTEST_VALUE_BYTES, reach: 1}
     case 'vote':
-      return {intent: 'other', bytes: SHORTEST_VALUE_BYTES}
+      return {intent: words[1] === '0' ? 'new term' : 'other', bytes: SHORTEST_VALUE_BYTES}
     default:
       return undefined
   }

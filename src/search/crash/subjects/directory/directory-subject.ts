@@ -97,6 +97,7 @@ export abstract class DirectorySubject<T extends CommandTimeline> implements Sub
   protected readonly options: SubjectOptions
   readonly #given: CrashProgram
   #afterSetup: Image | undefined
+  #isCalibrated = false
 
   constructor(program: CrashProgram, directory: TracedDirectory, options: SubjectOptions) {
     this.#given = program
@@ -116,12 +117,12 @@ export abstract class DirectorySubject<T extends CommandTimeline> implements Sub
   protected endRecovery(_recovery: T): void {}
 
   async trace(script = MAIN_SCRIPT): Promise<T> {
-    const calibrates = this.options.isFirst && !this.#afterSetup
+    const calibrates = this.options.isFirst && !this.#isCalibrated
     if (calibrates) {
-      await this.testBeforeRun(await this.#setUp())
-      await this.#learn(await this.#setUp())
+      await this.testBeforeRun(await this.setUp())
+      await this.#learn(await this.setUp())
     }
-    const timeline = this.newTimeline(await this.#setUp())
+    const timeline = this.newTimeline(await this.setUp())
     timeline.script = script
     const run = await this.succeeding('run', limits => this.perform(timeline, {limits}))
     this.requireUsable(timeline, run)
@@ -132,6 +133,7 @@ export abstract class DirectorySubject<T extends CommandTimeline> implements Sub
     if (calibrates) {
       await this.testAfterRun(endOf(timeline) as CrashState<T>)
       await this.#learn(endOf(timeline) as CrashState<T>)
+      this.#isCalibrated = true
     }
     return timeline
   }
@@ -149,7 +151,7 @@ export abstract class DirectorySubject<T extends CommandTimeline> implements Sub
     const {failed, isSuccess, ending, responses, lacksWrites} = await this.perform(recovery, conditions)
     this.options.signal.throwIfAborted()
     if (lacksWrites) return this.check(state, options)
-    if (failed) return this.#withoutSecrets(failed)
+    if (failed) return this.withoutSecrets(failed)
     if (!isSuccess) return {result: 'unknown', because: ending}
     // The store of a long script takes longer to read than that of the first one.
     if (isThorough)
@@ -179,7 +181,7 @@ export abstract class DirectorySubject<T extends CommandTimeline> implements Sub
   ): Promise<Replay | MissedReplay> {
     this.options.signal.throwIfAborted()
     const origin = injection.source.origin as CrashState<T> | undefined
-    const timeline = this.newTimeline(origin ?? (await this.#setUp()))
+    const timeline = this.newTimeline(origin ?? (await this.setUp()))
     timeline.script = injection.source.script
     const part = origin ? 'check' : 'run'
     const limits = this.limitsOf(part, usesShortTimeout)
@@ -201,11 +203,11 @@ export abstract class DirectorySubject<T extends CommandTimeline> implements Sub
       const evidence = () => run.evidence?.() ?? {}
       return {
         timeline,
-        failed: this.#withoutSecrets({result: 'fail', violations: [violation], evidence}),
+        failed: this.withoutSecrets({result: 'fail', violations: [violation], evidence}),
         whyInexact: detail,
       }
     }
-    if (run.failed) return {timeline, failed: this.#withoutSecrets(run.failed), whyInexact: detail}
+    if (run.failed) return {timeline, failed: this.withoutSecrets(run.failed), whyInexact: detail}
     if (detail !== undefined) return {missed: 'inexact trace', detail}
     const limit = `${formatDuration(limits.withinMs)} (--command-timeout)`
     return {
@@ -217,7 +219,7 @@ export abstract class DirectorySubject<T extends CommandTimeline> implements Sub
   async repeatWithHooks(original: T, {withinMs, isPreloaded}: HookedRunLimits): Promise<HookedRun> {
     this.options.signal.throwIfAborted()
     const {origin, script, injected} = original
-    const timeline = this.newTimeline((origin as CrashState<T> | undefined) ?? (await this.#setUp()))
+    const timeline = this.newTimeline((origin as CrashState<T> | undefined) ?? (await this.setUp()))
     timeline.script = script
     const backgroundMs = Math.min(withinMs, this.limitsOf(origin ? 'check' : 'run').backgroundMs)
     return hookedRun(timeline, new Map([[NODE, this.directory.hooks]]), async () => {
@@ -232,7 +234,7 @@ export abstract class DirectorySubject<T extends CommandTimeline> implements Sub
   /** Makes a run that `prepare` has changed. Returns undefined if it fails, or if its trace is incomplete. */
   protected async traceVariation(prepare: (timeline: T) => void): Promise<T | undefined> {
     this.options.signal.throwIfAborted()
-    const timeline = this.newTimeline(await this.#setUp())
+    const timeline = this.newTimeline(await this.setUp())
     prepare(timeline)
     const {isSuccess} = await this.perform(timeline, {limits: this.limitsOf('run', true)})
     return isSuccess && this.directory.whyIncomplete(timeline.disk(NODE)) === undefined ? timeline : undefined
@@ -276,7 +278,7 @@ export abstract class DirectorySubject<T extends CommandTimeline> implements Sub
   }
 
   /** The anomalies quote the program, and are stored in files that the user commits. */
-  #withoutSecrets(failed: Failed): Failed {
+  protected withoutSecrets(failed: Failed): Failed {
     const {redact = String} = this.options
     const violations = failed.violations.map(one => ({...one, anomalies: one.anomalies?.map(text => redact(text))}))
     return {...failed, violations}
@@ -293,7 +295,7 @@ export abstract class DirectorySubject<T extends CommandTimeline> implements Sub
     })
   }
 
-  async #setUp(): Promise<Image> {
+  protected async setUp(): Promise<Image> {
     if (this.#afterSetup) return this.#afterSetup
     const {setup: command} = this.#given
     if (command !== undefined)

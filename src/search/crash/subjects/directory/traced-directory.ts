@@ -12,7 +12,7 @@ import {differenceOnDisk, type InodeMap, readImage, writeImage} from '../../../.
 import {RestoredFiles} from '../../../../disk/power-loss/states/restored-files.ts'
 import {beginIncarnation, hasJournal, readHeader, removeJournal} from '../../../../disk/power-loss/undo/journal.ts'
 import {whyDataIsOutside} from '../../../../disk/power-loss/undo/outside-data.ts'
-import {type FaultRule, IO_URING_REFUSED, TraceControl} from '../../../../disk/tracer/control.ts'
+import {type FaultRule, IO_URING_REFUSED, RULES_MAX, TraceControl} from '../../../../disk/tracer/control.ts'
 import {InterpreterHooks} from '../../../../disk/tracer/interpreter-hooks.ts'
 import {libraryFor} from '../../../../disk/tracer/library.ts'
 import {programAt} from '../../../../disk/tracer/program.ts'
@@ -30,6 +30,7 @@ export const WORK = 'data'
 /** It is on the disk too, so that a file which is moved from there can be lost. */
 export const TEMPORARY = 'TMPDIR'
 const SLOT = 0
+const SLOT_OF_HELD_SYNC = RULES_MAX - 1
 const MOVED_IN =
   'it moves a file from $TMPDIR or elsewhere into its directory, and between two file systems that fails, or is a copy without an fsync; create the file beside its target, or add --same-file-system'
 const NO_FILES = /^\/(proc|sys|memfd:|dev\/(?!shm\/))/
@@ -98,6 +99,22 @@ export class TracedDirectory {
   /** A disk that an injected fault has filled has space again. */
   freeSpace(): void {
     this.#last.control.setFreeBytes(undefined)
+  }
+
+  /** No further operation meets the injected fault. */
+  endFault(): void {
+    this.#last.control.setRule(SLOT, undefined)
+    this.freeSpace()
+  }
+
+  /** The next sync of the running command does not return until it is released. */
+  holdNextSync(): {hasBegun(): boolean; release(): void} {
+    const {control} = this.#last
+    control.setRule(SLOT_OF_HELD_SYNC, {action: 'hold', kinds: ['fsync', 'fdatasync', 'msync'], times: 1})
+    return {
+      hasBegun: () => control.fired(SLOT_OF_HELD_SYNC) > 0,
+      release: () => control.setRule(SLOT_OF_HELD_SYNC, undefined),
+    }
   }
 
   /**

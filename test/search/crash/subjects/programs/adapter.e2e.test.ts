@@ -15,9 +15,9 @@ describe.runIf(canTrace)('an adapter', {timeout: 120_000}, () => {
     ['logs', ['"open DIR"', '"opening the store"']],
     ['exits', ['"put key', 'exits with 7']],
     ['silent', ['"put key', '--command-timeout']],
-    ['error-if-absent', ['"get key', '"error not found"']],
-    ['wrong-value', ['"get key', '"ok key']],
-    ['cannot-reopen-large', ['"open DIR"', '"error too large"']],
+    ['error-if-absent', ['"get absent"', '"error not found"']],
+    ['wrong-value', ['"get absent"', '"ok absent"']],
+    ['error-in-maintain', ['"maintain"', '"error not implemented"']],
     ['other-directory', ['nothing in its directory']],
   ])('with the mistake %s is unknown, and quotes the exchange', async (flaw, quoted) => {
     const env = {...process.env, OTHER: tempDir()}

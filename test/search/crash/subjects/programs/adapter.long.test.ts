@@ -14,6 +14,7 @@ describe.runIf(canTrace)('an adapter', {timeout: 120_000}, () => {
 
   it.each([
     ['in-place', {cause: expect.stringMatching(/-in-place$/)}],
+    ['cannot-reopen-large', {harm: 'exit', operations: []}],
     ['stale-file', {harm: 'unavailable'}],
   ])('fails with the bug %s', async (flaw, finding) => {
     const {findings} = await searched({adapter: `${STORE} ${flaw}`}, {only: {script: 'main', fault: 'kill'}})

@@ -8,7 +8,9 @@ describe.runIf(canTrace && hasCompiler)('a store', {timeout: 180_000}, () => {
     expect(reasonsOf(await withErrors('keeps-lock', 'write'))).toContain('no verdict')
   })
 
-  it('is unknown if a large value makes it crash', async () => {
-    expect((await searched({adapter: adapterWith('crashes-on-large')})).result).toBe('unknown')
+  it('fails if a large value makes it crash', async () => {
+    expect((await searched({adapter: adapterWith('crashes-on-large')})).findings).toMatchObject([
+      {harm: 'exit', requests: 1},
+    ])
   })
 })
