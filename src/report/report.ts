@@ -176,7 +176,7 @@ export interface SummaryReport {
   /** Of `verify all --for`: what was reached in that time, and what was not. */
   reach?: ReachRow[]
   /** Of `verify all --for`: the runs of `explore`, which are not among `runs`. */
-  explored?: {passed: number; failed: number; unknown: number; accepted: number}
+  explored?: {passed: number; failed: number; unknown: number; accepted: number; permittedLoss: number}
   /** Of `verify all --for`: after how long all required work had a verdict. Absent if some is open. */
   requiredDoneMs?: number
   /** Planned runs without a report. With any, the result is not a pass. */

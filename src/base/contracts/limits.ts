@@ -26,6 +26,7 @@ export type LimitId =
   | 'entry-contents'
   | 'raft-rules'
   | 'missed-moment'
+  | 'undrawn-faults'
   | 'stale-reads'
   | 'late-requests'
   | 'service-risks'

@@ -7,6 +7,7 @@ import {FINDINGS_DIR} from '../../base/contracts/finding.ts'
 import type {OpenItem} from '../../base/contracts/work.ts'
 import {messageOf} from '../../base/errors.ts'
 import {formatDuration, parseDuration} from '../../base/units.ts'
+import {worstLoss} from '../../checks/verdict.ts'
 import {contractOf} from '../../engines/index.ts'
 import {optionsOfProgram} from '../../lab/request.ts'
 import type {HostLine} from '../../lab/run-events.ts'
@@ -163,12 +164,13 @@ class TimedVerification {
     const ofSuites = this.#required.summary(this.#top, exploration.work)
     const reports = this.#required.runs.map(({report}) => report)
     const failures = distinctFailures(reports, exploration.failures)
-    const {passed, failed, inconclusive} = search.coverage.runs
+    const {passed, failed, inconclusive, permittedLoss} = search.coverage.runs
     return {
       ...ofSuites,
-      limits: distinctLimits([...(ofSuites.limits ?? []), ...(search.limits ?? [])]),
+      loss: worstLoss([ofSuites, search.coverage]),
+      limits: distinctLimits([...(ofSuites.limits ?? []), ...exploration.limits]),
       failures: failures.length > 0 ? failures : undefined,
-      explored: {passed, failed, unknown: inconclusive, accepted: search.accepted},
+      explored: {passed, failed, unknown: inconclusive, accepted: search.accepted, permittedLoss},
       requiredDoneMs: this.#requiredDoneMs,
       reach: this.#reach(exploration, search),
     }

@@ -1,6 +1,8 @@
 // The part of `verify all --for` that `explore` has. Its required work is a share of the time, and a number of leader
 // changes under rapid faults.
+import type {Limit} from '../../base/contracts/limits.ts'
 import type {WorkItem} from '../../base/contracts/work.ts'
+import {some} from '../../base/lists.ts'
 import {count} from '../../base/plural.ts'
 import {formatDuration} from '../../base/units.ts'
 import type {ExploredFailure} from '../../report/distinct-failures.ts'
@@ -25,7 +27,16 @@ export interface ExplorationOptions {
 
 type Searching = Pick<
   Search,
-  'search' | 'reduce' | 'coverage' | 'findings' | 'space' | 'work' | 'error' | 'needsLeaderChanges'
+  | 'search'
+  | 'reduce'
+  | 'coverage'
+  | 'findings'
+  | 'space'
+  | 'work'
+  | 'error'
+  | 'needsLeaderChanges'
+  | 'limits'
+  | 'missingFaults'
 >
 
 export class Exploration {
@@ -77,6 +88,14 @@ export class Exploration {
       ),
       ...(error === undefined ? [] : [{kind: 'run', name: 'explore', result: 'open', reason: 'no verdict'} as const]),
     ]
+  }
+
+  /** What its runs have not tested. The share is a time, so a fault that it has not reached is no open work. */
+  get limits(): Limit[] {
+    const {limits = [], missingFaults} = this.#search
+    if (missingFaults.length === 0) return limits
+    const why = `No run of explore has injected ${missingFaults.join(', ')}. Raise --for, or run chronik explore.`
+    return [...limits, {id: 'undrawn-faults', what: `explore's ${some(missingFaults)}`, why}]
   }
 
   get failures(): ExploredFailure[] {

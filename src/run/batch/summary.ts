@@ -100,7 +100,7 @@ export function engineTables(runs: readonly FinishedRun[]): SideBySide[] {
 export function totalsLine(summary: SummaryReport, ruledOut = 0, columns?: number): string {
   const {runs, missing, coverage, explored, requiredDoneMs} = summary
   const ofExplore: Partial<Record<Outcome, number>> = {
-    pass: explored?.passed,
+    pass: explored && explored.passed - explored.permittedLoss,
     fail: explored?.failed,
     unknown: explored?.unknown,
   }
@@ -111,7 +111,8 @@ export function totalsLine(summary: SummaryReport, ruledOut = 0, columns?: numbe
   const isComplete = summary.result === 'pass' && requiredDoneMs !== undefined
   const done = isComplete && `required work complete after ${formatDuration(requiredDoneMs)}`
   // A run that was cut short may have lost data too.
-  const lostCount = runs.filter(({loss, result}) => loss?.permitted && result !== 'fail').length
+  const lostRuns = runs.filter(({loss, result}) => loss?.permitted && result !== 'fail')
+  const lostCount = lostRuns.length + (explored?.permittedLoss ?? 0)
   const lost = lostCount > 0 ? [`${lostCount} LOST data (permitted)`] : []
   const warningCount = runs.reduce((sum, run) => sum + (run.counts.warnings ?? 0), 0)
   const accepted = runs.reduce((sum, run) => sum + (run.counts.accepted ?? 0), explored?.accepted ?? 0)

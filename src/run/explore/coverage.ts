@@ -1,5 +1,6 @@
 import {rapidWorkOf} from '../../base/contracts/rapid-faults.ts'
 import {BUILT_IN_WORKLOAD_NAMES} from '../../base/contracts/workload-names.ts'
+import {type DataLoss, worstLoss} from '../../checks/verdict.ts'
 import {isFault} from '../../lab/schedule/model.ts'
 import {verdictsOf} from '../../report/report.ts'
 import {checkNameOf} from '../../workloads/calls/workload-check.ts'
@@ -16,6 +17,8 @@ const REASONS_MAX = 20
 export class Coverage {
   /** A schedule counts once, with its repeats. `repeated`: it has passed only when it was repeated. */
   readonly runs = {total: 0, passed: 0, repeated: 0, failed: 0, inconclusive: 0, permittedLoss: 0}
+  /** The worst of all runs. */
+  loss: DataLoss | undefined
   /** Those that began. */
   incidents = 0
   /** Those under rapid faults. */
@@ -42,7 +45,8 @@ export class Coverage {
     const {report, states, steps} = outcome === 'passed' ? last : first
     this.runs.total++
     this.runs[outcome]++
-    if (report.loss?.permitted) this.runs.permittedLoss++
+    if (report.loss?.permitted && outcome === 'passed') this.runs.permittedLoss++
+    this.loss = worstLoss([this, report])
     this.incidents += new Set(steps.map(step => step.incident)).size
     if (outcome !== 'inconclusive') this.#addDecided(testCase, {report, steps})
     for (const {state} of states) this.states.add(state)

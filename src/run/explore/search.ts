@@ -74,6 +74,8 @@ export class Search {
   #plannedChanges = 0
   #changesPass = true
   #falseStarts = 0
+  /** By the number of nodes: why a cluster of that size did not get to its first fault. */
+  readonly #unstartedSizes = new Map<number, string | undefined>()
   #keptInconclusive = false
 
   constructor(runner: Runner, options: SearchOptions) {
@@ -132,9 +134,9 @@ export class Search {
     })
   }
 
-  /** Each schedule that has started, as many as `--runs` asks for, and each type of fault. */
+  /** Each schedule that has started, as many as `--runs` asks for, each size that was drawn, and each type of fault. */
   get work(): WorkItem[] {
-    const {faults, runs} = this.coverage
+    const {runs, sizes} = this.coverage
     const {runsMax} = this.#o
     const notStarted = Number.isFinite(runsMax) ? runsMax - this.#kinds.started : 0
     const late = this.findings.length > 0 ? 'after a failure' : 'out of time'
@@ -144,12 +146,20 @@ export class Search {
       {kind: 'run', name: 'inconclusive', result: 'open', reason: 'no verdict', count: runs.inconclusive},
       {kind: 'run', name: 'not started', result: 'open', reason: late, count: notStarted},
     ]
-    // The verdicts of its runs close a fault that took effect.
-    const missing = enabledFaults(this.#space).filter(name => !faults[name])
+    const unstarted = [...this.#unstartedSizes].filter(([nodes]) => !sizes.has(nodes))
+    const notReached = {result: 'open', reason: 'not reached'} as const
     return [
       ...schedules.filter(({count}) => count !== 0),
-      ...missing.map((name): WorkItem => ({kind: 'fault', name, result: 'open', reason: 'not reached'})),
+      ...unstarted.map(
+        ([nodes, detail]): WorkItem => ({kind: 'run', name: count(nodes, 'node'), ...notReached, detail}),
+      ),
+      ...this.missingFaults.map((name): WorkItem => ({kind: 'fault', name, ...notReached})),
     ]
+  }
+
+  /** The types of fault that have not taken effect in any run. */
+  get missingFaults(): string[] {
+    return enabledFaults(this.#space).filter(name => !this.coverage.faults[name])
   }
 
   /** Starts runs until `hasEnded`. A further call goes on with the next runs of the seed. */
@@ -310,13 +320,18 @@ export class Search {
     return true
   }
 
-  /** An engine file need not say with how many nodes its program works. */
+  /** A size that fails to start twice is not drawn again, and stays open. */
   #withdrawsSize({cluster: {nodes}}: TestCase, {report, steps}: RunResult): boolean {
     const hasBegun = steps.length > 0 || report.steps.some(({id}) => id === incidentStepId(0))
     if (nodes === undefined || hasBegun || report.result !== 'unknown' || this.coverage.sizes.has(nodes)) return false
+    const isFirst = !this.#unstartedSizes.has(nodes)
+    this.#unstartedSizes.set(nodes, whyNotStarted(report))
+    if (isFirst) return true
     const otherSizes = this.#space.otherSizes.filter(({drawnNodes}) => drawnNodes !== nodes)
     if (otherSizes.length < this.#space.otherSizes.length)
-      this.#o.warn(`Continuing without clusters of ${count(nodes, 'node')}: ${whyNotStarted(report)}`)
+      this.#o.warn(
+        `Continuing without clusters of ${count(nodes, 'node')}. If the program cannot have that size, set \`minNodes\` or \`maxNodes\` in its engine file, or pass -n. ${whyNotStarted(report)}`,
+      )
     this.#space = {...this.#space, otherSizes}
     return true
   }

@@ -7,13 +7,20 @@ import {searchSpace} from '../../../src/run/explore/space.ts'
 import {reportWith, WHO} from '../explore/fakes.ts'
 
 /** In a command of 1,000 ms, each run takes 50 ms. */
-function exploration({changesPerRun = 20, nodes = 3, findings = [] as object[], work = [] as object[]} = {}) {
+function exploration({
+  changesPerRun = 20,
+  nodes = 3,
+  findings = [] as object[],
+  work = [] as object[],
+  missingFaults = [] as string[],
+} = {}) {
   const coverage = new Coverage()
   const clock = {nowMs: 0, shrinkMs: -1}
   const search = {
     coverage,
     findings,
     work,
+    missingFaults,
     space: searchSpace({who: WHO, options: {nodes}}, 'default'),
     get needsLeaderChanges() {
       return nodes > 1 && coverage.rapidWork < 60
@@ -61,6 +68,23 @@ it('its failed and undecided runs count, and a fault that was never drawn does n
   const work = ['fail', 'open', 'pass'].map(result => ({kind: 'run', name: result, result}))
   const {explore} = exploration({work: [...work, {kind: 'fault', name: 'pause', result: 'open'}]})
   expect(results(explore).slice(2)).toEqual(['fail', 'open'])
+})
+
+it.each([
+  [[], []],
+  [['pause'], ['undrawn-faults']],
+])('the faults %j that no run has had are the limits %j of its verdict', (missingFaults, ids) => {
+  expect(exploration({missingFaults}).explore.limits.map(({id}) => id)).toEqual(ids)
+})
+
+it('a permitted loss in one of its runs is kept for the summary', () => {
+  const coverage = new Coverage()
+  const loss = {permitted: true, summary: 'LOST 1 of 9'}
+  for (const report of [{...reportWith([]), loss}, reportWith([])]) {
+    const run = {report, symptoms: [], steps: [], states: []}
+    coverage.add({cluster: {}, incidents: []}, run, run)
+  }
+  expect([coverage.loss, coverage.runs.permittedLoss]).toEqual([loss, 1])
 })
 
 it.each([

@@ -257,6 +257,22 @@ describe('search', () => {
     ])
   })
 
+  it.each([
+    {falseStarts: 1, exitCode: 0, open: []},
+    {falseStarts: Infinity, exitCode: 3, open: [{name: '5 nodes', reason: 'not reached'}]},
+  ])('a size is open while it has not started; false starts: $falseStarts', async ({exitCode, falseStarts, open}) => {
+    const error = {code: 'CHRONIK_NODE_FAILED', message: 'n4 exited', exitCode: 4}
+    let failed = 0
+    const runner = new FakeRunner(({cluster: {nodes = 3}}) =>
+      nodes === 5 && failed++ < falseStarts
+        ? {...reportWith([]), result: 'unknown', exitCode: 4, error}
+        : Object.assign(reportWith([]), {cluster: {nodes}}),
+    )
+    const space = searchSpace({who: WHO, options: {}}, 'kill')
+    const {conclusion} = await searched(runner, {space, allowsPartial: false, runsMax: 60})
+    expect(conclusion).toMatchObject({exitCode, open})
+  })
+
   it('an interruption keeps the finding and starts no further run', async () => {
     const runner = new FakeRunner(() => reportWith([LOST]))
     const found = (): void => {
