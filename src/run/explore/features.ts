@@ -4,7 +4,7 @@ import {BUILT_IN_WORKLOAD_NAMES, WORKLOAD_NAMES, type WorkloadName} from '../../
 import {distinct} from '../../base/lists.ts'
 import {FAULTS} from '../../cluster/faults/catalogue.ts'
 import type {LoadSpec} from '../../lab/api.ts'
-import {isFault, type ScheduleStep} from '../../lab/schedule/model.ts'
+import {type Incident, isFault, type ScheduleStep} from '../../lab/schedule/model.ts'
 import {kindOf} from './fault-kinds.ts'
 import {normalized, type TestCase} from './test-case.ts'
 
@@ -76,8 +76,14 @@ export function withoutFeatures(testCase: TestCase, features: readonly Feature[]
   }
   if (!simpler.transactions) delete simpler.transactionOpenMs
 
-  const simplerStep = (step: ScheduleStep): ScheduleStep | [] => {
-    if (isFault(step) && !faultNamesOf(step).some(name => keeps('fault', name))) return []
+  const isLeftOut = (step: ScheduleStep): boolean =>
+    isFault(step) && !faultNamesOf(step).some(name => keeps('fault', name))
+  const simplerIncident = (steps: Incident): Incident => {
+    const names = new Set(steps.filter(isLeftOut).flatMap(({name}) => name ?? []))
+    const isGone = (step: ScheduleStep): boolean => isLeftOut(step) || (step.do === 'undo' && names.has(step.step))
+    return normalized(steps.flatMap(step => (isGone(step) ? waitInPlaceOf(step) : step)).map(simplerStep))
+  }
+  const simplerStep = (step: ScheduleStep): ScheduleStep => {
     if (step.do === 'rapid' && typeof step.patterns === 'object')
       return {...step, patterns: step.patterns.filter(name => keeps('fault', `rapid.${name}`))}
     const operation = simpler.background ? step.operation : undefined
@@ -91,8 +97,14 @@ export function withoutFeatures(testCase: TestCase, features: readonly Feature[]
       brokerSettings: cluster.brokerSettings && filtered(cluster.brokerSettings, keepsSetting),
     },
     load: simpler,
-    incidents: incidents.map(steps => normalized(steps.flatMap(simplerStep))).filter(steps => steps.length > 0),
+    incidents: incidents.map(simplerIncident).filter(steps => steps.length > 0),
   }
+}
+
+/** The load must run for as long as before. Otherwise, a failure that only needs time would seem to need the fault. */
+function waitInPlaceOf({on, afterMs, partition}: ScheduleStep): ScheduleStep[] {
+  const awaitsLoad = on === 'writes' || on === 'acknowledged'
+  return awaitsLoad ? [{on, afterMs, partition, do: 'wait'}] : []
 }
 
 function faultNamesOf(step: ScheduleStep): string[] {

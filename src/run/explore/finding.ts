@@ -67,7 +67,7 @@ export class ScheduleFinding {
   readonly symptoms: readonly Symptom[]
   readonly first: FailedRun
   /** The number of the latest run that was counted. */
-  lastRun: number
+  #lastRun: number
   readonly #runner: Runner
   readonly #seed: string
   /** Its folder. The regression test is beside it. Undefined while it may be another finding's. */
@@ -85,7 +85,7 @@ export class ScheduleFinding {
   constructor(run: FailedRun, runner: Runner, outDir?: string) {
     this.symptoms = run.symptoms
     this.first = run
-    this.lastRun = run.number
+    this.#lastRun = run.number
     this.#runner = runner
     this.#seed = run.report.seed
     this.#originalFaults = faultCount(run.testCase)
@@ -147,8 +147,9 @@ export class ScheduleFinding {
 
   /** Another run of the search has it too. */
   countRun(run: FailedRun): void {
+    if (run.number === this.#lastRun) return
     this.#runs++
-    this.lastRun = run.number
+    this.#lastRun = run.number
     if (this.#otherRuns.length < RUNS_KEPT && run.symptoms[0].key === this.symptoms[0].key) this.#otherRuns.push(run)
   }
 

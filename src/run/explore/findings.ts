@@ -1,7 +1,6 @@
 // The findings of a search. It decides which failures are new, and divides the time for shrinking among them.
-import {meetsNeeds} from './features.ts'
+import {type Feature, meetsNeeds} from './features.ts'
 import {type FailedRun, type ReduceOptions, ScheduleFinding} from './finding.ts'
-import type {KnownTrigger} from './known-triggers.ts'
 import type {Runner, RunResult} from './runner.ts'
 import {asExecuted} from './shrink.ts'
 import {byCause, leading, type Symptom} from './symptoms.ts'
@@ -15,10 +14,8 @@ export interface FindingsOptions extends Omit<ReduceOptions, 'jobs'> {
   reduced(finding: ScheduleFinding): void
 }
 
-/** After so many runs with one finding, the search finds out what it needs, to go on without that. */
-const FREQUENT_RUNS = 3
-/** That may take this share of the time that is left for shrinking. */
-const ISOLATION_SHARE = 0.25
+/** A finding is frequent while more than this share of the runs have had it. */
+const FREQUENT_SHARE = 0.1
 
 export class Findings {
   readonly all: ScheduleFinding[] = []
@@ -36,8 +33,15 @@ export class Findings {
     this.#shrinkMsLeft = options.shrinkMs
   }
 
-  get triggers(): KnownTrigger[] {
-    return this.all.flatMap(({suspects, symptoms: [{kind}]}) => (suspects ? {needs: suspects, kind} : []))
+  /**
+   * What the next run should go without. Other bugs may need the same features, so those of a finding stay while it is
+   * rare, unless they are known to end a run.
+   */
+  triggersAfter(runs: number): Feature[][] {
+    return this.all.flatMap(({needs, suspects, summary, symptoms: [{kind}]}) => {
+      const isAvoided = summary.runs > FREQUENT_SHARE * runs || (needs !== undefined && kind !== 'client')
+      return suspects && isAvoided ? [suspects] : []
+    })
   }
 
   /** Is there shrinking that should come before the next run? */
@@ -59,7 +63,7 @@ export class Findings {
         const symptoms = [symptom, ...related.filter(other => other !== symptom && isSameBug(symptom, other))]
         const run = {...result, symptoms, testCase: asExecuted(testCase, result.steps, symptom.incident), number}
         const known = this.#findingOf(symptom)
-        if (known) this.#count(known, run)
+        if (known) known.countRun(run)
         else if (symptom.kind !== 'timeout' || symptom === confirmed) this.#add(run)
       }
   }
@@ -87,13 +91,6 @@ export class Findings {
     this.all.push(finding)
     this.#o.found(run.number, finding)
     if (this.#o.reducesLossFirst && run.symptoms[0].kind === 'loss') this.#urgent.push(() => this.#reduce(finding, 1))
-  }
-
-  #count(finding: ScheduleFinding, run: FailedRun): void {
-    if (run.number === finding.lastRun) return
-    finding.countRun(run)
-    if (finding.summary.runs === FREQUENT_RUNS && !finding.needs)
-      this.#urgent.push(() => this.#spend(ISOLATION_SHARE, options => finding.isolate(options)))
   }
 
   async #reduce(finding: ScheduleFinding, share: number): Promise<void> {

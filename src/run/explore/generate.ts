@@ -13,8 +13,9 @@ import {faultCount, type TestCase} from './test-case.ts'
 
 /** Short runs differ more often, and their failures shrink sooner. */
 const FAULTS_MIN = 3
-/** How often a run has another size than the usual one, and how often it damages a node, if it may. */
-const OTHER_SIZE_SHARE = 0.3
+/** How often a run has each other size than the usual one. More nodes take more CPU time. */
+const SIZE_SHARES = {smaller: 0.25, larger: 0.1}
+/** How often a run damages a node, if it may. */
 const DAMAGE_SHARE = 0.4
 /** How often the long absence of a follower takes the place of other faults. */
 const ABSENCE_SHARE = 0.3
@@ -29,8 +30,8 @@ const CRASHES: readonly FaultName[] = ['kill', 'power-loss', 'power-loss-many']
 /** The space of one run, which decides its size. */
 export function drawSize(space: SearchSpace, isRapid: boolean, random: Random): SearchSpace {
   const others = space.otherSizes.filter(other => (isRapid ? other.hasRapidRuns : other.faults.length > 0))
-  const share = (OTHER_SIZE_SHARE * others.length) / Math.max(1, space.otherSizes.length)
-  return chance(random, share) ? oneOf(random, others) : space
+  const shareOf = ({drawnNodes}: SearchSpace): number => (drawnNodes === 1 ? SIZE_SHARES.smaller : SIZE_SHARES.larger)
+  return others.find(other => chance(random, shareOf(other))) ?? space
 }
 
 export function drawTestCase(space: SearchSpace, random: Random): TestCase {
@@ -111,7 +112,7 @@ function drawLoad({fsyncs, has, isSlow}: SearchSpace, faults: readonly FaultName
 function drawCluster(space: SearchSpace, load: LoadSpec, random: Random): TestCase['cluster'] {
   const settings: Partial<NodeSettings> = {}
   if (random.below(3) === 0) settings['segment.bytes'] = space.has('disk-details') ? 4_096 : 65_536
-  if (random.below(2) === 0) settings['snapshot.interval.entries'] = oneOf(random, [5, 5, 20])
+  if (random.below(3) > 0) settings['snapshot.interval.entries'] = oneOf(random, [5, 5, 20])
   if (load.keys) settings['log.retention.check.interval.ms'] = 500
   const drawn = Object.entries(space.brokerSettings).filter(() => chance(random, 0.5))
   const brokerSettings = Object.fromEntries(drawn.map(([name, values]) => [name, oneOf(random, values)]))

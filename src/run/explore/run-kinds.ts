@@ -30,11 +30,16 @@ export class RunKinds {
   /** Calls `run` with the kind that is next, and the number of earlier runs of that kind. */
   async next(space: SearchSpace, run: (kind: RunKind, earlier: number) => Promise<unknown>): Promise<void> {
     const kind = this.#nextKind(space, rapidWeightOf(space))
+    await this.count(kind, earlier => run(kind, earlier))
+  }
+
+  /** Calls `run` with the number of earlier runs of this kind, and adds its time to theirs. */
+  async count(kind: RunKind, run: (earlier: number) => Promise<unknown>): Promise<void> {
     const use = this.#uses[kind]
     const beganMs = performance.now()
     use.running++
     try {
-      await run(kind, use.started++)
+      await run(use.started++)
     } finally {
       use.running--
       use.spentMs += performance.now() - beganMs

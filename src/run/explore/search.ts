@@ -69,8 +69,7 @@ export class Search {
   /** What the runs have shown as WARN about the settings. */
   readonly #warnings = new Set<string>()
   #limits: Limit[] | undefined
-  /** Of the runs for `leaderChangesMin`: how many have started, what those in progress add, and whether all passed. */
-  #changeRuns = 0
+  /** Of the runs for `leaderChangesMin`: what those in progress add, and whether all have passed. */
   #plannedChanges = 0
   #changesPass = true
   #falseStarts = 0
@@ -204,7 +203,7 @@ export class Search {
       return this.#runOne(this.#draw(kind, number, random), seed, finish.signal)
     }
     const running = this.#lacksLeaderChanges(this.#plannedChanges)
-      ? this.#runForLeaderChanges(finish.signal)
+      ? this.#kinds.count('rapid', earlier => this.#runForLeaderChanges(earlier, finish.signal))
       : this.#kinds.next(this.#space, run)
     await running.catch(error => {
       this.error ??= error
@@ -218,10 +217,10 @@ export class Search {
   }
 
   /** Clusters with long timeouts mostly wait, so several share the work. Others need a whole CPU each. */
-  async #runForLeaderChanges(finish: AbortSignal): Promise<void> {
+  async #runForLeaderChanges(earlier: number, finish: AbortSignal): Promise<void> {
     const {leaderChangesMin = 0} = this.#o
     const changes = this.#space.isSlow ? CHANGES_OF_SLOW_RUN : leaderChangesMin
-    const seed = new SeededRandom(`${this.#o.seed} leader changes ${this.#changeRuns++}`).u32().toString(16)
+    const seed = new SeededRandom(`${this.#o.seed} leader changes ${earlier}`).u32().toString(16)
     this.#plannedChanges += changes
     const hasPassed = await this.#runOne(leaderChangesTestCase(this.#space, changes), seed, finish)
     this.#plannedChanges -= changes
@@ -241,7 +240,7 @@ export class Search {
     const workloads = distinct([...own, ...(hasOthers ? drawWorkloads(space, random, requested) : [])])
     const drawn = withWorkloads(faults, workloads, space, random)
     const fixed = [...own, ...(requested?.length === 1 ? requested : [])].map((name): Feature => `workload ${name}`)
-    return withoutTriggers(drawn, this.#findings.triggers, fixed, random)
+    return withoutTriggers(drawn, this.#findings.triggersAfter(this.coverage.runs.total), fixed, random)
   }
 
   /** Returns whether it has passed. */

@@ -1,7 +1,7 @@
 // Adds a write rate, workloads and their calls to a test case. They are drawn last, so a seed's faults do not depend on
 // them.
 
-import {BUILT_IN_WORKLOAD_NAMES, type WorkloadName} from '../../base/contracts/workload-names.ts'
+import {BUILT_IN_WORKLOAD_NAMES, GENERATED_CALLS, type WorkloadName} from '../../base/contracts/workload-names.ts'
 import {UsageError} from '../../base/errors.ts'
 import {oneLine} from '../../base/one-line.ts'
 import {chance, oneOf, type Random, shuffled} from '../../base/random.ts'
@@ -9,7 +9,7 @@ import {changesNodes} from '../../cluster/faults/catalogue.ts'
 import {PATTERNS} from '../../lab/rapid/patterns/round.ts'
 import {type Incident, type ScheduleStep, targetOf} from '../../lab/schedule/model.ts'
 import {BUILT_IN_WORKLOADS} from '../../workloads/built-in.ts'
-import {killsAfterCall} from './series.ts'
+import {drawSeries, hasBriefFaults} from './series.ts'
 import type {SearchSpace} from './space.ts'
 import type {TestCase} from './test-case.ts'
 
@@ -20,7 +20,14 @@ const LONG_ABSENCE_SHARE = 0.5
 const LOW_RATE = 25
 const HIGH_RATE = 1_000
 const COMPACTION_MS = 100
-const SERIES_SHARE = 0.4
+/** How often a series of brief faults takes the place of the drawn incidents. */
+const SERIES_SHARE = {usual: 0.3, withVariedCalls: 0.75}
+/** The steps of a series wait for a write, and a single producer often waits for the node that is out. */
+const SERIES_PRODUCERS = 3
+/** How often a run has a workload that varies its calls, if there is one. */
+const VARIED_SHARE = 0.85
+/** How often a run has each of the other workloads. */
+const PLAIN_SHARE = {usual: 0.5, withVariedCalls: 0.2}
 const UNLISTED_UPDATES = 2
 const WEIGHTS = [1, 4, 16]
 /** A run has so many of a workload's features, or else this share of them. */
@@ -37,10 +44,18 @@ export function parseWorkloads(list: string, {has}: SearchSpace): WorkloadName[]
   throw new UsageError(`--workloads: this cluster has no workload "${oneLine(wrong)}". Use ${choices}.`)
 }
 
-/** One that varies its calls is in more runs. Each run has at least one of those that the user has `requested`. */
+/**
+ * A workload that varies its calls needs much CPU time, so a run has at most one of those, and few others beside it.
+ * Each run has at least one of those that the user has `requested`.
+ */
 export function drawWorkloads(space: SearchSpace, random: Random, requested?: readonly WorkloadName[]): WorkloadName[] {
   const names = (requested ?? BUILT_IN_WORKLOAD_NAMES).filter(name => space.has(name))
-  const drawn = names.filter(name => chance(random, space.callsOf(name).length > 0 ? 0.7 : 0.5))
+  const varied = names.filter(name => space.callsOf(name).length > 0)
+  // Generated calls are judged only by the final state, and the others by each response.
+  const weighted = varied.flatMap(name => Array<WorkloadName>(name === GENERATED_CALLS ? 1 : 3).fill(name))
+  const main = varied.length > 0 && chance(random, VARIED_SHARE) ? oneOf(random, weighted) : undefined
+  const share = main ? PLAIN_SHARE.withVariedCalls : PLAIN_SHARE.usual
+  const drawn = names.filter(name => (varied.includes(name) ? name === main : chance(random, share)))
   return drawn.length === 0 && requested && names.length > 0 ? [oneOf(random, names)] : drawn
 }
 
@@ -73,11 +88,19 @@ export function withWorkloads(
   if (workloads.length === 0) return testCase
   const mix = drawMix(workloads, space, random)
   const calls = workloads.flatMap(name => updatesOf(name, mix, space, random))
-  const incidents = calls.length > 0 ? aimedAt(calls, testCase.incidents, space, random) : testCase.incidents
   const hasFeatures = workloads.some(name => space.callsOf(name).length > 0)
   // The calls of a mix take the place of most plain writes.
   const varied = hasFeatures && {mix, rate: testCase.load?.rate ?? LOW_RATE}
-  return {...testCase, load: {...testCase.load, workloads, ...varied}, incidents}
+  const load = {...testCase.load, workloads, ...varied}
+  if (calls.length === 0) return {...testCase, load}
+  const mayBeSeries = hasBriefFaults(space) && !testCase.incidents.flat().some(step => step.do === 'rapid')
+  if (mayBeSeries && chance(random, hasFeatures ? SERIES_SHARE.withVariedCalls : SERIES_SHARE.usual))
+    return {
+      cluster: {...testCase.cluster, testsDiskFaults: undefined},
+      load: {...load, producers: SERIES_PRODUCERS},
+      incidents: [drawSeries(space, calls, random)],
+    }
+  return {...testCase, load, incidents: aimedAt(calls, testCase.incidents, space, random)}
 }
 
 function mayChangeNodes(step: ScheduleStep): boolean {
@@ -109,23 +132,20 @@ function updatesOf(
   return listed.length > 0 ? made : shuffled(random, made).slice(0, UNLISTED_UPDATES)
 }
 
-/** Lets some faults follow one of these calls. In some runs with kills, a series of them replaces all faults. */
+/** Lets some faults follow one of these calls. */
 function aimedAt(
   calls: readonly string[],
   incidents: readonly Incident[],
   space: SearchSpace,
   random: Random,
 ): Incident[] {
-  const drawCall = (): string => oneOf(random, calls)
-  const hasKills = incidents.flat().some(step => step.do === 'kill' && !step.powerLoss && !step.at)
-  if (hasKills && chance(random, SERIES_SHARE)) return [killsAfterCall(drawCall, random)]
   const retimed = (incident: Incident): Incident => {
     const absent = random.below(12) === 0 ? incident.findIndex(step => step.do === 'undo') : -1
     return incident.map((step, at): ScheduleStep => {
       if (at === absent) return {...step, afterMs: Math.round(LONG_ABSENCE_SHARE * space.failoverMs)}
       const awaitsWrites = step.on === 'writes' || (step.on === 'acknowledged' && targetOf(step) !== 'observed')
       if (!awaitsWrites || step.do === 'wait' || random.below(2) === 0) return step
-      return {...step, on: 'acknowledged', operation: undefined, call: drawCall()}
+      return {...step, on: 'acknowledged', operation: undefined, call: oneOf(random, calls)}
     })
   }
   // Repetitions of an incident stay equal, so that they shrink together.

@@ -3,7 +3,7 @@ import {readdirSync, readFileSync, writeFileSync} from 'node:fs'
 import {join} from 'node:path'
 import {beforeEach, describe, expect, it} from 'vitest'
 import type {NumberedVerdict} from '../../../src/lab/results.ts'
-import {type Feature, featuresOf} from '../../../src/run/explore/features.ts'
+import {type Feature, featuresOf, withoutFeatures} from '../../../src/run/explore/features.ts'
 import type {Runner} from '../../../src/run/explore/runner.ts'
 import {Search, type SearchOptions} from '../../../src/run/explore/search.ts'
 import {searchSpace} from '../../../src/run/explore/space.ts'
@@ -371,6 +371,26 @@ describe('the needs of a finding', () => {
     expect(search.findings).toHaveLength(1)
   })
 
+  it('are left out of most further runs without any shrinking, if the finding is frequent', async () => {
+    const runner = new FakeRunner(testCase => reportWith(has(testCase, 'workload retries') ? [GAP] : []))
+    const {coverage} = await searched(runner, {runsMax: 100, shrinkMs: 0, replays: 0})
+    expect(coverage.runs.failed).toBeLessThan(20)
+    expect(runner.ran.slice(-50).some(testCase => has(testCase, 'workload retries'))).toBe(true)
+  })
+
+  it('do not include a fault for whose writes the failure has only needed the time', () => {
+    const incident = [
+      {on: 'writes', do: 'pause', who: 'leader', name: 'a'},
+      {on: 'acknowledged', afterMs: 100, do: 'undo', step: 'a'},
+    ] as const
+    expect(withoutFeatures({cluster: {}, incidents: [incident]}, ['fault pause']).incidents).toEqual([
+      [
+        {on: 'writes', do: 'wait'},
+        {on: 'acknowledged', afterMs: 100, do: 'wait'},
+      ],
+    ])
+  })
+
   it('are left out of the further runs, if the finding ends a run', async () => {
     const runner = new FakeRunner(testCase => reportWith(has(testCase, 'fault pause') ? [LOST] : []))
     const {coverage} = await searched(runner)
@@ -390,14 +410,14 @@ describe('the size of a run', () => {
     expect(sizesOf(runner)).toEqual(new Set(sizes))
   })
 
-  it('is not drawn again if the program does not start with it', async () => {
+  it('is not drawn again if the program twice does not start with it', async () => {
     const error = {code: 'CHRONIK_NODE_FAILED', message: 'n1 exited', exitCode: 4}
     const notStarted = {...reportWith([]), result: 'unknown' as const, error}
     const runner = new FakeRunner(({cluster}) => (cluster.nodes === 1 ? notStarted : reportWith([])))
     const warnings: string[] = []
     const {conclusion} = await searched(runner, {warn: text => warnings.push(text), runsMax: 60})
-    expect([conclusion.exitCode, warnings.length]).toEqual([0, 1])
-    expect(runner.ran.filter(({cluster}) => cluster.nodes === 1)).toHaveLength(1)
+    expect([conclusion.partial, warnings.length]).toEqual([true, 1])
+    expect(runner.ran.filter(({cluster}) => cluster.nodes === 1)).toHaveLength(2)
   })
 })
 
@@ -427,7 +447,7 @@ it.each([
     rapidFaults: {faults: 1, leaderChanges: 20, electionMs: 1},
   }))
   const space = searchSpace({who: WHO, options: {}, engine: 'etcd'}, 'default')
-  await searched(runner, {space, leaderChangesMin: 60, runsMax: 2, shrinkMs: 0, replays: 0})
+  await searched(runner, {space, leaderChangesMin: 60, runsMax: runs + 2, shrinkMs: 0, replays: 0})
   const isRequired = ({incidents: [[step]]}: TestCase) => step.do === 'rapid' && step.leaderChanges === 20
   expect(runner.ran.map(isRequired)).toEqual([...Array(runs).fill(true), false, false])
 })

@@ -51,7 +51,8 @@ describe('shrinking on real processes', () => {
 
   it('removes a workload together with the triggers that wait for it', async () => {
     const incidents: TestCase['incidents'] = [[{on: 'acknowledged', call: 'retries.publish', do: 'kill', who: 'all'}]]
-    const fails = async (testCase: TestCase): Promise<boolean> => testCase.incidents.length > 0
+    const fails = async (testCase: TestCase): Promise<boolean> =>
+      testCase.incidents.flat().some(step => step.do === 'kill')
     const original: TestCase = {cluster: {}, load: {workloads: 'all'}, incidents}
     expect(await shrink(original, {fails, isOver: () => false, improved() {}})).toEqual({
       cluster: {settings: {}},
