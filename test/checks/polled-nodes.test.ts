@@ -6,7 +6,7 @@ import {noUnexpectedExit} from '../../src/checks/definitions/process.ts'
 import type {PushedChange} from '../../src/checks/evidence.ts'
 import {DEFAULT_RULES} from '../../src/engines/defined/contract.ts'
 import {unrequestedExit} from '../../src/lab/evidence/unrequested-exit.ts'
-import {about, change, disk, evidence, exit, METADATA, onDisk} from './evidence.ts'
+import {about, change, disk, evidence, exit, fault, METADATA, onDisk} from './evidence.ts'
 
 describe('followerCommitMayFall', () => {
   it.each<[string, boolean, Array<Partial<PushedChange>>, string]>([
@@ -20,6 +20,20 @@ describe('followerCommitMayFall', () => {
     const engine = {metadataGroup: METADATA, rules: {...DEFAULT_RULES, followerCommitMayFall}}
     expect(commitMonotonic.judge(evidence({changes}), {...about, engine}).result).toBe(result)
   })
+})
+
+it.each<[string, number[], number, Partial<PushedChange>, string]>([
+  ['a majority has lost the entry', [2, 3], 2_000, {}, 'pass'],
+  ['one node has lost it', [2], 2_000, {}, 'fail'],
+  ['the loss was before the commit', [2, 3], 100, {}, 'fail'],
+  ['it has become the leader', [2, 3], 2_000, {role: 'leader'}, 'fail'],
+])('the commit index of a follower falls, and %s', (_, wiped, atMs, later, result) => {
+  const faults = wiped.map(node => fault({what: 'wipe', nodes: [node], atMs, landedAtMs: atMs}))
+  const changes = [
+    {commit: 9, term: 2, atMs: 1_000},
+    {commit: 5, term: 3, atMs: 3_000, ...later},
+  ].map(own => change(1, {role: 'follower', ...own}))
+  expect(commitMonotonic.judge(evidence({changes, faults}), about).result).toBe(result)
 })
 
 describe('preVoteStoresOwnVote', () => {

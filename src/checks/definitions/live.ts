@@ -192,6 +192,8 @@ export const commitMonotonic = defineCheck({
       newest.set(key, change)
       if (!before || change.commit >= before.commit) continue
       if (mayBeNewReplica(change.group, {fromMs: before.atMs, toMs: change.atMs}, e, about)) continue
+      const first = changes.find(({commit, group}) => group === change.group && commit > change.commit) ?? before
+      if (permissions.mayDiscardCommitted(change, first.atMs)) continue
       const inTerm = `${key} ${change.term}`
       if (permissions.mayLowerCommit(change, permitted.has(inTerm))) permitted.add(inTerm)
       else falls.push(change)

@@ -215,6 +215,14 @@ export class Permissions {
     return this.#about.engine.rules.followerCommitMayFall === true && role === 'follower' && !hasFallenInTerm
   }
 
+  /**
+   * A follower has discarded entries from above its new commit index, the first of which was committed at this time. It
+   * has no other way to follow a leader that was permitted to lose that entry.
+   */
+  mayDiscardCommitted({atMs, group, role}: PushedChange, committedMs: number): boolean {
+    return role === 'follower' && this.mayLoseEntry(group, {fromMs: committedMs, toMs: atMs}, committedMs)
+  }
+
   /** Can faults in this period have destroyed every required copy of a Raft entry that was committed by this time? */
   mayLoseEntry(group: GroupName, period: Period, committedMs: number): boolean {
     const causes =

@@ -225,6 +225,14 @@ export const NATS: readonly Finding[] = [
     },
   },
   {
+    id: 'nats-split-replicas',
+    program: 'NATS 2.15.3',
+    kind: 'known',
+    text: 'After a power loss, the replicas of a stream can keep different messages at the same sequence. A running server may also delete the term and the vote of that stream.',
+    upstream: 'nats-server 7567 (Kyle Kingsbury)',
+    search: 'explore -e nats@2.15.3 --faults power-loss-many --set sync_interval=2s',
+  },
+  {
     id: 'nats-lost-retry',
     program: 'NATS 2.10.29',
     kind: 'known',

@@ -52,6 +52,8 @@ class RecoveryWait {
   readonly #beganMs: number
   /** The nodes that have not reached what was committed at the heal. */
   readonly #behind: Map<NodeId, Condition<ClusterState>>
+  /** Those of them that had not caught up with their leaders either, at the last look. */
+  #stuck: NodeId[]
   #listedAtMs: number
 
   constructor(context: RecoveryContext) {
@@ -61,6 +63,7 @@ class RecoveryWait {
     this.#beganMs = now()
     this.#listedAtMs = this.#beganMs
     this.#behind = new Map(cluster.nodes.filter(({id}) => !damaged.has(id)).map(({id, caughtUp}) => [id, caughtUp]))
+    this.#stuck = [...this.#behind.keys()]
   }
 
   async run(): Promise<Recovery> {
@@ -68,7 +71,7 @@ class RecoveryWait {
     const within = {withinMs: this.#withinMs}
     const quiet = await cluster.seen(state => this.#endOfQuietWait(state), within)
     throttle.isSuspended = false
-    const stuck = quiet === undefined ? [...this.#behind.keys()] : []
+    const stuck = quiet === undefined ? this.#stuck : []
     if (quiet === 'unlisted') return this.#unknown('no node knows the partition')
     if (this.#hasExit) return this.#unknown('a node is down')
 
@@ -93,16 +96,19 @@ class RecoveryWait {
     const {cluster, now} = this.#context
     if (this.#hasExit) return 'exit'
     const isLate = timeoutClock.countedSince(this.#beganMs) > LEADERS_COMMIT_SHARE * this.#withinMs
-    const isCurrent =
-      this.#haveCaughtUp(state) ||
-      (isLate && [...this.#behind.keys()].every(id => cluster.isLevelWithLeaders(id, state)))
-    if (!isCurrent) this.#listedAtMs = now()
+    this.#dropCaughtUp(state)
+    this.#stuck = [...this.#behind.keys()].filter(id => !isLate || !cluster.isLevelWithLeaders(id, state))
+    if (this.#stuck.length > 0) this.#listedAtMs = now()
     else if (!this.#lacksPartition(state)) return 'caught up'
     return timeoutClock.countedSince(this.#listedAtMs) > UNLISTED_SHARE * this.#withinMs ? 'unlisted' : undefined
   }
 
-  #haveCaughtUp(state: ClusterState): boolean {
+  #dropCaughtUp(state: ClusterState): void {
     for (const [id, caughtUp] of this.#behind) if (caughtUp(state)) this.#behind.delete(id)
+  }
+
+  #haveCaughtUp(state: ClusterState): boolean {
+    this.#dropCaughtUp(state)
     return this.#behind.size === 0
   }
 

@@ -7,11 +7,14 @@ interface Case {
   /** When n2 catches up. */
   catchesUp: 'at once' | 'with writes' | 'never'
   isLevelWithLeader?: boolean
+  /** n1 then also needs a write to reach what was committed, but is level with its leader. */
+  isCommitLost?: boolean
   acknowledged?: number
   isDown?: boolean
   damaged?: number[]
   hasUnfinishedChange?: boolean
   busy?: string
+  onSeen?(text: string): void
 }
 
 /** Each wait looks once, when its limit is nearly over. */
@@ -21,11 +24,14 @@ async function recovered({catchesUp, acknowledged = 3, damaged, hasUnfinishedCha
   const throttle = {isSuspended: true}
   const caughtUp = () => catchesUp === 'at once' || (catchesUp === 'with writes' && !throttle.isSuspended)
   const nodes = [
-    {id: 1, state: 'up', caughtUp: () => true},
+    {id: 1, state: 'up', caughtUp: () => !given.isCommitLost || !throttle.isSuspended},
     {id: 2, state: given.isDown ? 'CRASHED' : 'up', caughtUp},
   ]
   const verdicts: unknown[] = []
-  const that = (title: string, holds?: boolean) => verdicts.push([title, holds])
+  const that = (title: string, holds: boolean | undefined, details: {seen: string}) => {
+    verdicts.push([title, holds])
+    given.onSeen?.(details.seen)
+  }
   const times = [0]
   const {acceptsWrites, reportProblem} = await awaitRecovery({
     cluster: {
@@ -33,7 +39,7 @@ async function recovered({catchesUp, acknowledged = 3, damaged, hasUnfinishedCha
       failoverTimeoutMs: 1_000,
       has: () => false,
       snapshot: () => ({nodes}),
-      isLevelWithLeaders: () => given.isLevelWithLeader ?? false,
+      isLevelWithLeaders: (id: number) => id === 1 || (given.isLevelWithLeader ?? false),
       seen: async (condition: (state: object) => unknown) => condition({}) || undefined,
     },
     load: {acknowledged: async () => (throttle.isSuspended ? 0 : acknowledged)},
@@ -70,4 +76,10 @@ it.each<[string, Case, unknown[]]>([
   ['an intact node is down', {catchesUp: 'at once', isDown: true}, [[RECOVERS, undefined]]],
 ])('a cluster without a final read: %s', async (_, given, verdicts) => {
   expect(await recovered(given)).toEqual({acceptsWrites: false, verdicts})
+})
+
+it('names only the node that is behind its leader', async () => {
+  const named: unknown[] = []
+  await recovered({catchesUp: 'with writes', isCommitLost: true, onSeen: text => named.push(text.match(/n\d/g))})
+  expect(named).toEqual([['n2']])
 })
