@@ -39,6 +39,7 @@ export function searchHostOf(
     runDir,
     forMs: request.for === undefined ? undefined : parseDuration(request.for),
     endsAtWallMs: endOfRun(run),
+    optionalEndsAtWallMs: run.optionalEndsAtWallMs,
     fileSystem: request.fileSystem,
     allowsDataLoss: request.allowDataLoss,
     sameFileSystem: request.sameFileSystem,

@@ -36,6 +36,8 @@ export interface ResolvedRun extends Partial<EngineChoice> {
   passedSearches?: readonly string[]
   /** When it has to end, if it is part of `verify all --for`. */
   endsAtWallMs?: number
+  /** A crash search in that command begins no optional work after this time. */
+  optionalEndsAtWallMs?: number
   /** What an earlier run of that command has found out about the program. */
   whyNoPowerLoss?: string
   failFast?: boolean

@@ -37,7 +37,7 @@ export async function searchOfVerify(host: SearchHost): Promise<{runner: LabRunn
     runsMax: Number.POSITIVE_INFINITY,
     leaderChangesMin: REQUIRED_LEADER_CHANGES,
     failFast: flags['fail-fast'] === true,
-    shrinkMs: 2 * SHARES.shrinking * forMs,
+    shrinkMs: SHARES.shrinking * forMs,
     replays: 0,
     reducesLossFirst: false,
     found: (_, finding) => found(finding),

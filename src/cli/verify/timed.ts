@@ -15,7 +15,7 @@ import {distinctFailures} from '../../report/distinct-failures.ts'
 import {writeSummary} from '../../report/json.ts'
 import {distinctLimits} from '../../report/limits.ts'
 import type {Report, SummaryReport} from '../../report/report.ts'
-import {Exploration} from '../../run/batch/exploration.ts'
+import {Exploration, SHARES} from '../../run/batch/exploration.ts'
 import {reachOf, whyNoPowerLossIn} from '../../run/batch/reach.ts'
 import {isCutShort, RequiredSuites} from '../../run/batch/required-suites.ts'
 import type {FinishedRun} from '../../run/batch/summary.ts'
@@ -75,6 +75,8 @@ class TimedVerification {
   readonly #whole: PlannedRun[]
   #exploration: Exploration | undefined
   readonly #endsAtMs: number
+  /** From then on, `explore` does the only optional work. */
+  readonly #optionalEndsAtMs: number
   readonly #required: RequiredSuites<PlannedRun>
   readonly #failure = new AbortController()
   readonly #overtime = new AbortController()
@@ -96,7 +98,9 @@ class TimedVerification {
     const suites = applicable.filter(one => one !== this.#search)
     this.#brief = suites.flatMap(one => (one.lab.hasBriefForm ? {...one, options: {...one.options, brief: true}} : []))
     this.#whole = suites.map(one => ({...one, options: {...one.options, ...OPTIONAL}}))
-    this.#endsAtMs = this.#beganWallMs + parseDuration(flags.for ?? '')
+    const forMs = parseDuration(flags.for ?? '')
+    this.#endsAtMs = this.#beganWallMs + forMs
+    this.#optionalEndsAtMs = this.#endsAtMs - SHARES.search * forMs
     this.#required = new RequiredSuites(this.#requiredRuns, {
       allowsPartial: flags['allow-partial'],
       isStrict: flags.strict,
@@ -121,6 +125,7 @@ class TimedVerification {
       {search: this.#search, brief: this.#brief, whole: this.#whole, explore: exploration},
       {
         endsAtMs: this.#endsAtMs,
+        optionalEndsAtMs: this.#optionalEndsAtMs,
         width: this.#width,
         now: Date.now,
         isStopped: () => this.#isStopped,
@@ -209,8 +214,9 @@ class TimedVerification {
       this.#noteRequiredWork()
       this.#events.emit('search')
     }
+    const optionalEndsAtWallMs = this.#optionalEndsAtMs
     const {dir, report} = await run(
-      {...one, jobs, endsAtWallMs, whyNoPowerLoss: this.#whyNoPowerLoss, out},
+      {...one, jobs, endsAtWallMs, optionalEndsAtWallMs, whyNoPowerLoss: this.#whyNoPowerLoss, out},
       {beside: this.#width > 1, stop, onEvent},
     )
     this.#running.delete(one)

@@ -11,7 +11,7 @@ import {featureRows} from '../explore/reach.ts'
 import type {Search} from '../explore/search.ts'
 
 export const REQUIRED_LEADER_CHANGES = 60
-/** Of the time of the whole command: what the search gets at least, and what shrinking its findings may take. */
+/** Of the time of the whole command: what the search gets at least, and what shrinking its findings may add. */
 export const SHARES = {search: 0.25, shrinking: 0.15}
 const LEADER_CHANGES = 'leader changes under rapid faults'
 
@@ -62,13 +62,12 @@ export class Exploration {
     this.#options.changed()
   }
 
-  /** Uses the rest of the time, of which the last part goes to the findings. */
+  /** Uses the rest of the time. Like any diagnosis, the shrinking of the findings may then exceed it. */
   async runOptional(): Promise<void> {
     const {endsAtMs, forMs, isStopped, now} = this.#options
-    const shrinkingMs = (): number => (this.#search.findings.length > 0 ? SHARES.shrinking * forMs : 0)
-    await this.#searchUntil(() => now() >= endsAtMs - shrinkingMs())
+    await this.#searchUntil(() => false)
     this.#options.changed()
-    if (!isStopped()) await this.#search.reduce(Math.max(0, endsAtMs - now()))
+    if (!isStopped()) await this.#search.reduce(Math.max(0, endsAtMs + SHARES.shrinking * forMs - now()))
   }
 
   /** The required work, and the runs that have failed or have no verdict. */

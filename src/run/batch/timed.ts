@@ -1,6 +1,6 @@
 // Divides the time of `verify all --for`. The required work comes first: the crash search, and beside it the brief
 // forms of the suites, one at a time, and then `explore`. The whole suites share the time that is left after that,
-// while `explore` goes on beside them.
+// while `explore` goes on beside them. It has the last part of the time to itself, unless required work is left.
 import type {Exploration} from './exploration.ts'
 import type {Run} from './schedule.ts'
 
@@ -31,6 +31,8 @@ export interface TimedTasks<T> {
 
 export interface TimedOptions<T> {
   endsAtMs: number
+  /** When the whole suites have to end. */
+  optionalEndsAtMs: number
   /** How many runs may be in progress at once. */
   width: number
   now(): number
@@ -43,7 +45,7 @@ export interface TimedOptions<T> {
 }
 
 export async function runTimed<T extends Run>(tasks: TimedTasks<T>, options: TimedOptions<T>): Promise<void> {
-  const {endsAtMs, width, now, isStopped, applies, searched, run} = options
+  const {endsAtMs, optionalEndsAtMs, width, now, isStopped, applies, searched, run} = options
   const briefMs: number[] = []
   const waiting = inOrder(tasks.whole, WHOLE_ORDER).map(task => ({task, hadMs: 0}))
   const runBrief = async (): Promise<void> => {
@@ -61,7 +63,7 @@ export async function runTimed<T extends Run>(tasks: TimedTasks<T>, options: Tim
     const averageMs = briefMs.reduce((sum, ms) => sum + ms, 0) / Math.max(1, briefMs.length)
     for (let next = waiting.shift(); next && !isStopped(); next = waiting.shift()) {
       const {task, hadMs} = next
-      const leftMs = endsAtMs - now()
+      const leftMs = optionalEndsAtMs - now()
       const sharing = 1 + waiting.filter(other => applies(other.task) && (hadMs > 0 || other.hadMs === 0)).length
       const shareMs = Math.min(leftMs, Math.max(leftMs / sharing, SHARE_MIN * averageMs))
       if (!applies(task) || leftMs <= averageMs || shareMs < REPEAT_GROWTH * hadMs) continue

@@ -16,6 +16,8 @@ export interface FindingsOptions extends Omit<ReduceOptions, 'jobs'> {
 
 /** A finding is frequent while more than this share of the runs have had it. */
 const FREQUENT_SHARE = 0.1
+/** Fewer runs seldom show what a finding needs. So if time is short, the first findings get all of it. */
+const USEFUL_ATTEMPTS = 20
 
 export class Findings {
   readonly all: ScheduleFinding[] = []
@@ -79,7 +81,9 @@ export class Findings {
     for (const finding of this.all) {
       if (this.#reduced.has(finding)) continue
       const share = 1 / (this.all.length - this.#reduced.size)
-      await this.#reduce(finding, finding.hasVariedRuns ? share / 2 : share)
+      const usefulMs = (USEFUL_ATTEMPTS * finding.first.report.tookMs) / this.#jobs()
+      const usefulShare = usefulMs < this.#shrinkMsLeft ? usefulMs / this.#shrinkMsLeft : 1
+      await this.#reduce(finding, Math.max(usefulShare, finding.hasVariedRuns ? share / 2 : share))
       await this.#separateCauses(finding, share / 2)
     }
     for (const finding of this.all) await this.#separateCauses(finding, 1)

@@ -11,6 +11,8 @@ export interface SearchHost extends ReporterOptions {
   forMs?: number
   /** The search is the main part of a command that ends at this time, which replaces `forMs`. */
   endsAtWallMs?: number
+  /** Optional work has to end by this earlier time. */
+  optionalEndsAtWallMs?: number
   shard?: CrashCoverage['shard']
   /** The first failure ends the search. */
   failFast?: boolean

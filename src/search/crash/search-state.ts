@@ -29,6 +29,8 @@ import {TraceLog} from './trace/trace-log.ts'
 
 export interface SearchOptions extends PlanRequest {
   signal: AbortSignal
+  /** A shorter limit than `forMs`, for the optional work. */
+  optionalForMs?: number
   record?: SearchRecord
 }
 
@@ -73,7 +75,7 @@ export class SearchState {
   constructor(plan: SearchPlan, options: SearchOptions, spentMs = 0, now = realMs) {
     this.plan = plan
     this.options = options
-    this.budget = new Budget({forMs: options.forMs, optional: plan.work.optional}, spentMs, now)
+    this.budget = new Budget({...options, optional: plan.work.optional}, spentMs, now)
     this.timeLeft = new TimeLeft(this.ledger, this.budget)
     this.results = new CheckResults(plan.work.evidence, options.powerLoss !== undefined, this.ledger)
     const keys = new BugKeys(options.accepted !== undefined)

@@ -80,14 +80,16 @@ export class CrashSearch {
   }
 
   #optionsFor(first: FirstTrace, selector: CrashSelector | undefined): SearchOptions {
-    const {signal, endsAtWallMs, shard, failFast, accepted, allowsDataLoss, noShortcuts} = this.#host
+    const {signal, endsAtWallMs, optionalEndsAtWallMs, shard, failFast, accepted, allowsDataLoss, noShortcuts} =
+      this.#host
     // The time limit includes the first trace.
-    const forMs =
-      endsAtWallMs === undefined ? this.#host.forMs : first.tookMs + Math.max(0, endsAtWallMs - realWallMs())
+    const limitUntil = (wallMs: number | undefined): number | undefined =>
+      wallMs === undefined ? undefined : first.tookMs + Math.max(0, wallMs - realWallMs())
     return {
       ...first.subject.promise,
       ...fileSystemOptions(this.#host.fileSystem, selector),
-      forMs,
+      forMs: limitUntil(endsAtWallMs) ?? this.#host.forMs,
+      optionalForMs: limitUntil(optionalEndsAtWallMs),
       shard,
       failFast,
       accepted,

@@ -7,18 +7,11 @@ import {searchSpace} from '../../../src/run/explore/space.ts'
 import {reportWith, WHO} from '../explore/fakes.ts'
 
 /** In a command of 1,000 ms, each run takes 50 ms. */
-function exploration({
-  changesPerRun = 20,
-  nodes = 3,
-  findings = [] as object[],
-  work = [] as object[],
-  missingFaults = [] as string[],
-} = {}) {
+function exploration({changesPerRun = 20, nodes = 3, work = [] as object[], missingFaults = [] as string[]} = {}) {
   const coverage = new Coverage()
   const clock = {nowMs: 0, shrinkMs: -1}
   const search = {
     coverage,
-    findings,
     work,
     missingFaults,
     space: searchSpace({who: WHO, options: {nodes}}, 'default'),
@@ -87,13 +80,10 @@ it('a permitted loss in one of its runs is kept for the summary', () => {
   expect([coverage.loss, coverage.runs.permittedLoss]).toEqual([loss, 1])
 })
 
-it.each([
-  [[], 0],
-  [[{}], 150],
-])('with the findings %j, it leaves %i ms for shrinking', async (findings, shrinkMs) => {
-  const {clock, explore} = exploration({findings})
+it('searches until the end, and then shrinks its findings for a limited time', async () => {
+  const {clock, explore} = exploration()
   await explore.runOptional()
-  expect(clock.shrinkMs).toBe(shrinkMs)
+  expect(clock).toEqual({nowMs: 1_000, shrinkMs: 150})
 })
 
 it('two causes of one symptom are listed apart, and a suite that meets the symptom joins one', () => {

@@ -15,7 +15,15 @@ const TASKS = {
 /** A brief form takes 10 ms. The search lasts until no suite runs any more. */
 async function timed(
   endsAtMs: number,
-  {width = 2, isSearched = true, needsMs = {}, stopsAfter = '', ruledOut = '', showsExplore = false} = {},
+  {
+    width = 2,
+    isSearched = true,
+    needsMs = {},
+    stopsAfter = '',
+    ruledOut = '',
+    showsExplore = false,
+    reservedMs = 0,
+  } = {},
 ) {
   const [started, shares]: [string[], number[]] = [[], []]
   let nowMs = 0
@@ -27,6 +35,7 @@ async function timed(
     {...TASKS, explore},
     {
       endsAtMs,
+      optionalEndsAtMs: endsAtMs - reservedMs,
       width,
       now: () => nowMs,
       isStopped: () => started.includes(stopsAfter),
@@ -68,6 +77,11 @@ describe('the time of verify all', () => {
 
   it('is shared equally among slow suites', async () => {
     expect((await timed(330, {needsMs: {recovery: 999, network: 999, wal: 999}})).shares).toEqual([100, 100, 100])
+  })
+
+  it('goes to no whole suite in the part that is reserved for explore', async () => {
+    const needsMs = {recovery: 999, network: 999, wal: 999}
+    expect((await timed(330, {needsMs, reservedMs: 90})).shares).toEqual([70, 70, 70])
   })
 
   it('goes to a suite that was cut short again, if the others have left enough', async () => {

@@ -51,6 +51,7 @@ export class Timings {
 
 interface BudgetOptions {
   forMs?: number
+  optionalForMs?: number
   optional: WorkPolicy['optional']
 }
 
@@ -66,13 +67,15 @@ export class Budget {
   requiredDoneMs: number | undefined
   /** The times of the required crash states, by whether they went to a lone node first. */
   readonly #states: Record<'screen' | 'check', Timings>
+  readonly #optionalLimitMs: number
   readonly #optional: WorkPolicy['optional']
   readonly #now: () => number
   readonly #beganMs: number
 
   /** `spentMs` is the time that the first trace has taken. */
-  constructor({forMs, optional}: BudgetOptions, spentMs: number, now: () => number) {
+  constructor({forMs, optionalForMs, optional}: BudgetOptions, spentMs: number, now: () => number) {
     this.limitMs = forMs ?? DEFAULT_LIMIT_MS
+    this.#optionalLimitMs = optionalForMs ?? this.limitMs
     this.#optional = optional
     this.#now = now
     this.#beganMs = now() - spentMs
@@ -101,7 +104,7 @@ export class Budget {
   allows(work: 'required' | 'untried' | 'optional', {traces = false, elapsedMs = this.elapsedMs} = {}): boolean {
     const traceMs = work === 'required' ? this.traces.leastMs : this.traces.averageMs
     const endMs = elapsedMs + this.checks.averageMs + (traces ? traceMs : 0)
-    if (endMs > this.limitMs) return false
+    if (endMs > (work === 'required' ? this.limitMs : this.#optionalLimitMs)) return false
     if (work === 'required' || this.#optional === 'all') return true
     if (work !== 'untried' || this.#optional === 'none') return false
     const doneMs = this.requiredDoneMs ?? 0
