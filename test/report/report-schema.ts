@@ -199,7 +199,7 @@ const check = z.strictObject({
       code: z
         .array(
           z.strictObject({
-            role: z.enum(['guilty', 'lost', 'error', 'handler', 'recovery']),
+            role: z.enum(['guilty', 'lost', 'error', 'handler', 'recovery', 'crash']),
             call: z.string(),
             ...sourceLines,
             source: excerpt.optional(),

@@ -266,9 +266,10 @@ export interface FileVersion {
 export interface OperationCode extends SourceLines {
   /**
    * `error`: the call that has failed, if the guilty one is another. `handler`: the harmful operation of the error
-   * handler. `recovery`: the first operation of the failed recovery on the guilty file.
+   * handler. `recovery`: the operation of the failed recovery on the guilty file. `crash`: no operation, but the
+   * place at which the program has panicked or thrown.
    */
-  role: 'guilty' | 'lost' | 'error' | 'handler' | 'recovery'
+  role: 'guilty' | 'lost' | 'error' | 'handler' | 'recovery' | 'crash'
   call: string
   /** The lines around one of the frames, if its source file is on this machine. */
   source?: SourceExcerpt

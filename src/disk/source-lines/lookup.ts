@@ -40,7 +40,7 @@ function lookUp({frames, firstSeenMs = Number.POSITIVE_INFINITY}: CallStack): So
     return servesInterpreter(frame.module) ? [] : ownFramesAt(frame, firstSeenMs).filter(it => it.file || !it.isAddress)
   })
   const advice = own[0]?.advice
-  return {frames: own.map(shown), ...(advice && {advice: oneLine(advice)})}
+  return {frames: own.map(shownFrame), ...(advice && {advice: oneLine(advice)})}
 }
 
 function isInterpreter(module: string): boolean {
@@ -68,7 +68,7 @@ function binaryAt(path: string, seenMs = Number.POSITIVE_INFINITY): Binary | und
   return binary
 }
 
-function shown({function: name, file, line, path, package: owner}: OwnFrame): SourceFrame {
+export function shownFrame({function: name, file, line, path, package: owner}: OwnFrame): SourceFrame {
   const frame = {
     function: safe(name || '<unknown>'),
     ...(file && {file: safe(file)}),

@@ -77,6 +77,8 @@ export interface Workloads {
 export interface ShrinkingTest {
   /** The ids of the writes that the crash has lost, which a smaller workload probably needs. */
   lost: readonly string[]
+  /** How often a workload may be run before it counts as harmless. */
+  trials: number
   stillFails(run: Timeline): Promise<boolean>
   mayGoOn(): boolean
 }

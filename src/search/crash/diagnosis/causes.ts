@@ -47,8 +47,8 @@ interface Cause {
   text(terms: Terms): string
   /** It says what the program must do, and does not assume that the program lacks a checksum or the like. */
   advice(terms: Terms): string
-  /** The writer may be correct, and the recovery does not handle what it has left. */
-  isOfRecovery?: true
+  /** `recovery`: the writer may be correct. `either`: both can fix it. Default: the writer is at fault. */
+  fault?: 'recovery' | 'either'
   /** Causes with the same remedy are fixed by the same kind of change. Default: the cause's own name. */
   remedy?: string
 }
@@ -73,7 +73,7 @@ export const CAUSES = {
     text: ({named}) => `${fileWords(named)} is reused, and recovery reads what its earlier use has left in it`,
     advice: () =>
       'let recovery tell the old records from the new ones, or erase them durably before the file is reused',
-    isOfRecovery: true,
+    fault: 'recovery',
   },
   'truncated-before-unlink': {
     patterns: ['truncated-before-unlink'],
@@ -81,6 +81,7 @@ export const CAUSES = {
     holds: passesWithoutFile,
     text: ({file}) => `${file} is truncated before it is deleted, and recovery cannot handle the empty file`,
     advice: () => 'delete the file without truncating it first, or let recovery remove an empty one',
+    fault: 'either',
   },
   'rewritten-in-place': {
     patterns: ['rewritten-in-place', 'incomplete-write', 'not-atomic', 'error-ignored'],
@@ -98,6 +99,7 @@ export const CAUSES = {
     text: ({file}) =>
       `${file} is created under its final name, and recovery cannot handle it until its first contents are complete`,
     advice: () => `let recovery treat the incomplete file as absent; or ${REPLACE}`,
+    fault: 'either',
     remedy: 'replace the file',
   },
   'temporary-file-left': {
@@ -106,7 +108,7 @@ export const CAUSES = {
     holds: needsNoFileUntilRename,
     text: ({file}) => `an interrupted update leaves ${file} behind, and the program does not handle that file`,
     advice: () => 'delete temporary files during recovery, and truncate one when it is opened again',
-    isOfRecovery: true,
+    fault: 'recovery',
   },
   'deleted-too-early': {
     patterns: ['deleted-too-early'],
@@ -121,7 +123,7 @@ export const CAUSES = {
     holds: failsOnlyWhileIncomplete,
     text: ({file}) => `recovery does not handle an incomplete write to ${file}`,
     advice: adviceOnIncompleteWrite,
-    isOfRecovery: true,
+    fault: 'recovery',
   },
   'not-atomic': {
     patterns: INTERRUPTED,
@@ -133,7 +135,7 @@ export const CAUSES = {
       isDeletion(step) && isDeletion(named)
         ? 'delete the files in an order that recovery can handle at each step, or let recovery complete the deletion'
         : 'let recovery complete or undo the update, or commit it with one rename or one record',
-    isOfRecovery: true,
+    fault: 'recovery',
   },
   'renamed-before-fsync': {
     patterns: ['renamed-before-fsync'],
@@ -181,7 +183,7 @@ export const CAUSES = {
     text: ({file}) => `after a failed fsync of ${file}, the next recovery relies on changes that only the cache has`,
     advice: () =>
       'let recovery write the last changes again before it builds on them, or undo them after the error; Linux still reads those pages from its cache, but no later fsync writes them',
-    isOfRecovery: true,
+    fault: 'recovery',
   },
   'harmful-error-handler': {
     patterns: ['error-ignored'],
@@ -208,7 +210,7 @@ export const CAUSES = {
 export type CauseName = keyof typeof CAUSES
 
 /** A cause whose prediction has held, in the words for one finding. */
-export interface TestedCause extends Pick<Cause, 'prediction' | 'isOfRecovery'> {
+export interface TestedCause extends Pick<Cause, 'prediction' | 'fault'> {
   name: CauseName
   text: string
   advice: string
@@ -222,8 +224,8 @@ export async function testCauses(failure: Isolated): Promise<TestedCause | undef
     const outcome = cause.patterns.includes(pattern) && (await cause.holds(failure))
     if (!outcome) continue
     const terms = {...failure, step, file: fileWords(step), named: outcome === true ? step : outcome}
-    const {prediction, isOfRecovery, remedy = name} = cause
-    return {name, prediction, isOfRecovery, remedy, text: cause.text(terms), advice: cause.advice(terms)}
+    const {prediction, fault, remedy = name} = cause
+    return {name, prediction, fault, remedy, text: cause.text(terms), advice: cause.advice(terms)}
   }
   return undefined
 }

@@ -12,13 +12,16 @@ import {injectedStep} from './error.ts'
 import type {Probe} from './hypothesis.ts'
 import {faultRankOf, withMildestFaults} from './milder-faults.ts'
 import {keyOf} from './patterns.ts'
-import {FaultRepeater, faultsOf} from './same-faults.ts'
+import {FaultRepeater, faultsOf, firstRunOf} from './same-faults.ts'
+import {trialsFor} from './threads.ts'
 
 export interface ExampleLimits {
   /** Says whether the search has time for another check. */
   hasTime(): boolean
   /** Says whether another workload may be tried. */
   mayShrink(): boolean
+  /** Says whether a workload may be run again for a milder fault. That leaves time for shrinking. */
+  mayRepeat(): boolean
 }
 
 /** Returns undefined if the subject has no workload to shorten, or if no shorter one shows the bug. */
@@ -43,6 +46,7 @@ class ExampleSearch {
   readonly #limits: ExampleLimits
   readonly #repeater: FaultRepeater
   readonly #probe: Probe
+  readonly #trials: number
 
   constructor(finding: Finding, workloads: Workloads, limits: ExampleLimits) {
     const {subject, violation, scope} = finding
@@ -50,6 +54,7 @@ class ExampleSearch {
     this.#subject = subject
     this.#workloads = workloads
     this.#limits = limits
+    this.#trials = trialsFor(firstRunOf(finding.state.timeline))
     this.#repeater = new FaultRepeater(subject, scope)
     // These states are no part of the search's coverage, so they have a checker of their own.
     const checker = new Checker((state, options) => subject.check(state, options))
@@ -58,7 +63,13 @@ class ExampleSearch {
 
   /** The workload up to the crash may show the bug without some of its faults, or without any. */
   async withFewerFaults(): Promise<Finding> {
-    const finding = this.#finding
+    let mildest = await this.#withFewerFaultsInNewRun(this.#finding)
+    for (let trial = 1; trial < this.#trials && this.#limits.mayRepeat(); trial++)
+      mildest = await this.#withFewerFaultsInNewRun(mildest)
+    return mildest
+  }
+
+  async #withFewerFaultsInNewRun(finding: Finding): Promise<Finding> {
     const {state, violation} = finding
     if (isCleanStop(state) || !this.#limits.hasTime()) return finding
     const run = await this.#workloads.traceUntil(firstCrashIn(state))
@@ -96,6 +107,7 @@ class ExampleSearch {
     const {state, violation} = original
     await this.#workloads.shrink(firstCrashIn(state), {
       lost: violation.lost ?? [],
+      trials: this.#trials,
       stillFails,
       mayGoOn: () => this.#limits.hasTime() && this.#limits.mayShrink(),
     })
@@ -172,9 +184,10 @@ class ExampleSearch {
   }
 
   #asFinding(diagnosis: Diagnosis): Finding {
-    const {subject, scope, fileSystems, culprit} = this.#finding
+    const {subject, scope, fileSystems, culprit, state} = this.#finding
+    const hasSameFaults = faultRankOf(diagnosis.state) === faultRankOf(state)
     // A short run may lack the operations that a prediction needs, such as a second append, so the original decides.
-    const {cause} = culprit && diagnosis.culprit ? this.#finding : diagnosis
+    const {cause} = culprit && diagnosis.culprit && hasSameFaults ? this.#finding : diagnosis
     const isOfPowerLoss = faultsOf(diagnosis.state).some(fault => 'crash' in fault && fault.crash.losses.size > 0)
     return {
       ...diagnosis,

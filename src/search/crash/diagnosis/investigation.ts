@@ -4,7 +4,8 @@ import {nameOfSite} from '../../../disk/power-loss/states/power-loss.ts'
 import {canMeetFault} from '../../../disk/tracer/sites.ts'
 import {Checker} from '../check/checker.ts'
 import type {Finding, Suspect} from '../finding/finding.ts'
-import {guiltyStepOf} from '../finding/signature.ts'
+import type {Findings} from '../finding/findings.ts'
+import {guiltyStepOf, isBeforeFirstAcknowledgement} from '../finding/signature.ts'
 import {killsAt} from '../plan/injections.ts'
 import type {SearchState} from '../search-state.ts'
 import {type Failed, harmKindOf, type Replay, type Scope, SearchTimeOver, type Subject, symptomOf} from '../subject.ts'
@@ -18,7 +19,9 @@ import {learnInterpreterStack, withInterpreterStacks} from './interpreter-stacks
 import {withMildestFaults} from './milder-faults.ts'
 import {culprit} from './patterns.ts'
 import {withRecoveryOperation} from './recovery-operation.ts'
-import {FaultRepeater} from './same-faults.ts'
+import {FaultRepeater, faultsOf, firstRunOf} from './same-faults.ts'
+import {crashesLike} from './similar-crashes.ts'
+import {trialsFor} from './threads.ts'
 
 /** Adds the finding to the search, unless the time has run out first. */
 export async function investigate(suspect: Suspect, checker: Checker, search: SearchState): Promise<Finding> {
@@ -36,8 +39,10 @@ async function addWithDetails(finding: Finding, search: SearchState, suspect?: S
   findings.incomplete.add(finding)
   try {
     const hasTime = (): boolean => budget.canDiagnose && !options.signal.aborted
-    const mayShrink = severity.isWarning(finding) ? () => false : budget.forShrinking()
-    const example = await budget.examples.time(() => smallestExampleOf(finding, {hasTime, mayShrink}))
+    const within = (share: number): (() => boolean) =>
+      severity.isWarning(finding) ? () => false : budget.forShrinking(share)
+    const limits = {hasTime, mayRepeat: within(1 / 2), mayShrink: within(1)}
+    const example = await budget.examples.time(() => smallestExampleOf(finding, limits))
     const shown = example ?? finding
     await learnCallPath(finding, finding.subject, search)
     const detailed = await withInterpreterStacks(hasTime() ? await withRecoveryOperation(shown) : shown, budget)
@@ -79,7 +84,11 @@ async function findingOf(suspect: Suspect, checker: Checker, search: SearchState
     if (findings.isOfOtherFile(other)) [context, diagnosis] = [exact, other]
   }
   const isNew = !findings.isKnown(diagnosis) && diagnosis.undecided !== 'no time'
-  if (isNew) diagnosis = await withoutNeedlessFaults(diagnosis, {subject, scope}, context, search)
+  if (isNew) {
+    diagnosis = await withoutNeedlessFaults(diagnosis, {subject, scope}, context, search)
+    if (!separatesBugs) diagnosis = await withDataAtStake(diagnosis, context, findings)
+    if (await mayBeRace(diagnosis, {subject, scope}, context.probe)) diagnosis = {...diagnosis, cause: undefined}
+  }
   if (separatesBugs) await learnCallPath(diagnosis, subject, search)
 
   const {probe} = context
@@ -130,6 +139,49 @@ async function withoutNeedlessFaults(
     if (error instanceof SearchTimeOver) return diagnosis
     throw error
   }
+}
+
+/** A bug looks harmless before the first acknowledgement, so the same crash is tried at a later operation of its site. */
+async function withDataAtStake(
+  diagnosis: Diagnosis,
+  context: DiagnosisContext,
+  findings: Findings,
+): Promise<Diagnosis> {
+  const {state, culprit} = diagnosis
+  const {timeline} = state
+  // On a cluster, a second diagnosis would take too long.
+  if (!culprit || !timeline.printedBy || !isBeforeFirstAcknowledgement(state)) return diagnosis
+  const later = crashesLike(state, timeline).find(one => !isBeforeFirstAcknowledgement(one))
+  if (!later || fileSystemsAllowing(later).length < fileSystemsAllowing(state).length) return diagnosis
+  try {
+    const [failure] = (await context.probe(later)).failures
+    const other = failure && (await diagnose(failure, context))
+    return other?.culprit && findings.areSameBug(other, diagnosis) ? other : diagnosis
+  } catch (error) {
+    if (error instanceof SearchTimeOver) return diagnosis
+    throw error
+  }
+}
+
+/**
+ * A race with a background thread can do its harm in a run that happens to have an error, and all states of that run
+ * then agree with a cause that blames the error. Such a cause also predicts that a new run with the error fails.
+ */
+async function mayBeRace(
+  {state, culprit, cause}: Diagnosis,
+  {subject, scope}: Pick<Finding, 'subject' | 'scope'>,
+  probe: Probe,
+): Promise<boolean> {
+  const run = firstRunOf(state.timeline)
+  if (!cause || !culprit?.step.operation.isInjected || !subject.workloads || trialsFor(run) === 1) return false
+  try {
+    for (let trial = 1; trial < REPEATS; trial++)
+      for await (const again of new FaultRepeater(subject, scope).states(faultsOf(state), run))
+        if (await fails(probe, again)) return false
+  } catch (error) {
+    if (!(error instanceof SearchTimeOver)) throw error
+  }
+  return true
 }
 
 /**

@@ -193,7 +193,8 @@ export async function failsOnlyWhileIncomplete(failure: Isolated): Promise<boole
   const {state, culprit} = failure
   const {step} = culprit
   if (!isWrite(step)) return false
-  if (step.operation.isInjected) return hasSameHarm(failure, killRightAfter(failure, step))
+  if (step.operation.isInjected)
+    return (await hasSameHarm(failure, killRightAfter(failure, step))) && passes(failure, killRightBefore(failure, step))
   // A kill between two whole records of one update has the same pattern as one between a header and its body.
   if (isKill(failure))
     return fails(failure, tornAt(state.timeline, state.node, step, {hasFirstHalf: true, keepsSize: false}))

@@ -2,8 +2,8 @@
 import type {Finding} from '../finding/finding.ts'
 
 /** Without a cause, the fault may be on either side. */
-export function mayBeFaultOfRecovery({cause, isOfErrorRun}: Finding): boolean {
-  return cause ? cause.isOfRecovery === true : !isOfErrorRun
+function mayBeFaultOfRecovery({cause, isOfErrorRun}: Finding): boolean {
+  return cause ? cause.fault !== undefined : !isOfErrorRun
 }
 
 /** Returns the finding unchanged if its fault is the writer's, or if the recovery makes no operation on that file. */

@@ -7,6 +7,7 @@ const ROLE_WORDS: Readonly<Record<OperationCode['role'], string>> = {
   error: 'failed ',
   handler: "the error handler's ",
   recovery: "the recovery's ",
+  crash: "the program's ",
 }
 
 /** `write`, or `the recovery's truncate` */

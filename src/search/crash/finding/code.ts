@@ -8,6 +8,7 @@ import {linesOf} from '../../../disk/source-lines/lookup.ts'
 import {siteOf} from '../../../disk/tracer/sites.ts'
 import {injectedStep} from '../diagnosis/error.ts'
 import {operationWords} from './code-words.ts'
+import {crashFramesIn} from './crash-frames.ts'
 import type {Finding} from './finding.ts'
 
 const FRAMES_MAX = 3
@@ -24,15 +25,28 @@ const IO_NAMES: ReadonlyArray<[calls: RegExp, names: RegExp]> = [
 /** A package with more frames than this on the stack is not treated as a mere helper of its caller. */
 const HELPER_FRAMES_MAX = 4
 
-type Located = Pick<Finding, 'state' | 'culprit' | 'lost' | 'stacks' | 'recovery'>
+type Located = Pick<Finding, 'state' | 'violation' | 'culprit' | 'cause' | 'lost' | 'stacks' | 'recovery'>
 
-/** Returns the operations of a finding with all of the program's frames. An operation without a stack is left out. */
+/** Returns the places of a finding with all of the program's frames. The place that is probably wrong comes first. */
 export function wholeCodeOf(finding: Located): OperationCode[] {
+  const {state, violation, cause} = finding
+  const frames = crashFramesIn(violation.traceback ?? [])
+  const crash: OperationCode[] = frames.length > 0 ? [{role: 'crash', call: 'crash', frames}] : []
+  const operations = operationsOf(finding)
+  const isOfRecovery = ({role}: OperationCode): boolean => role === 'recovery' && cause?.fault === 'recovery'
+  const others = [...operations.filter(isOfRecovery), ...operations.filter(code => !isOfRecovery(code))]
+  // The check of a command may throw only to say that the writer has lost data.
+  const isCommand = state.timeline.printedBy !== undefined && !state.timeline.requestsBy
+  return isCommand && cause && !cause.fault ? [...others, ...crash] : [...crash, ...others]
+}
+
+/** An operation without a stack is left out. */
+function operationsOf(finding: Located): OperationCode[] {
   const {state, culprit, lost, recovery} = finding
   const failed = injectedStep(state)
   const guilty = culprit?.step ?? failed
   const losses = [...(state.losses.get(state.node)?.keys() ?? [])]
-  const steps: Record<OperationCode['role'], Step | undefined> = {
+  const steps: Partial<Record<OperationCode['role'], Step>> = {
     guilty,
     lost: guilty && losses.includes(guilty) ? undefined : losses.find(({site}) => site === lost?.site),
     error: failed === guilty ? undefined : failed,

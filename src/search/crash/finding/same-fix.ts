@@ -63,7 +63,7 @@ function traitsOf(finding: Finding): Traits | undefined {
   const remedy = `${cause?.remedy ?? `unknown ${culprit.pattern}`}${culprit.inHandler?.site ?? ''}`
   const frames = ownFramesOf(finding, 'guilty')
   const textOf = (some: readonly SourceFrame[]): string => (some.length > 0 ? JSON.stringify(some) : '')
-  const isOfRecovery = !cause || cause.isOfRecovery
+  const isOfRecovery = !cause || cause.fault === 'recovery'
   traits.set(finding, {
     remedy,
     file: culprit.file,

@@ -119,8 +119,9 @@ export class Budget {
   }
 
   /** Returns a test of whether the shrinking that begins now may try another workload. */
-  forShrinking(): () => boolean {
-    const endMs = this.elapsedMs + Math.min(SHRINKING_MS.ofFinding, SHRINKING_MS.ofSearch - this.examples.totalMs)
+  forShrinking(share: number): () => boolean {
+    const endMs =
+      this.elapsedMs + share * Math.min(SHRINKING_MS.ofFinding, SHRINKING_MS.ofSearch - this.examples.totalMs)
     return () => this.elapsedMs < endMs
   }
 

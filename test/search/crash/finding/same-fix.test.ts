@@ -67,6 +67,16 @@ it.each([
   expect(codeOf(findingAt(frames))[0].frames.map(({line}) => line)).toEqual(lines)
 })
 
+it.each([
+  ['incomplete-write', ['crash', 'recovery', 'guilty']],
+  ['rewritten-in-place', ['guilty', 'recovery', 'crash']],
+] as const)('a command with the cause %s shows its lines in the order %j', (cause, roles) => {
+  const finding = findingAt('save:3', cause)
+  const recovery = {timeline: finding.state.timeline, step: findingAt('load:5').culprit!.step}
+  const violation = {...finding.violation, traceback: ['Error: torn', '    at load (/build/store.js:3:1)']}
+  expect(codeOf({...finding, recovery, violation}).map(({role}) => role)).toEqual(roles)
+})
+
 it('names the package of a file that many packages have', () => {
   const frames = ['lib/index.js', 'lib/log.js'].map(file => ({
     function: 'f',

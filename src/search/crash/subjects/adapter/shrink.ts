@@ -7,20 +7,30 @@ const TWO_PAGES_BYTES = 5_000
 export interface ShrinkOptions {
   /** The numbers of the steps that the failure probably needs. */
   needed: readonly number[]
+  /** How often a workload may be run before it counts as harmless. Default: once. */
+  trials?: number
   fails(workload: Workload): Promise<boolean>
   mayGoOn(): boolean
 }
 
-/** Returns the smallest workload that has failed, or undefined if none has. */
+/**
+ * Returns the smallest workload that has failed, or undefined if none has. Each round runs a workload at most once, so
+ * a bug that needs no race is shrunk before any time goes to repetitions.
+ */
 export async function shrink(steps: readonly WorkloadStep[], options: ShrinkOptions): Promise<Workload | undefined> {
   const shrinker = new Shrinker(options)
-  if (!(await shrinker.begin(steps))) return undefined
-  await shrinker.shortenAllValues()
-  await shrinker.removeSteps()
-  await shrinker.removeConcurrency()
-  await shrinker.simplifyEachStep()
-  await shrinker.removeSteps()
-  return shrinker.smallest
+  let hasFailed = false
+  for (let round = 0; round < (options.trials ?? 1); round++) {
+    shrinker.forgetHarmless()
+    hasFailed ||= await shrinker.begin(steps)
+    if (!hasFailed) continue
+    await shrinker.shortenAllValues()
+    await shrinker.removeSteps()
+    await shrinker.removeConcurrency()
+    await shrinker.simplifyEachStep()
+    await shrinker.removeSteps()
+  }
+  return hasFailed ? shrinker.smallest : undefined
 }
 
 class Shrinker {
@@ -30,6 +40,11 @@ class Shrinker {
 
   constructor(options: ShrinkOptions) {
     this.#options = options
+  }
+
+  forgetHarmless(): void {
+    this.#tried.clear()
+    if (this.smallest.steps.length > 0) this.#tried.add(JSON.stringify(sentSteps(this.smallest)))
   }
 
   /** Most bugs need only the last request, the lost one, and one more write, so those are tried first. */

@@ -13,10 +13,11 @@ export function workloadsOf(trace: TraceWorkload): Workloads {
       const steps = [...timeline.stepsBy(atMs), ...(check ? stepsOfCheck(check) : [])]
       return trace({steps, hasShortKeys: false}, timeline.script)
     },
-    async shrink({timeline, atMs}: AdapterState, {lost, stillFails, mayGoOn}) {
+    async shrink({timeline, atMs}: AdapterState, {lost, trials, stillFails, mayGoOn}) {
       const failed = timeline.failedStep && timeline.requestNumberOf(timeline.failedStep.step)
       await shrink(timeline.stepsBy(atMs), {
         needed: [...lost.map(id => timeline.stepNumberOf(Number(id))), ...(failed === undefined ? [] : [failed])],
+        trials,
         mayGoOn,
         async fails(workload) {
           const run = await trace(workload, timeline.script)

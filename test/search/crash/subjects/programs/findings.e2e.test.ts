@@ -46,6 +46,14 @@ describe.runIf(canTrace)('a finding in a command', () => {
     expect(causes).toEqual([`${cause} f`])
   })
 
+  it('shows a torn first record at a later record, when data is at stake', async () => {
+    const run = 'set -e; for n in 1 2 3; do echo HEAD >> f; sync f .; echo made; done'
+    const {findings} = await searched({run, check: '[ ! -s f ] || ! grep -aqvx HEAD f'})
+    expect(findings.map(one => [one.cause, one.isBeforeFirstAcknowledgement])).toEqual([
+      ['incomplete-write', undefined],
+    ])
+  })
+
   it('names the line, is one for all files of that line, and has a report without local paths', async () => {
     const dir = tempDir()
     const source = [

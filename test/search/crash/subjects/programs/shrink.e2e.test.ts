@@ -70,6 +70,18 @@ describe('shrinking', () => {
     }
   })
 
+  it('shrinks a race that only every third run of a workload shows', async () => {
+    const runs = new Map<string, number>()
+    const fails = async (workload: Workload) => {
+      const key = JSON.stringify(textOf(workload))
+      runs.set(key, (runs.get(key) ?? 0) + 1)
+      return runs.get(key) === 3
+    }
+    const options = {needed: [], mayGoOn: () => true, fails}
+    expect(await shrink(stepsFrom(...puts), options)).toBeUndefined()
+    expect(textOf(await shrink(stepsFrom(...puts), {...options, trials: 5}))?.length).toBeLessThanOrEqual(2)
+  })
+
   it('returns nothing if no workload fails', async () => {
     expect(await shrunk(puts, () => false)).toBeUndefined()
   })
