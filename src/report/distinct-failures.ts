@@ -17,7 +17,7 @@ import {type DistinctFailure, type Report, verdictsOf} from './report.ts'
 const SEEN_MAX = 200
 
 /** A finding of `explore`. Its verdict has only its own kind of anomaly. */
-export interface ExploredFailure extends Pick<DistinctFailure, 'needs' | 'repeats'> {
+export interface ExploredFailure extends Pick<DistinctFailure, 'needs'> {
   verdict: NumberedVerdict
   report: Report
   /** How many runs had it. */
@@ -65,8 +65,8 @@ function entryOf(group: readonly Met[]): DistinctFailure {
     ...distinct(group.flatMap(one => (one.explored ? [] : one.report))).map(runName),
     ...Array<string>(explored?.runs ?? 0).fill('explore'),
   ]
-  const {needs, repeats} = group[0].explored ?? {}
-  return {title, seen, also: also.length > 0 ? also : undefined, runs, needs, again: again || report.again, repeats}
+  const needs = group[0].explored?.needs
+  return {title, seen, also: also.length > 0 ? also : undefined, runs, needs, again: again || report.again}
 }
 
 /** Each finding of a search is a bug of its own. In a suite, a broken rule, a loss or an exit stands for the rest. */
@@ -113,13 +113,6 @@ export function runsOfFailure({needs, runs}: DistinctFailure): string {
 /** `needs: defragment, kill` */
 export function needsWords(needs: readonly string[]): string {
   return `needs: ${needs.length > 0 ? needs.join(', ') : 'only plain writes'}`
-}
-
-/** Introduces the command that repeats a failure. */
-export function repeatWords({repeats}: DistinctFailure): string {
-  return repeats
-    ? `This regression test failed in ${repeats.failed} of ${count(repeats.total, 'run')}:`
-    : 'To repeat it:'
 }
 
 /** The terminal's lines for a failure, without its command. */

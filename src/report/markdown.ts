@@ -5,7 +5,7 @@ import {hardStateWords} from '../checks/words.ts'
 import {coverageWords, describeCoverage, gapsOf} from '../search/crash/summary/coverage-words.ts'
 import {goneLines} from './accepted-findings.ts'
 import {claimRows} from './claims.ts'
-import {repeatWords, runsOfFailure} from './distinct-failures.ts'
+import {runsOfFailure} from './distinct-failures.ts'
 import {adviceInstructions, INCIDENT_COLUMNS, incidentRows} from './durability-table.ts'
 import {killCaption, killLines} from './kill-traces.ts'
 import {reachCells} from './reach.ts'
@@ -159,7 +159,7 @@ export function markdownSummary(summary: SummaryReport): string {
   for (const failure of summary.failures ?? [])
     out.push(
       text(
-        `FAIL ${failure.title}: ${[failure.seen, ...(failure.also ?? [])].join('; also ')}; ${runsOfFailure(failure)}. ${repeatWords(failure)}`,
+        `FAIL ${failure.title}: ${[failure.seen, ...(failure.also ?? [])].join('; also ')}; ${runsOfFailure(failure)}. To repeat it:`,
       ),
       '',
       codeBlock([failure.again]),

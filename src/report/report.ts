@@ -125,8 +125,6 @@ export interface DistinctFailure {
   needs?: string[]
   /** The command that repeats it. */
   again: string
-  /** How often that command has failed, if it was repeated. */
-  repeats?: {failed: number; total: number}
 }
 
 /** Of several runs of one command: `report.json` of the folder above them. */

@@ -3,7 +3,7 @@ import {oneLine} from '../../base/one-line.ts'
 import {hanging} from '../../base/wrap.ts'
 import {type ClusterPlace, notUp, readCluster} from '../../cluster/supervisor/registry.ts'
 import {fileSummary} from '../../engines/settings.ts'
-import {failureLines, repeatWords} from '../../report/distinct-failures.ts'
+import {failureLines} from '../../report/distinct-failures.ts'
 import {reachLines} from '../../report/reach.ts'
 import type {Report, SummaryReport} from '../../report/report.ts'
 import {totalsLine} from '../../run/batch/summary.ts'
@@ -141,7 +141,7 @@ export abstract class VerifyCommand extends RunCommand {
   #printFailures({failures = []}: SummaryReport): void {
     for (const failure of failures) {
       for (const line of ['', ...failureLines(failure, terminalColumns())]) this.verbatim(line)
-      this.out(`      ${repeatWords(failure)}`, failure.again)
+      this.out('      To repeat it:', failure.again)
     }
   }
 }

@@ -99,11 +99,10 @@ export class Exploration {
 
   get failures(): ExploredFailure[] {
     return this.#search.findings.map(({first, summary, symptoms: [{kindOfAnomaly, verdict}]}) => {
-      const {command, needs, replays, runs} = summary
+      const {command, needs, runs} = summary
       const own = verdict.anomalies?.filter(({kind}) => kind === kindOfAnomaly)
       const seen = own?.at(0)?.text ?? verdict.seen
-      const repeats = replays.total > 0 ? replays : undefined
-      return {verdict: {...verdict, seen, anomalies: own, again: command}, report: first.report, runs, needs, repeats}
+      return {verdict: {...verdict, seen, anomalies: own, again: command}, report: first.report, runs, needs}
     })
   }
 
