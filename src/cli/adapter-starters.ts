@@ -41,7 +41,7 @@ const RECIPES: Record<StarterLanguage, Recipe> = {
   },
   c: {
     files: ['adapter.c', 'store.c', 'store.h'],
-    build: path => `cc -g -o ${path('adapter')} ${path('adapter.c')} ${path('store.c')}`,
+    build: path => `cc -g -pthread -o ${path('adapter')} ${path('adapter.c')} ${path('store.c')}`,
     run: path => path('adapter'),
   },
   javascript: {files: ['adapter.mjs', 'store.mjs'], run: path => `node ${path('adapter.mjs')}`},
@@ -93,5 +93,6 @@ function forKind(source: string, kind: StoreKind): string {
     else if (isWanted && !isExtraBlank) kept.push(line)
     followsMarker = marker !== null
   }
-  return `${kept.join('\n').trimEnd()}\n`.replace(/(?<=["'])kv(?=["'], ["']durable)/, kind)
+  const description = kind === 'log' ? '$1log$1, $1durable$1, $1snapshots$1' : `$1${kind}$1, $1durable$1`
+  return `${kept.join('\n').trimEnd()}\n`.replace(/(["'])kv\1, \1durable\1/, description)
 }

@@ -3,6 +3,7 @@
 
 #include <errno.h>
 #include <fcntl.h>
+#include <pthread.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -13,6 +14,10 @@ struct store {
     int directory;
     char *text; // The file as it was last loaded: each word ends with a zero byte.
     struct words words;
+    pthread_mutex_t writing;
+    // only queue
+    char *popped;
+    // end only
 };
 
 static void *resize(void *memory, size_t size) {
@@ -37,6 +42,11 @@ static int fail(int file) {
     close(file);
     errno = error;
     return -1;
+}
+
+static int unlock(struct store *db, int result) {
+    pthread_mutex_unlock(&db->writing);
+    return result;
 }
 
 static int load(struct store *db) {
@@ -71,20 +81,24 @@ int store_open(const char *path, struct store **db) {
     // The last process may have died between a rename and its sync.
     if (fsync(directory)) return fail(directory);
     *db = resize(NULL, sizeof **db);
-    **db = (struct store){.directory = directory};
+    **db = (struct store){.directory = directory, .writing = PTHREAD_MUTEX_INITIALIZER};
     return 0;
 }
 
 int store_close(struct store *db) {
     int directory = db->directory;
     free(db->text);
+    // only queue
+    free(db->popped);
+    // end only
     free(db->words.at);
     free(db);
     return close(directory);
 }
 
 int store_rewrite(struct store *db) {
-    return load(db) ? -1 : save(db);
+    pthread_mutex_lock(&db->writing);
+    return unlock(db, load(db) ? -1 : save(db));
 }
 
 // only kv
@@ -110,19 +124,21 @@ int store_keys(struct store *db, struct words *out) {
 }
 
 int store_put(struct store *db, struct words keys_and_values) {
-    if (load(db)) return -1;
+    pthread_mutex_lock(&db->writing);
+    if (load(db)) return unlock(db, -1);
     for (size_t pair = 0; pair < keys_and_values.count; pair += 2) {
         size_t i = find(db, keys_and_values.at[pair]);
         replace(db, i, i < db->words.count ? 2 : 0, keys_and_values.at + pair, 2);
     }
-    return save(db);
+    return unlock(db, save(db));
 }
 
 int store_delete(struct store *db, const char *key) {
-    if (load(db)) return -1;
+    pthread_mutex_lock(&db->writing);
+    if (load(db)) return unlock(db, -1);
     size_t i = find(db, key);
     if (i < db->words.count) replace(db, i, 2, NULL, 0);
-    return save(db);
+    return unlock(db, save(db));
 }
 
 // only log
@@ -147,28 +163,40 @@ int store_read(struct store *db, struct words *out) {
 }
 
 int store_append(struct store *db, long index, char **values, size_t count) {
-    if (load_log(db)) return -1;
+    pthread_mutex_lock(&db->writing);
+    if (load_log(db)) return unlock(db, -1);
     if (position_of(db, index) != (long)db->words.count) {
         errno = EINVAL;
-        return -1;
+        return unlock(db, -1);
     }
     replace(db, db->words.count, 0, values, count);
-    return save(db);
+    return unlock(db, save(db));
 }
 
 int store_truncate(struct store *db, long index) {
-    if (load_log(db)) return -1;
+    pthread_mutex_lock(&db->writing);
+    if (load_log(db)) return unlock(db, -1);
     db->words.count = position_of(db, index);
-    return save(db);
+    return unlock(db, save(db));
 }
 
 int store_compact(struct store *db, long index) {
-    if (load_log(db)) return -1;
-    if (position_of(db, index) <= VALUES) return 0;
+    pthread_mutex_lock(&db->writing);
+    if (load_log(db)) return unlock(db, -1);
+    if (position_of(db, index) <= VALUES) return unlock(db, 0);
     char first[24];
     snprintf(first, sizeof first, "%ld", index);
     replace(db, FIRST, position_of(db, index) - FIRST, (char *[]){first}, 1);
-    return save(db);
+    return unlock(db, save(db));
+}
+
+int store_snapshot(struct store *db, long index) {
+    pthread_mutex_lock(&db->writing);
+    if (load_log(db)) return unlock(db, -1);
+    char first[24];
+    snprintf(first, sizeof first, "%ld", index + 1);
+    replace(db, FIRST, db->words.count - FIRST, (char *[]){first}, 1);
+    return unlock(db, save(db));
 }
 
 int store_vote(struct store *db, struct words *out) {
@@ -178,26 +206,29 @@ int store_vote(struct store *db, struct words *out) {
 }
 
 int store_set_vote(struct store *db, char *term, char *node) {
-    if (load_log(db)) return -1;
+    pthread_mutex_lock(&db->writing);
+    if (load_log(db)) return unlock(db, -1);
     db->words.at[TERM] = term;
     db->words.at[NODE] = node;
-    return save(db);
+    return unlock(db, save(db));
 }
 
 // only queue
 int store_push(struct store *db, char *value) {
-    if (load(db)) return -1;
+    pthread_mutex_lock(&db->writing);
+    if (load(db)) return unlock(db, -1);
     replace(db, db->words.count, 0, &value, 1);
-    return save(db);
+    return unlock(db, save(db));
 }
 
 int store_pop(struct store *db, struct words *out) {
-    if (load(db)) return -1;
-    if (db->words.count == 0) return 0;
-    // The oldest value starts the loaded text.
-    *out = (struct words){&db->text, 1};
+    pthread_mutex_lock(&db->writing);
+    if (load(db)) return unlock(db, -1);
+    if (db->words.count == 0) return unlock(db, 0);
+    db->popped = strcpy(resize(db->popped, strlen(db->words.at[0])), db->words.at[0]);
+    *out = (struct words){&db->popped, 1};
     replace(db, 0, 1, NULL, 0);
-    return save(db);
+    return unlock(db, save(db));
 }
 
 // end only

@@ -1,5 +1,6 @@
 // A stand-in for your library. It keeps a list of words in one file, which each write replaces atomically.
-// Each function returns 0, or -1 with errno set. The words in `out` are valid until the next call.
+// Each function returns 0, or -1 with errno set. The words in `out` are valid until the next call, and that
+// of a pop until the next pop. Writes may be concurrent.
 #pragma once
 
 #include <stddef.h>
@@ -24,6 +25,7 @@ int store_read(struct store *db, struct words *out);
 int store_append(struct store *db, long index, char **values, size_t count);
 int store_truncate(struct store *db, long index);
 int store_compact(struct store *db, long index);
+int store_snapshot(struct store *db, long index);
 int store_vote(struct store *db, struct words *out);
 int store_set_vote(struct store *db, char *term, char *node);
 // only queue

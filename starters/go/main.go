@@ -19,7 +19,8 @@ func handle(request string, args []string) (words []string, err error) {
 	switch request {
 	case "describe":
 		// If writes are durable only after a sync, answer "buffered" and add the request "sync".
-		return []string{"kv", "durable"}, nil
+		// If only one goroutine may use the library, remove "concurrent".
+		return []string{"kv", "durable", "concurrent"}, nil
 	case "open":
 		// Turn on synced writes. Lower segments to about 64 KiB, and memtables or checkpoints to 1 MiB.
 		db, err = Open(args[0])
@@ -71,6 +72,8 @@ func handle(request string, args []string) (words []string, err error) {
 		return nil, db.Append(number(args[0]), args[1])
 	case "compact": // The entries before the index may go.
 		return nil, db.Compact(number(args[0]))
+	case "snapshot": // Discards all entries. The next one follows the index.
+		return nil, db.InstallSnapshot(number(args[0]))
 	case "vote": // Must be atomic.
 		return nil, db.SetVote(number(args[0]), number(args[1]))
 	case "voted":
@@ -92,16 +95,46 @@ func number(word string) (n uint64) {
 
 // end only
 
+func respond(request []string) string {
+	switch words, err := handle(request[0], request[1:]); err {
+	case nil:
+		return strings.Join(append([]string{"ok"}, words...), " ")
+	case errUnsupported:
+		return "unsupported"
+	default:
+		return "error " + strings.ReplaceAll(err.Error(), "\n", " ")
+	}
+}
+
+// Writes overlap, so each gets a goroutine. The responses keep the order of the requests.
 func main() {
+	printed := make(chan bool)
+	close(printed)
+	// only log
+	appended := printed
+	// end only
 	for lines := bufio.NewScanner(os.Stdin); lines.Scan(); {
 		request := strings.Split(lines.Text(), " ")
-		switch words, err := handle(request[0], request[1:]); err {
-		case nil:
-			fmt.Println(strings.Join(append([]string{"ok"}, words...), " "))
-		case errUnsupported:
-			fmt.Println("unsupported")
+		earlier, done := printed, make(chan bool)
+		printed = done
+		serve := func() {
+			response := respond(request)
+			<-earlier
+			fmt.Println(response)
+			close(done)
+		}
+		switch request[0] {
+		// only log
+		case "append": // Appends must reach the library in their order.
+			lastAppend := appended
+			appended = done
+			go func() { <-lastAppend; serve() }()
+		// end only
+		case "open", "close", "get", "keys", "read", "voted":
+			serve()
 		default:
-			fmt.Println("error", strings.ReplaceAll(err.Error(), "\n", " "))
+			go serve()
 		}
 	}
+	<-printed
 }

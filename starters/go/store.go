@@ -5,13 +5,15 @@ import (
 	"errors"
 	"os"
 	"path/filepath"
+	"sync"
 )
 
 // Store is a stand-in for your library. It keeps its state in memory, and in one JSON file that each write replaces
 // atomically.
 type Store struct {
-	dir   string
-	state state
+	dir     string
+	writing sync.Mutex
+	state   state
 }
 
 type state struct {
@@ -72,11 +74,10 @@ func (db *Store) Read() (first uint64, values []string, err error) {
 }
 
 func (db *Store) Append(index uint64, added ...string) error {
-	first, values, err := db.Read()
-	if err != nil {
-		return err
-	}
-	if index != first+uint64(len(values)) {
+	db.writing.Lock()
+	next := db.state.Compacted + 1 + uint64(len(db.state.Values))
+	db.writing.Unlock()
+	if index != next {
 		return errors.New("the index does not follow the last entry")
 	}
 	return db.update(func(s *state) { s.Values = append(s.Values, added...) })
@@ -92,6 +93,10 @@ func (db *Store) Compact(index uint64) error {
 			s.Compacted, s.Values = index-1, s.Values[index-1-s.Compacted:]
 		}
 	})
+}
+
+func (db *Store) InstallSnapshot(index uint64) error {
+	return db.update(func(s *state) { s.Compacted, s.Values = index, nil })
 }
 
 func (db *Store) Vote() (term, node uint64, err error) {
@@ -131,6 +136,8 @@ func (db *Store) load() (s state, err error) {
 }
 
 func (db *Store) update(change func(*state)) error {
+	db.writing.Lock()
+	defer db.writing.Unlock()
 	// The change is made on a copy, which takes effect once it is saved.
 	s := db.state
 	// only kv

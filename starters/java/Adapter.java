@@ -4,6 +4,8 @@ import java.io.InputStreamReader;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executors;
 
 /**
  * An adapter for `chronik crash`: it reads one request per line, and prints one response for each.
@@ -16,7 +18,8 @@ public class Adapter {
         var response = new ArrayList<>(List.of("ok"));
         switch (request) {
             // If writes are durable only after a sync, answer "buffered" and add the request "sync".
-            case "describe" -> response.addAll(List.of("kv", "durable"));
+            // If only one thread may use the library, remove "concurrent".
+            case "describe" -> response.addAll(List.of("kv", "durable", "concurrent"));
             // Turn on synced writes. Lower segments to about 64 KiB, and memtables or checkpoints to 1 MiB.
             case "open" -> db = new Store(Path.of(args.get(0)));
             case "close" -> db.close();
@@ -47,6 +50,8 @@ public class Adapter {
                 db.append(index, List.of(args.get(1)));
             }
             case "compact" -> db.compact(Long.parseLong(args.get(0))); // The entries before the index may go.
+            // Discards all entries. The next one follows the index.
+            case "snapshot" -> db.installSnapshot(Long.parseLong(args.get(0)));
             case "vote" -> db.setVote(args.get(0), args.get(1)); // TERM NODE. Must be atomic.
             case "voted" -> response.addAll(db.vote());
             // end only
@@ -56,15 +61,45 @@ public class Adapter {
         return String.join(" ", response);
     }
 
+    private static String respond(List<String> words) {
+        try {
+            return handle(words.get(0), words.subList(1, words.size()));
+        } catch (Exception error) {
+            return "error " + error.toString().replace('\n', ' ');
+        }
+    }
+
+    /** Writes overlap, so each gets a thread. The responses keep the order of the requests. */
     public static void main(String[] unused) throws IOException {
+        Thread.setDefaultUncaughtExceptionHandler((thread, error) -> {
+            error.printStackTrace();
+            System.exit(1);
+        });
+        var writers = Executors.newCachedThreadPool();
+        // only log
+        var appender = Executors.newSingleThreadExecutor(); // Appends must reach the library in their order.
+        // end only
+        var printed = CompletableFuture.completedFuture(true);
         var input = new BufferedReader(new InputStreamReader(System.in));
         for (String line; (line = input.readLine()) != null; ) {
             var words = List.of(line.split(" "));
-            try {
-                System.out.println(handle(words.get(0), words.subList(1, words.size())));
-            } catch (Exception error) {
-                System.out.println("error " + error.toString().replace('\n', ' '));
+            var earlier = printed;
+            var done = printed = new CompletableFuture<>();
+            Runnable serve = () -> {
+                var response = respond(words);
+                earlier.join();
+                System.out.println(response);
+                done.complete(true);
+            };
+            switch (words.get(0)) {
+                case "open", "close", "get", "keys", "read", "voted" -> serve.run();
+                // only log
+                case "append" -> appender.execute(serve);
+                // end only
+                default -> writers.execute(serve);
             }
         }
+        printed.join();
+        System.exit(0);
     }
 }

@@ -25,7 +25,7 @@ class Store {
     /** No file stays open between calls. */
     void close() {}
 
-    void rewrite() throws IOException {
+    synchronized void rewrite() throws IOException {
         save(words());
     }
 
@@ -43,7 +43,7 @@ class Store {
         return keys;
     }
 
-    void put(List<String> keysAndValues) throws IOException {
+    synchronized void put(List<String> keysAndValues) throws IOException {
         var words = words();
         for (int i = 0; i < keysAndValues.size(); i += 2) {
             remove(words, keysAndValues.get(i));
@@ -52,7 +52,7 @@ class Store {
         save(words);
     }
 
-    void delete(String key) throws IOException {
+    synchronized void delete(String key) throws IOException {
         var words = words();
         remove(words, key);
         save(words);
@@ -78,18 +78,18 @@ class Store {
         return words.subList(3, words.size());
     }
 
-    void append(long index, List<String> values) throws IOException {
+    synchronized void append(long index, List<String> values) throws IOException {
         var words = logWords();
         if (position(index) != words.size()) throw new IOException("the index does not follow the last entry");
         words.addAll(values);
         save(words);
     }
 
-    void truncate(long index) throws IOException {
+    synchronized void truncate(long index) throws IOException {
         save(logWords().subList(0, position(index)));
     }
 
-    void compact(long index) throws IOException {
+    synchronized void compact(long index) throws IOException {
         if (index <= firstIndex()) return;
         var words = logWords();
         words.subList(3, position(index)).clear();
@@ -97,11 +97,17 @@ class Store {
         save(words);
     }
 
+    synchronized void installSnapshot(long index) throws IOException {
+        var words = logWords().subList(0, 3);
+        words.set(2, Long.toString(index + 1));
+        save(words);
+    }
+
     List<String> vote() throws IOException {
         return logWords().subList(0, 2);
     }
 
-    void setVote(String term, String node) throws IOException {
+    synchronized void setVote(String term, String node) throws IOException {
         var words = logWords();
         words.set(0, term);
         words.set(1, node);
@@ -120,13 +126,13 @@ class Store {
     }
 
     // only queue
-    void push(String value) throws IOException {
+    synchronized void push(String value) throws IOException {
         var values = words();
         values.add(value);
         save(values);
     }
 
-    Optional<String> pop() throws IOException {
+    synchronized Optional<String> pop() throws IOException {
         var values = words();
         if (values.isEmpty()) return Optional.empty();
         save(values.subList(1, values.size()));

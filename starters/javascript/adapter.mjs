@@ -45,6 +45,7 @@ const handlers = {
     await db.append(Number(index), [value])
   },
   compact: index => db.compact(Number(index)), // The entries before the index may go.
+  snapshot: index => db.installSnapshot(Number(index)), // Discards all entries. The next one follows the index.
   vote: (term, node) => db.setVote(Number(term), Number(node)), // Must be atomic.
   voted: () => db.vote(),
   // end only

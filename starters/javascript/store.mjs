@@ -98,6 +98,10 @@ export class Store {
     if (index > this.#state.first) this.#commit(['compact', index])
   }
 
+  installSnapshot(index) {
+    this.#commit(['compact', index + 1])
+  }
+
   vote() {
     return this.#state.vote
   }

@@ -5,6 +5,7 @@ Needs Python 3.10 or later.
 """
 
 import sys
+from concurrent.futures import ThreadPoolExecutor
 
 from store import Store
 
@@ -17,7 +18,8 @@ def handle(request):
     match request:
         case ["describe"]:
             # If writes are durable only after a sync, answer "buffered" and add the request "sync".
-            return ["kv", "durable"]
+            # If only one thread may use the library, remove "concurrent", and the threads at the end of this file.
+            return ["kv", "durable", "concurrent"]
         case ["open", directory]:
             # Turn on synced writes. Lower segments to about 64 KiB, and memtables or checkpoints to 1 MiB.
             db = Store(directory)
@@ -57,6 +59,8 @@ def handle(request):
             db.append(int(index), [value])
         case ["compact", index]:  # The entries before the index may go.
             db.compact(int(index))
+        case ["snapshot", index]:  # Discards all entries. The next one follows the index.
+            db.install_snapshot(int(index))
         case ["vote", term, node]:  # Must be atomic.
             db.set_vote(int(term), int(node))
         case ["voted"]:
@@ -68,11 +72,31 @@ def handle(request):
             raise NotImplementedError
 
 
-for line in sys.stdin:
+def serve(request, earlier):
+    """The responses keep the order of the requests."""
     try:
-        response = ["ok", *(handle(line.split()) or [])]
+        response = ["ok", *(handle(request) or [])]
     except NotImplementedError:
         response = ["unsupported"]
     except Exception as error:
         response = ["error", *repr(error).split()]
+    earlier.result()
     print(*response, flush=True)
+
+
+# Writes overlap, so each gets a thread.
+writers = ThreadPoolExecutor(5)
+# only log
+appender = ThreadPoolExecutor(1)  # Appends must reach the library in their order.
+# end only
+last = writers.submit(lambda: None)
+for line in sys.stdin:
+    request = line.split()
+    if request[0] in ("open", "close", "get", "keys", "read", "voted"):
+        serve(request, last)
+    # only log
+    elif request[0] == "append":
+        last = appender.submit(serve, request, last)
+    # end only
+    else:
+        last = writers.submit(serve, request, last)

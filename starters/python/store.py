@@ -2,12 +2,14 @@
 
 import json
 import os
+import threading
 from pathlib import Path
 
 
 class Store:
     def __init__(self, directory):
         self._directory = Path(directory)
+        self._writing = threading.RLock()
         # Only a file that this store has written is appended to, because any other may end with a partial line.
         self._file = None
         self._state = {
@@ -31,6 +33,10 @@ class Store:
 
     def rewrite(self):
         """Replaces the file atomically with one that holds the whole state in its first line."""
+        with self._writing:
+            self._rewrite()
+
+    def _rewrite(self):
         self.close()
         temporary = self._directory / "data.tmp"
         file = os.open(temporary, os.O_WRONLY | os.O_CREAT | os.O_TRUNC, 0o666)
@@ -61,9 +67,10 @@ class Store:
         return self._state["first"], self._state["values"]
 
     def append(self, index, added):
-        if index != self._state["first"] + len(self._state["values"]):
-            raise ValueError(f"index {index} does not follow the last entry")
-        self._commit("append", added)
+        with self._writing:
+            if index != self._state["first"] + len(self._state["values"]):
+                raise ValueError(f"index {index} does not follow the last entry")
+            self._commit("append", added)
 
     def truncate(self, index):
         self._commit("truncate", index)
@@ -71,6 +78,9 @@ class Store:
     def compact(self, index):
         if index > self._state["first"]:
             self._commit("compact", index)
+
+    def install_snapshot(self, index):
+        self._commit("compact", index + 1)
 
     def vote(self):
         return self._state["vote"]
@@ -91,15 +101,16 @@ class Store:
 
     # end only
     def _commit(self, name, argument):
-        if self._file is None:
-            self.rewrite()
-        try:
-            append_change(self._file, [name, argument])
-        except OSError:
-            # Nobody knows what the file holds now, so the next change begins a new one.
-            self.close()
-            raise
-        self._apply(name, argument)
+        with self._writing:
+            if self._file is None:
+                self._rewrite()
+            try:
+                append_change(self._file, [name, argument])
+            except OSError:
+                # Nobody knows what the file holds now, so the next change begins a new one.
+                self.close()
+                raise
+            self._apply(name, argument)
 
     def _apply(self, name, argument):
         state = self._state

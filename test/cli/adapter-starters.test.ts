@@ -18,10 +18,10 @@ it.for(STORE_KINDS)('the JavaScript starter for %s follows the protocol, in a pa
 })
 
 it.for(STARTER_LANGUAGES)('each starter in %s has the requests of its kind alone, and no marker', language => {
-  const requests = {kv: 'batch', log: 'voted', queue: 'push'}
+  const requests = {kv: 'batch', log: 'truncate', queue: 'push'}
   for (const kind of STORE_KINDS) {
     const texts = writeAdapterStarter(join(dir, kind), language, kind).files.map(file => readFileSync(file, 'utf8'))
-    const has = (request: string) => new RegExp(`"${request}"|^  ${request}:`, 'm').test(texts[0])
+    const has = (request: string) => new RegExp(`"${request}"|^  (async )?${request}[:(]`, 'm').test(texts[0])
     expect(STORE_KINDS.filter(other => has(requests[other]))).toEqual([kind])
     expect(/(\w+)["'], ["']durable/.exec(texts[0])?.[1]).toBe(kind)
     expect(texts.join('')).not.toMatch(/(\/\/|#) (end )?only/)

@@ -1,3 +1,4 @@
+import {createInterface} from 'node:readline'
 import {execa} from 'execa'
 import {expect} from 'vitest'
 import type {StoreKind} from '../../src/search/crash/subjects/adapter/protocol.ts'
@@ -36,6 +37,9 @@ const DIALOGUES: Record<StoreKind, ReadonlyArray<[string, string]>> = {
     ['open', 'ok'],
     ['read', 'ok 2 b e'],
     ['voted', 'ok 5 2'],
+    ['snapshot 9', 'ok'],
+    ['append 10 f', 'ok'],
+    ['read', 'ok 10 f'],
     ['keys', 'unsupported'],
   ],
   queue: [
@@ -55,13 +59,21 @@ const DIALOGUES: Record<StoreKind, ReadonlyArray<[string, string]>> = {
 /** Runs a starter in `cwd`, which also holds its store, and checks its response to each kind of request. */
 export async function expectProtocol(adapter: string, kind: StoreKind, cwd: string): Promise<void> {
   const dialogue = [
-    ['describe', `ok ${kind} durable`],
+    ['describe', expect.stringMatching(`^ok ${kind} durable`)],
     [`open ${cwd}/absent`, 'error'],
     ['open', 'ok'],
     ...DIALOGUES[kind],
     ['close', 'ok'],
   ]
-  const input = dialogue.map(([request]) => `${request === 'open' ? `open ${cwd}` : request}\n`).join('')
-  const {stdout} = await execa(adapter, {shell: true, cwd, input, lines: true})
-  expect(stdout.map(line => line.replace(/^error .+/, 'error'))).toEqual(dialogue.map(([, response]) => response))
+  const child = execa(adapter, {shell: true, cwd, buffer: false})
+  const lines = createInterface({input: child.stdout})[Symbol.asyncIterator]()
+  const responses: string[] = []
+  // A starter may carry out requests concurrently, so each one waits for the last response.
+  for (const [request] of dialogue) {
+    child.stdin.write(`${request === 'open' ? `open ${cwd}` : request}\n`)
+    responses.push((await lines.next()).value?.replace(/^error .+/, 'error'))
+  }
+  child.stdin.end()
+  await child
+  expect(responses).toEqual(dialogue.map(([, response]) => response))
 }

@@ -4,17 +4,28 @@
 mod store;
 
 use std::error::Error;
+use std::sync::{mpsc, RwLock};
 use store::Store;
 
-fn handle(slot: &mut Option<Store>, request: &[&str]) -> Result<String, Box<dyn Error>> {
+static STORE: RwLock<Option<Store>> = RwLock::new(None);
+
+fn handle(request: &[&str]) -> Result<String, Box<dyn Error>> {
+    match *request {
+        // Turn on synced writes. Lower segments to about 64 KiB, and memtables or checkpoints to 1 MiB.
+        ["open", directory] => *STORE.write()? = Some(Store::open(directory)?),
+        ["close"] => *STORE.write()? = None,
+        _ => return call(STORE.read()?.as_ref(), request),
+    }
+    Ok("ok".into())
+}
+
+fn call(db: Option<&Store>, request: &[&str]) -> Result<String, Box<dyn Error>> {
     let mut response = vec!["ok".to_string()];
-    let db = slot.as_mut().ok_or("the store is not open");
+    let db = db.ok_or("the store is not open");
     match *request {
         // If writes are durable only after a sync, answer "buffered" and add the request "sync".
-        ["describe"] => response.extend(["kv", "durable"].map(String::from)),
-        // Turn on synced writes. Lower segments to about 64 KiB, and memtables or checkpoints to 1 MiB.
-        ["open", directory] => *slot = Some(Store::open(directory)?),
-        ["close"] => *slot = None,
+        // If the library's writes need `&mut`, remove "concurrent", and take the lock of STORE for writing.
+        ["describe"] => response.extend(["kv", "durable", "concurrent"].map(String::from)),
         // only kv
         ["put", key, value] => db?.put(&[key, value])?,
         ["get", key] => response.extend(db?.get(key)?),
@@ -44,6 +55,7 @@ fn handle(slot: &mut Option<Store>, request: &[&str]) -> Result<String, Box<dyn 
             db.append(index, &[value])?;
         }
         ["compact", index] => db?.compact(index.parse()?)?, // The entries before the index may go.
+        ["snapshot", index] => db?.install_snapshot(index.parse()?)?, // Discards all entries.
         ["vote", term, node] => db?.set_vote(term.parse()?, node.parse()?)?, // Must be atomic.
         ["voted"] => response.extend(db?.vote()?.map(|number| number.to_string())),
         // end only
@@ -53,13 +65,44 @@ fn handle(slot: &mut Option<Store>, request: &[&str]) -> Result<String, Box<dyn 
     Ok(response.join(" "))
 }
 
+/// Writes overlap, so each gets a thread. The responses keep the order of the requests.
 fn main() -> std::io::Result<()> {
-    let mut db = None;
+    // A receiver waits until its sender is dropped.
+    let (_, mut printed) = mpsc::channel::<()>();
+    // only log
+    let (_, mut appended) = mpsc::channel::<()>();
+    // end only
     for line in std::io::stdin().lines() {
-        match handle(&mut db, &line?.split(' ').collect::<Vec<_>>()) {
-            Ok(response) => println!("{response}"),
-            Err(error) => println!("error {}", error.to_string().replace('\n', " ")),
+        let line = line?;
+        let name = line.split(' ').next().unwrap_or_default().to_string();
+        let (done, receiver) = mpsc::channel();
+        let earlier = std::mem::replace(&mut printed, receiver);
+        let serve = move || {
+            let result = handle(&line.split(' ').collect::<Vec<_>>());
+            let _ = earlier.recv();
+            match result {
+                Ok(response) => println!("{response}"),
+                Err(error) => println!("error {}", error.to_string().replace('\n', " ")),
+            }
+            drop(done);
+        };
+        match name.as_str() {
+            "open" | "close" | "get" | "keys" | "read" | "voted" => serve(),
+            // only log
+            "append" => {
+                // Appends must reach the library in their order.
+                let (done, receiver) = mpsc::channel();
+                let last_append = std::mem::replace(&mut appended, receiver);
+                std::thread::spawn(move || {
+                    let _ = last_append.recv();
+                    serve();
+                    drop(done);
+                });
+            }
+            // end only
+            _ => drop(std::thread::spawn(serve)),
         }
     }
+    let _ = printed.recv();
     Ok(())
 }

@@ -1,13 +1,14 @@
 //! A stand-in for your library. It keeps a list of words in memory, and in one file that each write replaces atomically.
 
-use std::cell::RefCell;
 use std::fs::{self, File};
 use std::io::{ErrorKind, Result, Write};
 use std::path::PathBuf;
+use std::sync::Mutex;
 
 pub struct Store {
     directory: PathBuf,
-    words: RefCell<Vec<String>>,
+    writing: Mutex<()>,
+    words: Mutex<Vec<String>>,
 }
 
 impl Store {
@@ -15,20 +16,25 @@ impl Store {
         // The last process may have died between a rename and its sync.
         File::open(directory)?.sync_all()?;
         let directory = PathBuf::from(directory);
-        let words = RefCell::new(match fs::read_to_string(directory.join("data")) {
+        let words = Mutex::new(match fs::read_to_string(directory.join("data")) {
             Err(error) if error.kind() == ErrorKind::NotFound => vec![],
             text => text?.lines().map(String::from).collect(),
         });
-        Ok(Self { directory, words })
+        Ok(Self {
+            directory,
+            writing: Mutex::new(()),
+            words,
+        })
     }
 
     pub fn rewrite(&self) -> Result<()> {
+        let _writing = self.writing.lock();
         self.save(&self.words())
     }
 
     // only kv
     pub fn get(&self, key: &str) -> Result<Option<String>> {
-        let words = self.words.borrow();
+        let words = self.words.lock().unwrap();
         let pair = words.chunks(2).find(|pair| pair[0] == key);
         Ok(pair.map(|pair| pair[1].clone()))
     }
@@ -38,6 +44,7 @@ impl Store {
     }
 
     pub fn put(&self, keys_and_values: &[&str]) -> Result<()> {
+        let _writing = self.writing.lock();
         let mut words = self.words();
         for pair in keys_and_values.chunks(2) {
             words = Self::without(&words, pair[0]);
@@ -47,6 +54,7 @@ impl Store {
     }
 
     pub fn delete(&self, key: &str) -> Result<()> {
+        let _writing = self.writing.lock();
         self.save(&Self::without(&self.words(), key))
     }
 
@@ -62,6 +70,7 @@ impl Store {
     }
 
     pub fn append(&self, index: u64, added: &[&str]) -> Result<()> {
+        let _writing = self.writing.lock();
         let (vote, first, mut values) = self.load_log()?;
         if index != first + values.len() as u64 {
             return Err(ErrorKind::InvalidInput.into());
@@ -71,14 +80,21 @@ impl Store {
     }
 
     pub fn truncate(&self, index: u64) -> Result<()> {
+        let _writing = self.writing.lock();
         let (vote, first, values) = self.load_log()?;
         self.save_log(vote, first, &values[..(index - first) as usize])
     }
 
     pub fn compact(&self, index: u64) -> Result<()> {
+        let _writing = self.writing.lock();
         let (vote, first, values) = self.load_log()?;
         let index = index.max(first);
         self.save_log(vote, index, &values[(index - first) as usize..])
+    }
+
+    pub fn install_snapshot(&self, index: u64) -> Result<()> {
+        let _writing = self.writing.lock();
+        self.save_log(self.vote()?, index + 1, &[])
     }
 
     pub fn vote(&self) -> Result<[u64; 2]> {
@@ -86,6 +102,7 @@ impl Store {
     }
 
     pub fn set_vote(&self, term: u64, node: u64) -> Result<()> {
+        let _writing = self.writing.lock();
         let (_, first, values) = self.load_log()?;
         self.save_log([term, node], first, &values)
     }
@@ -108,12 +125,14 @@ impl Store {
 
     // only queue
     pub fn push(&self, value: &str) -> Result<()> {
+        let _writing = self.writing.lock();
         let mut values = self.words();
         values.push(value.into());
         self.save(&values)
     }
 
     pub fn pop(&self) -> Result<Option<String>> {
+        let _writing = self.writing.lock();
         match &self.words()[..] {
             [oldest, rest @ ..] => self.save(rest).map(|()| Some(oldest.clone())),
             [] => Ok(None),
@@ -123,7 +142,7 @@ impl Store {
     // end only
     /// Returns a copy, which takes effect once it is saved.
     fn words(&self) -> Vec<String> {
-        self.words.borrow().clone()
+        self.words.lock().unwrap().clone()
     }
 
     fn save(&self, words: &[String]) -> Result<()> {
@@ -132,7 +151,7 @@ impl Store {
         file.write_all(words.join("\n").as_bytes())?;
         file.sync_all()?;
         fs::rename(temporary, self.directory.join("data"))?;
-        self.words.replace(words.to_vec());
+        *self.words.lock().unwrap() = words.to_vec();
         File::open(&self.directory)?.sync_all()
     }
 }

@@ -21,7 +21,7 @@ describe.runIf(canTrace)('a store with group commit', {timeout: 600_000}, () => 
     ['joins-fsync', 'kv durable concurrent', {cause: 'not-synced'}],
     ['joins-fsync', 'queue durable concurrent', {cause: 'not-synced'}],
     ['joins-fsync', 'kv buffered concurrent', {cause: 'not-synced'}],
-    ['syncs-only-new-terms', 'log durable', {cause: 'not-synced', requests: 2}],
+    ['syncs-only-new-terms', 'log durable', {cause: 'not-synced'}],
     ['writes-late', 'kv in-page-cache', {harm: 'loss'}],
     ['stays-failed', 'log durable', {harm: 'unavailable', selector: {fault: 'error'}}],
   ])('fails with the mistake %s as "%s"', async (mistake, description, finding) => {
