@@ -4,6 +4,7 @@ import {join} from 'node:path'
 import {afterEach, beforeEach, describe, expect, it} from 'vitest'
 import type {OpenItem} from '../../src/base/contracts/work.ts'
 import {EXIT} from '../../src/base/errors.ts'
+import {isOfCrash, patternOf} from '../../src/checks/accepted-findings.ts'
 import type {NumberedVerdict} from '../../src/lab/results.ts'
 import type {Report} from '../../src/report/report.ts'
 import type {FindingSummary} from '../../src/run/explore/finding.ts'
@@ -23,8 +24,15 @@ export interface KnownBug {
 }
 
 /** A bug that the crash search finds. The search itself labels it only in the release that docs/findings.md names. */
-export function crashBug(name: string, cause: string, file: RegExp): KnownBug {
-  return {name, explains: ({crash}) => crash?.cause === cause && file.test(crash.file ?? '')}
+export function crashBug(name: string, pattern: string, file: RegExp): KnownBug {
+  return {
+    name,
+    explains: ({signature}) =>
+      signature !== undefined &&
+      isOfCrash(signature) &&
+      patternOf(signature) === pattern &&
+      file.test(signature.file ?? ''),
+  }
 }
 
 export interface Release {

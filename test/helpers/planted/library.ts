@@ -53,12 +53,17 @@ const CAUSES: Record<string, string[]> = {
     'truncate-deletes-oldest-first',
   ],
   'incomplete-write': ['torn-tail-kept', 'checksum-not-verified'],
-  'created-in-place': ['empty-segment-refused', 'names-sorted-as-text'],
+  'created-in-place': ['empty-segment-refused'],
   'rewritten-in-place': ['repair-rewrites-in-place'],
   'fsync-error-ignored': ['fsync-error-ignored'],
   'error-ignored': ['table-write-error-ignored', 'short-write', 'goes-on-after-failed-write'],
   'temporary-file-left': ['temp-reused', 'temp-blocks'],
-  'not-atomic': ['batch-split-at-segment-end', 'vote-in-two-files', 'names-sorted-as-text'],
+  'not-atomic': [
+    'batch-split-at-segment-end',
+    'vote-in-two-files',
+    'names-sorted-as-text',
+    'truncate-deletes-oldest-first',
+  ],
 }
 
 export const hasCompiler = spawnSync('cc', ['--version']).status === 0

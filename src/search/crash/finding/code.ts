@@ -9,6 +9,7 @@ import {siteOf} from '../../../disk/tracer/sites.ts'
 import {injectedStep} from '../diagnosis/error.ts'
 import {operationWords} from './code-words.ts'
 import {crashFramesIn} from './crash-frames.ts'
+import {shownCulpritOf} from './describe.ts'
 import type {Finding} from './finding.ts'
 
 const FRAMES_MAX = 3
@@ -33,7 +34,7 @@ export function wholeCodeOf(finding: Located): OperationCode[] {
   const frames = crashFramesIn(violation.traceback ?? [])
   const crash: OperationCode[] = frames.length > 0 ? [{role: 'crash', call: 'crash', frames}] : []
   const operations = operationsOf(finding)
-  const isOfRecovery = ({role}: OperationCode): boolean => role === 'recovery' && cause?.fault === 'recovery'
+  const isOfRecovery = ({role}: OperationCode): boolean => role === 'recovery' && cause?.fault !== 'either'
   const others = [...operations.filter(isOfRecovery), ...operations.filter(code => !isOfRecovery(code))]
   // The check of a command may throw only to say that the writer has lost data.
   const isCommand = state.timeline.printedBy !== undefined && !state.timeline.requestsBy
@@ -44,7 +45,7 @@ export function wholeCodeOf(finding: Located): OperationCode[] {
 function operationsOf(finding: Located): OperationCode[] {
   const {state, culprit, lost, recovery} = finding
   const failed = injectedStep(state)
-  const guilty = culprit?.step ?? failed
+  const guilty = shownCulpritOf(finding)?.step ?? failed
   const losses = [...(state.losses.get(state.node)?.keys() ?? [])]
   const steps: Partial<Record<OperationCode['role'], Step>> = {
     guilty,

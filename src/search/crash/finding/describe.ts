@@ -7,17 +7,31 @@ import {formatCount} from '../../../base/units.ts'
 import {grows, type Step} from '../../../disk/power-loss/states/disk-history.ts'
 import {isTorn, keptBytes, type Remainder} from '../../../disk/power-loss/states/loss.ts'
 import {describeOperation, shownPath, siteOf} from '../../../disk/tracer/sites.ts'
+import type {Diagnosis} from '../diagnosis/diagnose.ts'
 import {injectedStep} from '../diagnosis/error.ts'
 import type {Culprit} from '../diagnosis/patterns.ts'
 import {type CrashState, cutOf, firstCrashOf, type Injection, isCleanStop, type Timeline} from '../trace/timeline.ts'
 import {callWords, fileWords} from './file-words.ts'
 
-/** Without a cause, the last operation may have nothing to do with the harm, so the headline names no operation. */
-export function headlineOf({state, culprit}: {state: CrashState; culprit?: Culprit}): string {
+/** Without a culprit, the last operation may have nothing to do with the harm, so the headline names no operation. */
+export function headlineOf(finding: Pick<Diagnosis, 'state' | 'culprit' | 'cause'>): string {
+  const {state} = finding
   const {timeline, step, losses} = state
+  const culprit = shownCulpritOf(finding)
   if (culprit || timeline.injected || !step || isCleanStop(state)) return describeState(state, culprit)
   const first = firstCrashOf(state) ? ' from a first crash' : ''
   return `${losses.size > 0 ? 'power loss' : 'kill'} during ${timeline.phaseOf(step)}${first}`
+}
+
+/** Only a cause connects an operation that follows the crash with its harm. */
+export function shownCulpritOf({
+  state,
+  culprit,
+  cause,
+}: Pick<Diagnosis, 'state' | 'culprit' | 'cause'>): Culprit | undefined {
+  return cause || (culprit && culprit.step.index < cutOf(state, state.node)) || culprit?.step.operation.isInjected
+    ? culprit
+    : undefined
 }
 
 /**

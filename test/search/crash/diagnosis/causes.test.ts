@@ -6,6 +6,7 @@ import type {OperationKind} from '../../../../src/disk/tracer/records.ts'
 import {Checker} from '../../../../src/search/crash/check/checker.ts'
 import {CAUSES, type CauseName} from '../../../../src/search/crash/diagnosis/causes.ts'
 import {diagnose} from '../../../../src/search/crash/diagnosis/diagnose.ts'
+import {headlineOf} from '../../../../src/search/crash/finding/describe.ts'
 import type {Finding} from '../../../../src/search/crash/finding/finding.ts'
 import {selectorOf} from '../../../../src/search/crash/finding/selector.ts'
 import {signatureOf} from '../../../../src/search/crash/finding/signature.ts'
@@ -297,6 +298,10 @@ describe('a finding whose predictions have failed', () => {
     const labels = judgement.lines.map(({label}) => label)
     expect([judgement.result, judgement.crash?.cause, labels.includes('trace')]).toEqual(['fail', undefined, true])
     expect(labels.filter(label => label === 'cause' || label === 'fix')).toEqual([])
+  })
+
+  it('has a headline that names no operation after the crash', async () => {
+    expect(headlineOf(await findingOf(example))).not.toContain('notes')
   })
 
   it('has a regression test that fails', async () => {

@@ -69,7 +69,7 @@ it.each([
 
 it.each([
   ['incomplete-write', ['crash', 'recovery', 'guilty']],
-  ['rewritten-in-place', ['guilty', 'recovery', 'crash']],
+  ['created-in-place', ['crash', 'guilty', 'recovery']],
 ] as const)('a command with the cause %s shows its lines in the order %j', (cause, roles) => {
   const finding = findingAt('save:3', cause)
   const recovery = {timeline: finding.state.timeline, step: findingAt('load:5').culprit!.step}

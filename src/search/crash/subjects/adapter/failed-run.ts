@@ -1,6 +1,7 @@
 // Reduces a run that has done harm without any fault to a short example, and finds the feature that it needs.
 import {realMs} from '../../../../base/io/node/real-time.ts'
 import {REPEATS} from '../../diagnosis/diagnose.ts'
+import {trialsFor} from '../../diagnosis/threads.ts'
 import {type Failed, FailedByItself, harmKindOf} from '../../subject.ts'
 import type {AdapterTimeline} from './adapter-timeline.ts'
 import {shrink} from './shrink.ts'
@@ -60,6 +61,7 @@ export async function exampleOf(original: FailedRun, trial: Trial): Promise<Exam
   const endsAtMs = realMs() + SHRINKING_MS
   const shrunk = await shrink(steps, {
     needed: original.failed.violations[0].lost?.map(Number) ?? [],
+    trials: trialsFor(original.timeline),
     mayGoOn: () => realMs() < endsAtMs,
     async fails(workload) {
       const run = await sameFailure(workload)

@@ -1,5 +1,6 @@
 import {describe, expect, it} from 'vitest'
-import type {AcceptedList} from '../../../../../src/base/contracts/accepted-findings.ts'
+import type {AcceptedList, CrashSignature} from '../../../../../src/base/contracts/accepted-findings.ts'
+import {patternOf} from '../../../../../src/checks/accepted-findings.ts'
 import {acceptedReport} from '../../../../../src/report/accepted-findings.ts'
 import {listOf} from './accepted.setup.ts'
 import {canTrace, searched} from './search.ts'
@@ -24,9 +25,10 @@ describe.runIf(canTrace)('a search with accepted findings', () => {
     ['not-synced f', 'set -e; echo new > f; echo saved'],
     ['error-ignored f', 'echo new > f; sync f || exit; echo saved'],
     ['deleted-too-early f', 'set -e; echo new > f; sync f; echo new > t; sync t; rm f; mv t f; sync .; echo saved'],
-  ])('fails for a second bug in the same file: %s', async (cause, run) => {
-    const {result, causes} = await searched({...SAVE, run}, {accepted: await listOf(IN_PLACE)})
-    expect([result, causes[0]]).toEqual(['fail', cause])
+  ])('fails for a second bug in the same file: %s', async (pattern, run) => {
+    const {result, verdicts} = await searched({...SAVE, run}, {accepted: await listOf(IN_PLACE)})
+    const signature = verdicts.find(one => one.result === 'fail')?.signature as CrashSignature
+    expect([result, `${patternOf(signature)} ${signature.file}`]).toEqual(['fail', pattern])
   })
 
   it('fails once an accepted loss concerns another kind of request, unless its entry names none', async () => {

@@ -19,9 +19,9 @@ describe.runIf(canTrace && hasCompiler)('a store', {timeout: 180_000}, () => {
 
   it('fails if it exits after a failed fsync, and then trusts the page cache', async () => {
     const {findings} = await searched({adapter: adapterWith('exits-after-failed-fsync')}, {jobs: 2})
-    expect(findings).toMatchObject([{cause: 'fsync-error-ignored', file: 'log', harm: 'loss'}])
+    expect(findings).toMatchObject([{cause: 'failed-fsync-trusted', file: 'log', harm: 'loss'}])
     const again = await searched({adapter: adapterWith('exits-after-failed-fsync')}, {only: findings[0].selector})
-    expect(again.causes).toEqual(['fsync-error-ignored log'])
+    expect(again.causes).toEqual(['failed-fsync-trusted log'])
     expect((await searched({adapter: adapterWith('')}, {only: findings[0].selector, jobs: 2})).result).toBe('pass')
   })
 

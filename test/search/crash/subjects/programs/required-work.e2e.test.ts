@@ -30,7 +30,7 @@ describe.runIf(canTrace)('a command', () => {
       run: 'dd if=next of=db bs=1536 conv=notrunc,fsync status=none',
       check: '! grep -q "^b.*a.*b$" db',
     })
-    expect(causes).toEqual(['incomplete-write db'])
+    expect(causes).toEqual(['rewritten-in-place db'])
   })
 
   it.each([
