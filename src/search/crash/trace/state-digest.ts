@@ -4,6 +4,8 @@ import {digestOf} from '../../../disk/power-loss/states/image-digest.ts'
 import {type CrashState, imageOf} from './timeline.ts'
 
 const known = new WeakMap<CrashState, string>()
+/** Building and hashing the disks takes long, and both digests of a state need that. */
+const ofDisks = new WeakMap<CrashState, string>()
 
 /** The disk and the output. Undefined: a check depends on more than these. */
 export function contentsOf(state: CrashState): string | undefined {
@@ -29,6 +31,7 @@ export function startOfRecovery(state: CrashState): string {
 function withDisks(start: Uint8Array, state: CrashState): string {
   const hash = createHash('sha1').update(start)
   if (state.timeline.mayLoseMoreIn?.(state)) hash.update('may lose more')
-  for (const node of state.cuts.keys()) hash.update(digestOf(imageOf(state, node)))
-  return hash.digest('base64')
+  const disks = ofDisks.get(state) ?? [...state.cuts.keys()].map(node => digestOf(imageOf(state, node))).join('')
+  ofDisks.set(state, disks)
+  return hash.update(disks).digest('base64')
 }

@@ -163,7 +163,9 @@ export class Conversation {
         }
       })
     } finally {
-      this.longestMs = Math.max(this.longestMs, timeoutClock.countedSince(beganMs))
+      // The counted time is never longer than the real time, which is cheaper to read.
+      if (performance.now() - beganMs > this.longestMs)
+        this.longestMs = Math.max(this.longestMs, timeoutClock.countedSince(beganMs))
     }
   }
 
