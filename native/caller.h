@@ -34,7 +34,8 @@ struct call {
   struct stack_text *new_stack; /* and the frames if the library has yet to store them */
   /* The rest is set by before_call. */
   enum effect {
-    NO_EFFECT, MUST_WAIT, CHANGES, SYNCS, SYNCS_ALL, CHANGES_NAME, CHANGES_ATTRIBUTES, CREATES, MAPS, SUBMITS, REAPS, REFUSED, UNWATCHED
+    NO_EFFECT, MUST_WAIT, CHANGES, SYNCS, SYNCS_ALL, CHANGES_NAME, CHANGES_ATTRIBUTES, CREATES, MAPS, SUBMITS, REAPS, REFUSED, UNWATCHED,
+    READS
   } effect;
   int borrowed, opened; /* descriptors to release after the call, or -1 */
   int emptied;          /* the caller's descriptor that it truncates to 0, RESULT_FD, or -1 */

@@ -96,10 +96,27 @@ static enum effect writes(struct call *call, int fd, int64_t at, long vector, ui
   return effect;
 }
 
-static enum effect copies(struct call *call, int fd, long offset_address, uint64_t bytes) {
+static int wants_reads(void) { return control() && (control()->reads_left || has_rule_for_reads()); }
+
+/** `kind`: READ or OPEN. */
+static enum effect accesses(struct call *call, enum kind kind, int own_fd) {
+  struct file file;
+  if (own_fd < 0 || look(own_fd, "", 0, &file) != 0) return NO_EFFECT;
+  if (!S_ISREG(file.mode) && !(kind == OPEN && S_ISDIR(file.mode))) return NO_EFFECT;
+  describe_file(&call->op, kind, own_fd, 0, 0);
+  return *call->op.path ? READS : NO_EFFECT;
+}
+
+static enum effect reads(struct call *call, int fd) { return wants_reads() ? accesses(call, READ, borrow(call, fd)) : NO_EFFECT; }
+
+/** It is a write if its target is traced, and otherwise a read of its source. */
+static enum effect copies(struct call *call, int source, int fd, long offset_address, uint64_t bytes) {
   int64_t at = HERE;
   if (offset_address && !read_memory(call, offset_address, &at, sizeof at)) return NO_EFFECT;
-  return writes(call, fd, at, 0, bytes, 0);
+  enum effect effect = writes(call, fd, at, 0, bytes, 0);
+  if (effect != NO_EFFECT || !wants_reads()) return effect;
+  release_fd(call->borrowed);
+  return accesses(call, READ, borrow(call, source));
 }
 
 static enum effect cuts(struct call *call, int own_fd, uint64_t at) {
@@ -284,12 +301,13 @@ LARGE_FRAME static enum effect links(struct call *call, int dir, long old_name, 
 }
 
 static enum effect opens(struct call *call, int dir, long path, int flags, int how) {
-  if (!(flags & OPEN_CHANGES) || (flags & O_PATH)) return NO_EFFECT;
+  if (flags & O_PATH) return NO_EFFECT;
   if ((flags & O_TMPFILE) == O_TMPFILE) return call->name = 0, CREATES;
   if (!(flags & (O_EXCL | O_NOFOLLOW))) how |= FOLLOWS;
   enum effect effect = flags & O_CREAT ? creates(call, CREATE, changes_name(call, 'c', dir, path, how)) : NO_EFFECT;
   if (effect != NO_EFFECT) return effect == CHANGES_NAME ? CREATES : effect;
-  effect = flags & O_TRUNC ? cuts(call, open_path(call, dir, path, how), 0) : NO_EFFECT;
+  if (!(flags & O_TRUNC)) return wants_reads() && !(flags & O_EXCL) ? accesses(call, OPEN, open_path(call, dir, path, how)) : NO_EFFECT;
+  effect = cuts(call, open_path(call, dir, path, how), 0);
   call->op.flags |= BY_OPEN;
   call->emptied = RESULT_FD;
   return effect;
@@ -316,17 +334,22 @@ static enum effect redirects_output(struct call *call, int fd) {
   return NO_EFFECT;
 }
 
+int is_read(long number) {
+  return number == SYS_read || number == SYS_pread64 || number == SYS_readv || number == SYS_preadv || number == SYS_preadv2;
+}
+
 static enum effect decode(struct call *call) {
   const long *a = call->args;
+  if (is_read(call->number)) return reads(call, a[0]);
   switch (call->number) {
     case SYS_write: return writes(call, a[0], HERE, 0, a[2], 0);
     case SYS_pwrite64: return writes(call, a[0], a[3], 0, a[2], 0);
     case SYS_writev: return writes(call, a[0], HERE, a[1], a[2], 0);
     case SYS_pwritev: return writes(call, a[0], a[3], a[1], a[2], 0);
     case SYS_pwritev2: return writes(call, a[0], a[3], a[1], a[2], a[5]);
-    case SYS_sendfile: return writes(call, a[0], HERE, 0, a[3], 0);
+    case SYS_sendfile: return copies(call, a[1], a[0], 0, a[3]);
     case SYS_splice:
-    case SYS_copy_file_range: return copies(call, a[2], a[3], a[4]);
+    case SYS_copy_file_range: return copies(call, a[0], a[2], a[3], a[4]);
     case SYS_ftruncate:
       if (a[1] == 0) call->emptied = a[0];
       return cuts(call, borrow(call, a[0]), a[1]);
@@ -429,7 +452,7 @@ static int may_omit(struct call *call) {
 
 /** The writes through mappings precede the operation. */
 static void observe_before(struct call *call) {
-  if (call->op.kind == OUTSIDE || !watches_pages()) return;
+  if (call->op.kind == OUTSIDE || call->effect == READS || !watches_pages()) return;
   observe_pages();
   call->op.began_ns = monotonic_ns();
 }
@@ -506,6 +529,7 @@ static void record_call(struct call *call, long result) {
   int error = result < 0 && result > -PAGE ? -result : 0;
   if (call->effect == CREATES && !call->name && !error) describe_file(op, CREATE, call->borrowed, 0, 0);
   if (!op->kind || result == DIED) return;
+  if (call->effect == READS && !call->fault.error) return record_read(op);
   if (error && !call->fault.error) {
     /* The rules have counted it, so a rule that selects a later call in a new run has to skip it. */
     if (call->effect != UNWATCHED && control()->records_data) record_operation(op, -1, error);

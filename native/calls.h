@@ -10,6 +10,8 @@
  * processes in it. The reused one is idle then, and forgets its files.
  */
 void notice_new_run(void);
+/** Whether this is the number of `read`, or of one of its variants. */
+int is_read(long number);
 /**
  * NO_EFFECT: just make the call. MUST_WAIT: ask again when another call has ended. Otherwise the caller carries out
  * `call->fault`, and `after_call` has to follow.

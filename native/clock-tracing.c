@@ -5,6 +5,7 @@
 #include "clock-waits.h"
 #include "filter.h"
 #include "system.h"
+#include "tracer.h"
 #include <signal.h>
 #include <sys/ptrace.h>
 #include <sys/time.h>
@@ -70,7 +71,7 @@ static int read_stop(int thread, struct stop *it) {
 }
 
 static int resume(struct stop *it, int request) {
-  sys(SYS_ptrace, request, it->thread, 0, 0);
+  resume_thread(request, it->thread, 0);
   return 1;
 }
 

@@ -53,12 +53,12 @@ enum space_limit {
   LIMITED_ONCE = 2, /* by FILL_ONCE */
 };
 
-/** In `kinds`: only operations with the flag BY_OPEN match. */
-#define ONLY_BY_OPEN (1u << 31)
+#define KIND_BIT(kind) (1u << ((kind) - 1))
 
 struct rule {
-  uint32_t action;
-  uint32_t kinds; /* a bit for each `enum kind` that it matches */
+  uint16_t action;
+  uint16_t only_by_open; /* only operations with the flag BY_OPEN match */
+  uint32_t kinds; /* the KIND_BIT of each `enum kind` that it matches */
   uint32_t skip;  /* matches that pass before it fires */
   uint32_t times; /* how often it fires; 0: without limit */
   uint32_t value;
@@ -76,9 +76,11 @@ struct control {
   uint64_t free_bytes;
   uint32_t kills; /* processes that rules have killed */
   uint32_t tracking;
-  uint32_t is_command; /* it leads a process group, and the trace also has PRINT and OUTSIDE records */
+  uint16_t is_command; /* it leads a process group, and the trace also has PRINT and OUTSIDE records */
+  uint16_t stops_at_reads; /* the next process gets the filter for reads and opens */
   uint32_t notices;
-  uint32_t needs_whole_trace; /* the command is killed at the first operation that is not recorded */
+  uint16_t needs_whole_trace; /* the command is killed at the first operation that is not recorded */
+  uint16_t reads_left;        /* so many further reads and opens are recorded without a fault */
   uint32_t records;           /* their number, if the trace has data */
   char unrecorded_path[192];  /* the end of that operation's path */
   uint32_t run;               /* counts the runs of a process that chronik reuses; 0 for any other process */

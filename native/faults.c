@@ -1,6 +1,7 @@
 #define _GNU_SOURCE
 #include "faults.h"
 #include "system.h"
+#include "watched.h"
 #include <signal.h>
 
 #define REPEATS_MAX 3
@@ -31,7 +32,7 @@ static int matches_path(const char *pattern, const char *path) {
 }
 
 static int matches(const struct rule *rule, const struct operation *op) {
-  if (!(rule->kinds >> op->kind & 1) || ((rule->kinds & ONLY_BY_OPEN) && !(op->flags & BY_OPEN))) return 0;
+  if (!(rule->kinds & KIND_BIT(op->kind)) || (rule->only_by_open && !(op->flags & BY_OPEN))) return 0;
   return !*rule->pattern || matches_path(rule->pattern, op->path) || matches_path(rule->pattern, op->to);
 }
 
@@ -94,6 +95,13 @@ struct fault fault_for(const struct operation *op, uint64_t size) {
   if (it->space_limit == LIMITED_ONCE && fault.error == ENOSPC) refused.at = op->at, refused.length = op->length, refused.times++;
   unlock(&rules_lock);
   return fault;
+}
+
+int has_rule_for_reads(void) {
+  struct control *it = watching() ? control() : 0;
+  for (int i = 0; it && i < RULES; i++)
+    if (__atomic_load_n(&it->rules[i].action, __ATOMIC_ACQUIRE) && (it->rules[i].kinds & (KIND_BIT(READ) | KIND_BIT(OPEN)))) return 1;
+  return 0;
 }
 
 int is_delayed(const struct fault *fault) {

@@ -16,6 +16,8 @@ struct fault {
 
 /** `size`: the length of the operation's file. */
 struct fault fault_for(const struct operation *op, uint64_t size);
+/** Whether a rule applies to reads or opens. */
+int has_rule_for_reads(void);
 int is_delayed(const struct fault *fault);
 /** Kills the process of this thread for a rule. */
 void kill_by_rule(int thread);

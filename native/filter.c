@@ -57,6 +57,15 @@ static struct sock_filter sends[] = {
   PASS,
 };
 
+static struct sock_filter reads[] = {
+  LOAD(arch), BPF_JUMP(BPF_JMP | BPF_JEQ | BPF_K, OWN_ARCH, 1, 0), PASS,
+  LOAD(nr), STOP_AT(SYS_read), STOP_AT(SYS_pread64), STOP_AT(SYS_readv), STOP_AT(SYS_preadv), STOP_AT(SYS_preadv2), STOP_AT(SYS_openat),
+#ifdef SYS_open
+  STOP_AT(SYS_open),
+#endif
+  PASS,
+};
+
 static struct sock_filter connections[] = {
   LOAD(arch), BPF_JUMP(BPF_JMP | BPF_JEQ | BPF_K, OWN_ARCH, 1, 0), PASS,
   LOAD(nr), STOP_AT(SYS_connect), STOP_AT(SYS_getpeername),
@@ -84,6 +93,8 @@ int install_filter(int ignores_output) {
 }
 
 int filter_sends(void) { return INSTALL(sends); }
+
+int filter_reads(void) { return INSTALL(reads); }
 
 int filter_connections(void) { return INSTALL(connections); }
 

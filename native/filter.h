@@ -29,6 +29,8 @@ int install(struct sock_fprog program);
 int install_filter(int ignores_output);
 /** The same for the other calls with which a server can acknowledge a write. */
 int filter_sends(void);
+/** The same for reads, and for the opens that change nothing. */
+int filter_reads(void);
 /** The same for the calls of routes.h. */
 int filter_connections(void);
 /** Makes the syncs of this process and its descendants succeed without effect. It needs no tracer. 0, or -1. */

@@ -191,6 +191,8 @@ int main(int count, char **words) {
   if ((traces_files && install_filter(ignores_output) != 0) || (has_routes() && filter_connections() != 0)) fail(CANNOT_TRACE, "seccomp", errno);
   int stops_at_sends = traces_files && watching() && control() && control()->records_data && !control()->is_command;
   if (stops_at_sends && filter_sends() != 0) fail(CANNOT_TRACE, "seccomp", errno);
+  int stops_at_reads = traces_files && watching() && control() && control()->stops_at_reads;
+  if (stops_at_reads && filter_reads() != 0) fail(CANNOT_TRACE, "seccomp", errno);
   /* Not fsync, which the tracer answers itself while a trace is paused. */
   if (traces_files && (syncfs(-1) != -1 || errno != EBADF)) fail(CANNOT_TRACE, "seccomp with ptrace", errno);
   if (count < 2) return 0;

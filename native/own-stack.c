@@ -1,5 +1,6 @@
 #define _GNU_SOURCE
 #include "own-stack.h"
+#include "calls.h"
 #include "jvm.h"
 #include "stacks.h"
 #include "system.h"
@@ -41,6 +42,7 @@ static int is_watched(int fd) {
 /** Rules out the frequent calls that calls.c would not trace. */
 static int may_be_traced(const struct call *call) {
   const long *a = call->args;
+  if (is_read(call->number)) return is_watched(a[0]);
   switch (call->number) {
     case SYS_write: case SYS_pwrite64: case SYS_writev: case SYS_pwritev: case SYS_pwritev2: case SYS_sendfile:
     case SYS_ftruncate: case SYS_fallocate: case SYS_fsync: case SYS_fdatasync: case SYS_syncfs:
@@ -48,7 +50,7 @@ static int may_be_traced(const struct call *call) {
     case SYS_splice: case SYS_copy_file_range: return is_watched(a[2]);
     case SYS_mmap: return (a[3] & MAP_SHARED) && is_watched(a[4]);
     case SYS_msync: return a[2] & MS_SYNC;
-    case SYS_openat: return a[2] & OPEN_CHANGES;
+    case SYS_openat: return (a[2] & OPEN_CHANGES) || has_rule_for_reads();
 #ifdef SYS_open
     case SYS_open: return a[1] & OPEN_CHANGES;
     case SYS_creat: case SYS_unlink: case SYS_rmdir: case SYS_mkdir: case SYS_mknod: case SYS_link: case SYS_symlink:

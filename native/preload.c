@@ -1,6 +1,6 @@
 /*
  * Loaded with LD_PRELOAD, this replaces the functions of the C library that change files, and journals their system calls.
- * It also redirects connections (routes.h).
+ * It also redirects connections (routes.h), and lets rules fail reads.
  */
 #undef _FORTIFY_SOURCE
 #define _GNU_SOURCE
@@ -80,6 +80,24 @@ static long journalled_call(long number, long a, long b, long c, long d, long e,
 }
 #define journalled(...) WITH_SIX(journalled_call, __VA_ARGS__)
 
+/** Without a rule for reads, a read is only passed on. */
+#define reading(...) (has_rule_for_reads() ? journalled(__VA_ARGS__) : sys(__VA_ARGS__))
+
+/* A thread that waits in the C library's `read` can be cancelled. Before glibc 2.34, a program may lack `dlsym`. */
+extern void *dlsym(void *library, const char *name) __attribute__((weak));
+#define NEXT_LIBRARY ((void *)-1)
+static ssize_t (*next_read)(int fd, void *into, size_t bytes);
+
+__attribute__((constructor)) static void find_next_read(void) {
+  if (dlsym) next_read = dlsym(NEXT_LIBRARY, "read");
+}
+
+/** With _FORTIFY_SOURCE, a program also passes the size of its buffer. */
+static size_t within(size_t bytes, size_t capacity) {
+  if (bytes > capacity) __builtin_trap();
+  return bytes;
+}
+
 static long routed_connect(long fd, long address, long bytes) {
   union address to;
   struct call call = {.args = {fd, address, bytes}};
@@ -141,6 +159,11 @@ long syscall(long number, ...) {
 
 /** The functions that have a second name with 64 in it. */
 #define WITH_OFFSETS(bits) \
+  ssize_t pread##bits(int fd, void *into, size_t bytes, off_t at) { return reading(SYS_pread64, fd, into, bytes, at); } \
+  ssize_t __pread##bits##_chk(int fd, void *into, size_t bytes, off_t at, size_t capacity) { \
+    return pread(fd, into, within(bytes, capacity), at); \
+  } \
+  ssize_t preadv##bits(int fd, const struct iovec *parts, int count, off_t at) { return reading(SYS_preadv, fd, parts, count, at); } \
   ssize_t pwrite##bits(int fd, const void *from, size_t bytes, off_t at) { return journalled(SYS_pwrite64, fd, from, bytes, at); } \
   ssize_t pwritev##bits(int fd, const struct iovec *parts, int count, off_t at) { return journalled(SYS_pwritev, fd, parts, count, at); } \
   ssize_t sendfile##bits(int to, int from, off_t *at, size_t bytes) { return journalled(SYS_sendfile, to, from, at, bytes); } \
@@ -162,6 +185,16 @@ long syscall(long number, ...) {
   int mkostemps##bits(char *name, int suffix, int flags) { return make_temporary(name, suffix, flags); }
 WITH_OFFSETS()
 WITH_OFFSETS(64)
+
+ssize_t read(int fd, void *into, size_t bytes) {
+  return next_read && !has_rule_for_reads() ? next_read(fd, into, bytes) : reading(SYS_read, fd, into, bytes);
+}
+ssize_t __read_chk(int fd, void *into, size_t bytes, size_t capacity) { return read(fd, into, within(bytes, capacity)); }
+ssize_t readv(int fd, const struct iovec *parts, int count) { return reading(SYS_readv, fd, parts, count); }
+ssize_t preadv2(int fd, const struct iovec *parts, int count, off_t at, int flags) {
+  return reading(SYS_preadv2, fd, parts, count, at, 0, flags);
+}
+ssize_t preadv64v2(int fd, const struct iovec *parts, int count, off_t at, int flags) { return preadv2(fd, parts, count, at, flags); }
 
 ssize_t write(int fd, const void *from, size_t bytes) { return journalled(SYS_write, fd, from, bytes); }
 ssize_t writev(int fd, const struct iovec *parts, int count) { return journalled(SYS_writev, fd, parts, count); }

@@ -215,6 +215,17 @@ static void append(const struct operation *op, struct details of) {
   unlock_trace();
 }
 
+void record_read(const struct operation *op) {
+  struct record head = head_of(op);
+  head.ended_ns = monotonic_ns();
+  lock_trace();
+  if (control()->reads_left && !is_paused()) {
+    control()->reads_left--;
+    if (!write_record((struct iovec[]){{&head, sizeof head}, {(void *)op->path, head.path_bytes}}, 2, -1, 0)) cannot_record(NOT_STORED, op->path);
+  }
+  unlock_trace();
+}
+
 LARGE_FRAME static void record_mapped(enum kind kind, int flag, int fd, uint64_t at, uint64_t bytes, const void *data, uint64_t now_ns) {
   struct operation op;
   struct details of = details_of(fd, 0);

@@ -28,6 +28,9 @@ enum kind {
   COMPLETION, /* not an operation: the asynchronous write at `at` has ended; with an error, it was never made */
   STACK,      /* not an operation: `at` is a key, and the data its frames (stacks.h) */
   WRITEBACK,  /* a sync_file_range, which makes nothing durable */
+  /* These change nothing. They are recorded if a fault fails them, and otherwise only as far as `reads_left` allows. */
+  READ, /* of a regular file */
+  OPEN, /* of an existing file or directory, without a truncation */
 };
 
 enum operation_flag {
@@ -84,6 +87,8 @@ int describe_outside(struct operation *op, const char *path);
 void record_operation(struct operation *op, int fd, int error);
 /** The same for a write whose bytes are not in the file yet. */
 void record_write(struct operation *op, int fd, const void *data);
+/** Records a READ or an OPEN that no fault has failed, whatever its own result is, if `reads_left` allows that. */
+void record_read(const struct operation *op);
 /** 0 if it is not stored, which does not make the trace incomplete. */
 int record_stack(uint64_t key, const void *frames, uint64_t bytes);
 void record_close(uint64_t device, uint64_t ino);

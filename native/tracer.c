@@ -36,7 +36,15 @@ struct pending {
 };
 static struct pending *calls;
 
-static void resume(int request, int thread, int signal) { sys(SYS_ptrace, request, thread, 0, signal); }
+/**
+ * A running process cannot be given the filter for reads, which would slow it down all its life. So a process without
+ * that filter stops at every call, but only while a rule needs its reads.
+ */
+static int stops_at_every_call(void) { return has_rule_for_reads() && !control()->stops_at_reads; }
+
+void resume_thread(int request, int thread, int signal) {
+  sys(SYS_ptrace, request == PTRACE_CONT && stops_at_every_call() ? PTRACE_SYSCALL : request, thread, 0, signal);
+}
 
 static int call_info(int thread, struct ptrace_syscall_info *info) {
   return sys(SYS_ptrace, PTRACE_GET_SYSCALL_INFO, thread, sizeof *info, info) > 0;
@@ -146,7 +154,7 @@ static void perform(struct pending *it) {
     set_call_number(call->thread, call->shortened.number);
     set_arguments(call->thread, call->shortened.buffer, call->fault.short_bytes);
   }
-  resume(PTRACE_SYSCALL, call->thread, 0);
+  resume_thread(PTRACE_SYSCALL, call->thread, 0);
 }
 
 /** While nothing is recorded, the frequent calls need no attention. Returns whether this is one of them. */
@@ -155,6 +163,8 @@ static int resumes_at_once(int thread, long number) {
   switch (number) {
     case SYS_fsync:
     case SYS_fdatasync: skip_call(thread, 0); break;
+    case SYS_read:
+    case SYS_pread64:
     case SYS_write:
     case SYS_pwrite64:
     case SYS_writev:
@@ -170,7 +180,7 @@ static int resumes_at_once(int thread, long number) {
       break;
     default: return 0;
   }
-  resume(PTRACE_CONT, thread, 0);
+  resume_thread(PTRACE_CONT, thread, 0);
   return 1;
 }
 
@@ -187,18 +197,18 @@ static void begin(struct pending *it) {
   enum effect effect = takes_python_text(&it->call) ? NO_EFFECT : before_call(&it->call);
   if (effect == MUST_WAIT) return;
   if (effect == NO_EFFECT) {
-    resume(PTRACE_CONT, it->call.thread, 0);
+    resume_thread(PTRACE_CONT, it->call.thread, 0);
     return drop(it);
   }
   if (it->holds) changed_by(it->call.thread);
   const struct fault *fault = &it->call.fault;
-  int is_result_known = it->call.is_omitted || is_short_print(&it->call);
-  if (!is_result_known || it->holds || fault->kills_before || is_delayed(fault)) return perform(it);
-  /* Its result is known and no call waits for it, so it needs no second stop. */
+  int needs_result = !it->call.is_omitted && !is_short_print(&it->call) && (effect != READS || fault->error);
+  if (needs_result || it->holds || fault->kills_before || is_delayed(fault)) return perform(it);
+  /* Its result is known or does not matter, and no call waits for it, so it needs no second stop. */
   if (it->call.is_omitted) skip_call(it->call.thread, 0);
   after_call(&it->call, it->call.is_omitted ? 0 : it->call.args[2]);
   ask_python(&it->call);
-  resume(PTRACE_CONT, it->call.thread, 0);
+  resume_thread(PTRACE_CONT, it->call.thread, 0);
   drop(it);
 }
 
@@ -214,7 +224,7 @@ static int redirect(struct call *call, uint64_t stack) {
 static void begin_on_socket(struct pending *it, uint64_t stack, int is_repeated) {
   struct call *call = &it->call;
   int must_stop = call->number == SYS_connect ? !is_repeated && redirect(call, stack) : (it->capacity = peer_capacity(call)) > 0;
-  resume(must_stop ? PTRACE_SYSCALL : PTRACE_CONT, call->thread, 0);
+  resume_thread(must_stop ? PTRACE_SYSCALL : PTRACE_CONT, call->thread, 0);
   if (!must_stop) drop(it);
 }
 
@@ -229,12 +239,29 @@ static void end_on_socket(struct pending *it, long result) {
 
 static int is_on_socket(const struct call *call) { return call->number == SYS_connect || call->number == SYS_getpeername; }
 
+static struct pending *add_pending(int thread, long number, const void *args) {
+  struct pending *it = calloc(1, sizeof *it);
+  if (!it) abort();
+  it->call.thread = thread;
+  it->call.number = number;
+  memcpy(it->call.args, args, sizeof it->call.args);
+  return *link_to(thread) = it;
+}
+
+/** While a thread stops at every call, this stop precedes that of the filter. */
+static void call_announced(int thread, const struct ptrace_syscall_info *info) {
+  if (info->arch == OWN_ARCH && is_read(info->entry.nr) && stops_at_every_call()) begin(add_pending(thread, info->entry.nr, info->entry.args));
+  else resume_thread(PTRACE_CONT, thread, 0);
+}
+
 static void call_entered(int thread) {
   struct ptrace_syscall_info info;
   if (!call_info(thread, &info) || info.op != PTRACE_SYSCALL_INFO_SECCOMP) return;
+  /* The filter also sees a read that was skipped when it was announced. */
+  if ((int)info.seccomp.nr == -1) return resume_thread(PTRACE_SYSCALL, thread, 0);
   if (info.arch != OWN_ARCH || (int)info.seccomp.nr >= X32_CALLS) {
     cannot_see(OTHER_ABI);
-    resume(PTRACE_CONT, thread, 0);
+    resume_thread(PTRACE_CONT, thread, 0);
     return;
   }
   notice_new_run();
@@ -242,12 +269,7 @@ static void call_entered(int thread) {
   struct pending *earlier = *link_to(thread);
   int is_repeated = earlier && earlier->is_repeated;
   if (is_repeated) drop(earlier);
-  struct pending *it = calloc(1, sizeof *it);
-  if (!it) abort();
-  it->call.thread = thread;
-  it->call.number = info.seccomp.nr;
-  memcpy(it->call.args, info.seccomp.args, sizeof it->call.args);
-  *link_to(thread) = it;
+  struct pending *it = add_pending(thread, info.seccomp.nr, info.seccomp.args);
   if (is_on_socket(&it->call)) begin_on_socket(it, info.stack_pointer, is_repeated);
   else begin(it);
 }
@@ -257,6 +279,8 @@ static void call_ended(int thread, long result) {
   struct ptrace_syscall_info info;
   if (!ended) return;
   if (is_on_socket(&ended->call)) return end_on_socket(ended, result);
+  /* A container's own filter may have given the skipped read another error. */
+  if (result != DIED && ended->call.effect == READS && ended->call.fault.error) skip_call(thread, ended->call.fault.error), result = -ended->call.fault.error;
   after_call(&ended->call, result);
   if (result != DIED) ask_python(&ended->call);
   if (result != DIED && ended->call.fault.short_bytes) set_arguments(thread, ended->call.args[1], ended->call.args[2]);
@@ -278,15 +302,17 @@ static void handle(int thread, int status) {
   if (!WIFSTOPPED(status)) call_ended(thread, DIED);
   else if (event == PTRACE_EVENT_SECCOMP) call_entered(thread);
   /* SIGSTOP or the like has taken effect: the thread stays stopped until SIGCONT. */
-  else if (event == PTRACE_EVENT_STOP && signal != SIGTRAP) resume(PTRACE_LISTEN, thread, 0);
+  else if (event == PTRACE_EVENT_STOP && signal != SIGTRAP) resume_thread(PTRACE_LISTEN, thread, 0);
   else if (signal == SYSCALL_STOP) {
+    int has_info = call_info(thread, &info);
+    if (has_info && info.op == PTRACE_SYSCALL_INFO_ENTRY) return call_announced(thread, &info);
     /* Before the thread goes on, so that it cannot acknowledge a sync that is not in the journal. */
-    call_ended(thread, call_info(thread, &info) && info.op == PTRACE_SYSCALL_INFO_EXIT ? info.exit.rval : DIED);
-    resume(PTRACE_CONT, thread, 0);
+    call_ended(thread, has_info && info.op == PTRACE_SYSCALL_INFO_EXIT ? info.exit.rval : DIED);
+    resume_thread(PTRACE_CONT, thread, 0);
   } else {
     /* An exec in another thread ends the main thread without an event, and takes its id. */
     if (event == PTRACE_EVENT_EXEC) call_ended(thread, DIED);
-    resume(PTRACE_CONT, thread, event ? 0 : signal);
+    resume_thread(PTRACE_CONT, thread, event ? 0 : signal);
   }
 }
 

@@ -50,7 +50,8 @@ export const RULES_MAX = 15
 export const PATTERN_BYTES_MAX = 227
 const RULE_BYTES = 256
 const HIT_BYTES = 2_048
-const ONLY_BY_OPEN = 2 ** 31
+/** Further reads and opens of a run are not recorded. */
+const READS_MAX = 50_000
 const HEAD = {
   recordsData: 4,
   traceBytes: 8,
@@ -60,8 +61,10 @@ const HEAD = {
   kills: 32,
   tracking: 36,
   isCommand: 40,
+  stopsAtReads: 42,
   notices: 44,
   needsWholeTrace: 48,
+  readsLeft: 50,
   records: 52,
   unrecordedPath: 56,
   run: 248,
@@ -83,7 +86,7 @@ const UNRECORDED: ReadonlyArray<(file: string) => string> = [
 
 export const IO_URING_REFUSED =
   'io_uring_setup was refused with ENOSYS, because chronik cannot see the writes of a ring'
-const RULE = {kinds: 4, skip: 8, times: 12, value: 16, fired: 24, pattern: 28}
+const RULE = {byOpen: 2, kinds: 4, skip: 8, times: 12, value: 16, fired: 24, pattern: 28}
 
 /** The trace and the injected faults of one node. Rules take effect at once, and outlast its process. */
 export class TraceControl {
@@ -147,6 +150,15 @@ export class TraceControl {
     writeAt(this.#path, HEAD.recordsData, recordingFlags(recordsData))
   }
 
+  /**
+   * Makes the next command stop at its reads and opens, so that a rule for them need not stop it at every call. With
+   * `isRecorded`, the trace has them until the next reset.
+   */
+  interceptReads({isRecorded}: {isRecorded: boolean}): void {
+    writeAt(this.#path, HEAD.stopsAtReads, u16(1))
+    writeAt(this.#path, HEAD.readsLeft, u16(isRecorded ? READS_MAX : 0))
+  }
+
   /** The last reset was that of a reused process. */
   get isReused(): boolean {
     return this.#number(HEAD.run) > 0
@@ -154,7 +166,7 @@ export class TraceControl {
 
   /** While the trace of a reused process is paused, its operations are not recorded and cost less. */
   setPaused(isPaused: boolean): void {
-    writeAt(this.#path, HEAD.isPaused, u32(Number(isPaused)).subarray(0, 2))
+    writeAt(this.#path, HEAD.isPaused, u16(Number(isPaused)))
   }
 
   /** Appends an event to the trace. The node must be down. */
@@ -242,13 +254,14 @@ export class TraceControl {
     writeAt(this.#path, at, u32(0))
     if (!rule) return
     const bytes = Buffer.alloc(RULE_BYTES)
-    const kinds = rule.kinds.reduce((bits, kind) => bits | (2 << OPERATION_KINDS.indexOf(kind)), 0)
-    bytes.writeUInt32LE(kinds + (rule.byOpen ? ONLY_BY_OPEN : 0), RULE.kinds)
+    const kinds = rule.kinds.reduce((bits, kind) => bits | (1 << OPERATION_KINDS.indexOf(kind)), 0)
+    bytes.writeInt32LE(kinds, RULE.kinds)
+    bytes.writeUInt16LE(Number(rule.byOpen ?? false), RULE.byOpen)
     for (const field of ['skip', 'times', 'value'] as const) bytes.writeUInt32LE(rule[field] ?? 0, RULE[field])
     encodeName(rule.pattern ?? '').copy(bytes, RULE.pattern, 0, PATTERN_BYTES_MAX)
     writeAt(this.#path, at, bytes)
     // The action comes last, so that the program never sees half a rule.
-    writeAt(this.#path, at, u32(ACTIONS.indexOf(rule.action) + 1))
+    writeAt(this.#path, at, u16(ACTIONS.indexOf(rule.action) + 1))
   }
 
   /** How often the last rule in this slot has fired. */
@@ -302,6 +315,10 @@ function withoutRejectedWrites(records: FileOperation[]): FileOperation[] {
     withdrawn.add(completion).add(records.slice(0, nth).findLast(one => isItsWrite(one) && !withdrawn.has(one)))
   }
   return withdrawn.size > 0 ? records.filter(one => !withdrawn.has(one)) : records
+}
+
+function u16(value: number): Buffer {
+  return u64(value).subarray(0, 2)
 }
 
 function u32(value: number): Buffer {

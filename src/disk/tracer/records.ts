@@ -40,6 +40,8 @@ export const OPERATION_KINDS = [
   'completion',
   'stack',
   'writeback',
+  'read',
+  'open',
 ] as const
 export type OperationKind = (typeof OPERATION_KINDS)[number]
 

@@ -17,6 +17,11 @@ export function isSync({kind}: Pick<FileOperation, 'kind'>): boolean {
   return SYNCS.has(kind)
 }
 
+/** A read, or an open that changes nothing. */
+export function isRead({kind}: Pick<FileOperation, 'kind'>): boolean {
+  return kind === 'read' || kind === 'open'
+}
+
 /** False if no rule can give it a fault: it has no system call of its own. */
 export function canMeetFault({isMapped, isAsynchronous}: FileOperation): boolean {
   return !isMapped && !isAsynchronous

@@ -13,7 +13,7 @@ const KILL_POLL_MS = 5
 /** An exit this soon after an injected error counts as the broker's response to it. */
 const EXIT_AFTER_ERROR_MS = 30_000
 const VALUE_MAX = 2 ** 32 - 1
-const KINDS = {write: ['write'], sync: ['fsync', 'fdatasync', 'msync']} as const
+const KINDS = {read: ['read'], write: ['write'], sync: ['fsync', 'fdatasync', 'msync']} as const
 
 /** The rules of one fault. After `disarm`, it keeps its last status. */
 export interface ArmedRules {
@@ -25,13 +25,15 @@ export interface ArmedRules {
 /** The rules of one node. They end with its process. */
 export class FileRules {
   readonly #control: TraceControl
+  readonly #interrupt: () => void
   readonly #armed = new Map<number, ArmedRules>()
   #hasInjectedErrors = false
   #killsBefore = 0
 
-  /** `side`: the directory of the node's undo journal. */
-  constructor(side: string) {
+  /** `side`: the directory of the node's undo journal. `interrupt` makes each of its threads stop once for its tracer. */
+  constructor(side: string, interrupt: () => void) {
     this.#control = new TraceControl(side)
+    this.#interrupt = interrupt
   }
 
   /** Before a start: removes the rules that a killed supervisor has left. */
@@ -48,7 +50,10 @@ export class FileRules {
 
   injectDisk(faults: DiskFaults): ArmedRules {
     this.#hasInjectedErrors ||= causesErrors(faults)
-    return this.#arm(diskRules(faults))
+    const armed = this.#arm(diskRules(faults))
+    // The tracer intercepts the reads of a thread only from its next stop on.
+    if (faults.eio?.on === 'read') this.#interrupt()
+    return armed
   }
 
   /** `killed`: as for `onKill`. */
@@ -122,12 +127,8 @@ export class FileRules {
   }
 }
 
-/** Throws for a fault that rules cannot express. */
+/** Throws for an invalid file pattern. */
 export function diskRules({eio, file, hold, roomBytes, syncDelayMs, writeDelayMs}: DiskFaults): FaultRule[] {
-  if (eio?.on === 'read') {
-    const message = 'Not supported: chronik does not intercept the reads of an external broker.'
-    throw new ChronikError('CHRONIK_NOT_APPLICABLE', EXIT.labState, message, {next: 'chronik disk flip --help'})
-  }
   const rules: FaultRule[] = []
   if (eio) rules.push({action: 'fail', kinds: KINDS[eio.on], value: constants.errno.EIO, times: eio.times})
   if (roomBytes !== undefined)

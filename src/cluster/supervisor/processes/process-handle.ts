@@ -134,7 +134,7 @@ export class ProcessHandle extends NodeHandle {
     this.isTraced = cluster.temporary?.traced === true
     const {losePower} = engine
     if (losePower) this.losePower = options => losePower(config, options, cluster)
-    else if (config.unsyncedDir) this.fileRules = new FileRules(config.unsyncedDir)
+    else if (config.unsyncedDir) this.fileRules = new FileRules(config.unsyncedDir, () => this.#interruptThreads())
   }
 
   get running(): boolean {
@@ -388,6 +388,11 @@ export class ProcessHandle extends NodeHandle {
     if (!tree || !this.running || this.paused) return undefined
     tree.stopQuickly()
     return () => void tree.signal('SIGCONT')
+  }
+
+  /** Linux reports SIGCONT to the tracer of each thread. A paused node gets that signal when it is resumed. */
+  #interruptThreads(): void {
+    if (this.id && !this.paused) this.#send(this.id, 'SIGCONT')
   }
 
   #send(id: ProcessId, signal: NodeJS.Signals): boolean {

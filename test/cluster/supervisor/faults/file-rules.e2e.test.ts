@@ -19,19 +19,31 @@ fs.writeFileSync('node1/manifest', 'new')
 ${READY}
 const log = fs.openSync('node1/1.log', 'a')
 setInterval(() => { fs.writeSync(log, 'ab'); fs.fdatasyncSync(log) }, 5)`
+/** It makes no call at which the tracer stops by itself, unless the result of its reads changes. */
+const READER = `
+${READY}
+const manifest = fs.openSync('node1/manifest', 'r')
+let last
+function report(result) {
+  if (result !== last) fs.appendFileSync('node1/results', result + ' ')
+  last = result
+}
+setInterval(() => {
+  try { report(fs.readSync(manifest, Buffer.alloc(9), 0, 9, 0)) } catch (error) { report(error.code) }
+}, 5)`
 const by = {name: 'the test', pid: process.pid}
 
 describe.for(['preload', 'ptrace'] as const)('an external broker under %s', mechanism => {
   const test = it.skipIf(UNAVAILABLE[mechanism])
 
   /** `script` runs the program as "$@". */
-  function broker(script = 'exec "$@"', isTraced = false) {
+  function broker(script = 'exec "$@"', isTraced = false, program = PROGRAM) {
     const dir = tempDir()
     mkdirSync(join(dir, 'node1'))
     writeFileSync(join(dir, 'node1/manifest'), 'old')
     vi.stubEnv(WRITE_TRACKING, mechanism)
     const args = ['-c', script, 'sh', process.execPath, join(dir, 'program.mjs')]
-    const node = scripted(dir, PROGRAM, {
+    const node = scripted(dir, program, {
       isTracked: true,
       isTraced,
       launch: config => withWriteTracking(config, {command: '/bin/sh', args, env: {}, guarded: false, launcher: true}),
@@ -84,10 +96,24 @@ describe.for(['preload', 'ptrace'] as const)('an external broker under %s', mech
     expect([node.state, read('1.log')]).toEqual(['killed', `${held}ab`])
   })
 
+  test('the reads of a running node fail until the fault is healed, and only those of the matching files', async () => {
+    const {node, list, inside, disk, read} = broker(undefined, false, READER)
+    await node.start()
+    await expect.poll(() => read('results')).toBe('3 ')
+    await disk({eio: {on: 'read'}, file: 'manifest'})
+    await expect.poll(() => read('results')).toBe('3 EIO ')
+    await inside.heal(list.all()[0], 'disk')
+    await expect.poll(() => read('results')).toBe('3 EIO 3 ')
+    await disk({eio: {on: 'read'}, file: '*.log'})
+    await disk({eio: {on: 'read', times: 1}})
+    await expect.poll(() => read('results')).toBe('3 EIO 3 EIO 3 ')
+    inside.refresh()
+    expect(list.all().map(({fired}) => fired)).toEqual([0, 1])
+  })
+
   test('an exit is attributed to an injected error, and the fault ends with the process', async () => {
     const {node, kill, disk} = broker()
     await node.start()
-    await expect(disk({eio: {on: 'read'}})).rejects.toMatchObject({code: 'CHRONIK_NOT_APPLICABLE'})
     await disk({eio: {on: 'sync'}})
     await node.exited
     expect([node.state, node.failure?.diskError]).toEqual(['CRASHED', 'fdatasync 1.log fails with EIO'])
