@@ -1,4 +1,4 @@
-// Logs each call of `fs` that may change the traced directory, with the program's stack, and again when it has ended.
+// Logs each call of `fs` that may change or read the traced directory, with the program's stack, and again when it has ended.
 // Most operations are made on other threads, so src/disk/source-lines/interpreters matches them by call, path and time.
 const {createHook, executionAsyncResource} = require('node:async_hooks')
 const fs = require('node:fs')
@@ -8,10 +8,11 @@ const {fileURLToPath} = require('node:url')
 const {threadId} = require('node:worker_threads')
 
 const FRAMES_MAX = 60
-/** The argument that names the changed file, for each function of `fs`, `fs.promises` and `FileHandle`. */
+/** The argument that names the changed or read file, for each function of `fs`, `fs.promises` and `FileHandle`. */
 const TARGET = {
   ...{open: 0, write: 0, writev: 0, writeFile: 0, appendFile: 0, truncate: 0, ftruncate: 0, chmod: 0, fchmod: 0},
   ...{fsync: 0, fdatasync: 0, sync: 0, datasync: 0, mkdir: 0, mkdtemp: 0, unlink: 0, rmdir: 0, rm: 0},
+  ...{read: 0, readv: 0, readFile: 0, readdir: 0, opendir: 0},
   ...{rename: 1, link: 1, symlink: 1, copyFile: 1, cp: 1},
 }
 /** These act on a symbolic link itself. */

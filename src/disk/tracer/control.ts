@@ -12,6 +12,7 @@ import {
   parseLastRecords,
   parseRecords,
 } from './records.ts'
+import {isRead} from './sites.ts'
 import type {StoredStacks} from './stacks.ts'
 
 /** In the order of `enum action`, from 1. */
@@ -40,6 +41,10 @@ export interface FaultRule {
   times?: number
   /** The error number for `fail`, the milliseconds for `delay`, or the bytes for `limit`. */
   value?: number
+}
+
+export function failsReads(rule: FaultRule | undefined): boolean {
+  return rule?.kinds.some(kind => isRead({kind})) ?? false
 }
 
 /** An environment variable. */
@@ -199,9 +204,9 @@ export class TraceControl {
     return UNRECORDED[reason - 1](decodeName(path.subarray(0, path.indexOf(0))).replace(/^data\//, '') || 'a file')
   }
 
-  /** The program has done nothing since the last reset that this file or the trace shows. */
-  get isUnused(): boolean {
-    return this.traceBytes + this.#number(HEAD.unrecorded) + this.#number(HEAD.notices) === 0
+  /** Besides reads, the program has done nothing since the last reset that this file or a trace with data shows. */
+  get hasOnlyRead(): boolean {
+    return this.#number(HEAD.records) + this.#number(HEAD.unrecorded) + this.#number(HEAD.notices) === 0
   }
 
   get hasRefusedIoUring(): boolean {

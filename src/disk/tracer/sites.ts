@@ -18,7 +18,7 @@ export function isSync({kind}: Pick<FileOperation, 'kind'>): boolean {
 }
 
 /** A read, or an open that changes nothing. */
-export function isRead({kind}: Pick<FileOperation, 'kind'>): boolean {
+export function isRead({kind}: {kind: string}): boolean {
   return kind === 'read' || kind === 'open'
 }
 

@@ -87,6 +87,13 @@ export class FakeRun extends Timeline {
     return Buffer.concat(Array.from({length: Math.ceil(file.size / 4_096)}, (_, page) => file.page(page))).toString()
   }
 
+  /** Like `read`, but with calls that can fail. */
+  load(path: string) {
+    const text = this.read(path)
+    if (text !== undefined) for (const kind of ['open', 'read'] as const) this.call(kind, path)
+    return text
+  }
+
   /** With O_CREAT and O_TRUNC. */
   open(path: string) {
     this.call(this.read(path) === undefined ? 'create' : 'truncate', path, {byOpen: this.read(path) !== undefined})
@@ -110,7 +117,8 @@ export class FakeRun extends Timeline {
       ...fields,
     }
     const rule = this.#rule
-    const isHit = rule?.kinds.includes(kind) && pathMatcher(rule.pattern!)(operation) && this.#matches++ === rule.skip
+    const nth = rule?.kinds.includes(kind) && pathMatcher(rule.pattern!)(operation) ? this.#matches++ - rule.skip! : -1
+    const isHit = nth >= 0 && nth < rule!.times!
     this.disk(1).add(isHit ? {...operation, error: 5, isInjected: true} : operation)
     if (!isHit) return
     this.hasMetFault = true

@@ -9,7 +9,9 @@ import {Exit, FakeRun, failedWith} from './fake-program.ts'
 const CHOICES = {
   store: ['replaced file', 'log'],
   save: ['atomic', 'no fsync', 'no directory fsync', 'fsync after rename', 'in place', 'deletes first'],
-  ignores: ['nothing', 'write', 'fsync', 'directory fsync', 'rename'],
+  ignores: ['nothing', 'write', 'fsync', 'directory fsync', 'rename', 'read', 'read in recovery'],
+  attempts: [1, 3],
+  reads: ['through a mapping', 'with calls'],
   onError: ['exit', 'save again', 'clean up and go on'],
   recovery: ['repair', 'rewrite if damaged', 'rewrite if damaged and long', 'take the temporary file'],
 } as const
@@ -18,6 +20,10 @@ type Choice<Name extends keyof typeof CHOICES> = (typeof CHOICES)[Name][number]
 export interface Design {
   store: Choice<'store'>
   ignores: Choice<'ignores'>
+  /** How often it tries a rename or a read. */
+  attempts: Choice<'attempts'>
+  /** Only calls can fail. */
+  reads: Choice<'reads'>
   onError: Choice<'onError'>
   recovery: Choice<'recovery'>
   /** How the whole file is written by the run, by its error handler, and by the recovery. */
@@ -29,6 +35,8 @@ export interface Design {
 export const CORRECT: Design = {
   store: 'log',
   ignores: 'nothing',
+  attempts: 1,
+  reads: 'through a mapping',
   onError: 'exit',
   recovery: 'repair',
   save: 'atomic',
@@ -44,6 +52,8 @@ function mostlyFirst<T>(all: readonly T[], weight: number) {
 export const designs: fc.Arbitrary<Design> = fc.record({
   store: fc.constantFrom(...CHOICES.store),
   ignores: mostlyFirst(CHOICES.ignores, 4),
+  attempts: fc.constantFrom(...CHOICES.attempts),
+  reads: fc.constantFrom(...CHOICES.reads),
   onError: fc.constantFrom(...CHOICES.onError),
   recovery: mostlyFirst(CHOICES.recovery, 1),
   save: mostlyFirst(CHOICES.save, 8),
@@ -102,7 +112,7 @@ export class GeneratedProgram implements Subject {
       const record = `>${value}`
       try {
         if (store === 'log' && text !== '') this.#append(disk, record)
-        else this.#save(disk, text + record, save)
+        else this.#save(disk, this.#load(disk, 'read') + record, save)
       } catch (error) {
         if (onError === 'exit' || !(error instanceof Exit)) throw error
         this.#save(disk, onError === 'save again' ? text + record : text, handlerSave)
@@ -117,7 +127,7 @@ export class GeneratedProgram implements Subject {
     const {recovery, recoverySave} = this.#design
     if (recovery === 'take the temporary file' && disk.read('tmp') !== undefined)
       disk.call('rename', 'tmp', {to: 'data'})
-    const {values, valid} = recordsIn(disk.read('data'))
+    const {values, valid} = recordsIn(this.#load(disk, 'read in recovery'))
     if (valid === (disk.read('data') ?? '')) return
     const rewrites =
       recovery === 'rewrite if damaged' || (recovery === 'rewrite if damaged and long' && values.length > 1)
@@ -143,11 +153,23 @@ export class GeneratedProgram implements Subject {
     if (how !== 'no directory fsync') this.#attempt('directory fsync', () => disk.call('fsync', '.'))
   }
 
+  /** A file whose read error is ignored counts as empty. */
+  #load(disk: CommandRun, call: Choice<'ignores'>) {
+    let text = ''
+    this.#attempt(call, () => {
+      text = (this.#design.reads === 'with calls' ? disk.load('data') : disk.read('data')) ?? ''
+    })
+    return text
+  }
+
   #attempt(call: Choice<'ignores'>, work: () => void) {
-    try {
-      work()
-    } catch (error) {
-      if (this.#design.ignores !== call) throw error
+    const {attempts, ignores} = this.#design
+    for (let left = /^(rename|read)/.test(call) ? attempts : 1; left > 0; left--) {
+      try {
+        return work()
+      } catch (error) {
+        if (left === 1 && ignores !== call) throw error
+      }
     }
   }
 }

@@ -5,7 +5,7 @@ import {FILE_SYSTEM_MODELS, type FileSystemModel} from '../../../base/contracts/
 import {partitionPoint} from '../../../base/lists.ts'
 import {StringPool} from '../../../base/string-pool.ts'
 import {type FileOperation, markerRecord, type OperationKind, parseRecords, readOnlyCopy} from '../../tracer/records.ts'
-import {isSync, siteName, siteOf} from '../../tracer/sites.ts'
+import {isRead, isSync, siteName, siteOf} from '../../tracer/sites.ts'
 import {DurabilityTracker} from './durability.ts'
 import {type Content, Image, type Inode, isSpecial, ROOT} from './image.ts'
 import type {InodeMap} from './image-files.ts'
@@ -24,6 +24,11 @@ export class DiskHistory {
   readonly steps: Step[] = []
   /** The calls of the last run that have failed by themselves. They change nothing, but a fault rule counts them. */
   readonly failedCalls: FileOperation[] = []
+  /**
+   * The reads and opens of the last run, if they were recorded. They are not among the steps, unless an injected error
+   * has failed them. The `index` of each is the number of steps before it.
+   */
+  readonly reads: Step[] = []
   /**
    * The files with a writable shared mapping. Their pages are compared before each operation and acknowledgement. The
    * writes that one comparison finds have the same time: their order is not known, so no kill lies between them.
@@ -112,6 +117,14 @@ export class DiskHistory {
     return fork
   }
 
+  /** The same at a moment of the last run, whose other calls it keeps too. */
+  endedAt(atMs: number): DiskHistory {
+    const fork = this.killedAt(this.cutAt(atMs))
+    for (const read of this.reads) if (read.operation.endedMs <= atMs) fork.reads.push(read)
+    for (const call of this.failedCalls) if (call.endedMs <= atMs) fork.failedCalls.push(call)
+    return fork
+  }
+
   /** Treats the pages of the fsyncs that failed before the cut as still dirty. Only for a new fork of `killedAt`. */
   forgetFailedSyncsBefore(cut: number): void {
     for (const step of this.failedWritesAt(cut)) this.steps[step.index] = {...step, failedAt: Infinity}
@@ -141,6 +154,7 @@ export class DiskHistory {
     else if (kind === 'close') this.#durability.flush(this.#inodeOf({...operation, isUnnamed: true}), this.steps.length)
     else if (kind === 'writeback')
       this.writebacks.push({inode: this.#inodeOf(operation), path: operation.path, cut: this.steps.length})
+    else if (isRead(operation) && !error) this.reads.push(this.#stepOf(operation, ROOT))
     else if (kind === 'map') this.#addMapping(operation)
     else if (kind === 'contents') this.#addContents(operation)
     else if (!isOnNames) this.#addStep(operation, this.#inodeOf(operation))
@@ -223,10 +237,17 @@ export class DiskHistory {
   }
 
   #addStep(operation: FileOperation, inode: Inode, entries: readonly Entry[] = NONE, replaced?: Inode): void {
+    const step = this.#stepOf(operation, inode, entries, replaced)
+    this.steps.push(step)
+    this.#durability.add(step)
+    applyStep(this.current, step)
+  }
+
+  #stepOf(operation: FileOperation, inode: Inode, entries: readonly Entry[] = NONE, replaced?: Inode): Step {
     const content = this.current.get(inode)
     const index = this.steps.length
     const sizeBefore = content instanceof SparseFile ? content.size : 0
-    const step: Step = {
+    return {
       index,
       operation,
       site: this.#sites.intern(siteName(siteOf(operation))),
@@ -242,9 +263,6 @@ export class DiskHistory {
       flushedAt: Infinity,
       failedAt: Infinity,
     }
-    this.steps.push(step)
-    this.#durability.add(step)
-    applyStep(this.current, step)
   }
 
   /** A trace that does not begin with an image names files that the history has not seen. */

@@ -5,14 +5,19 @@ import type {NamedFrame} from '../../../base/contracts/source-lines.ts'
 import type {FileOperation, OperationKind} from '../../tracer/records.ts'
 import {commonFrames} from './frames.ts'
 
-/** `open` is the truncation by O_TRUNC. */
-type Effect = OperationKind | 'open'
+/** `open` also stands for the truncation by O_TRUNC. */
+type Effect = OperationKind
 
 const WRITES_FILE: readonly Effect[] = ['create', 'open', 'write', 'fsync']
 const COPIES: readonly Effect[] = ['create', 'open', 'truncate', 'chmod', 'write', 'unlink']
 /** The operations that each function can make. */
 const EFFECTS: Readonly<Record<string, readonly Effect[]>> = {
   open: ['create', 'open'],
+  opendir: ['open'],
+  readdir: ['open'],
+  read: ['read'],
+  readv: ['read'],
+  readFile: ['open', 'read'],
   write: ['write'],
   writev: ['write'],
   writeFile: WRITES_FILE,

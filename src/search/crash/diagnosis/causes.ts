@@ -23,6 +23,7 @@ import {
   passesOnceFilled,
   passesOnceOverwritten,
   passesRightAfterError,
+  passesRightAfterFailedRead,
   passesWithoutFile,
   passesWithoutStaleContents,
   survivesOnceWritten,
@@ -184,6 +185,14 @@ export const CAUSES = {
     advice: () =>
       'let recovery write the last changes again before it builds on them, or undo them after the error; Linux still reads those pages from its cache, but no later fsync writes them',
     fault: 'recovery',
+  },
+  'read-error-ignored': {
+    patterns: ['error-ignored'],
+    prediction: 'a kill right after the failed call passes, so the disk still had the data',
+    holds: passesRightAfterFailedRead,
+    text: ({step}) => `a failed ${callWords(step)} makes the program discard or misreport data that is intact`,
+    advice: () =>
+      'take only ENOENT for an absent file, and only a read of 0 bytes for its end; after any other error, fail the request or refuse to open, and change no file',
   },
   'harmful-error-handler': {
     patterns: ['error-ignored'],

@@ -1,5 +1,6 @@
 // Finds out whether a bug needs all the faults of the state that has shown it.
 
+import {isLasting} from '../plan/injections.ts'
 import {harmKindOf} from '../subject.ts'
 import {asKill} from '../trace/state-losses.ts'
 import {type CrashState, endOf, isCleanStop} from '../trace/timeline.ts'
@@ -38,16 +39,23 @@ export function faultRankOf(state: CrashState): number {
   const crashes = faults.flatMap(fault => ('crash' in fault && !isCleanStop(fault.crash) ? fault.crash : []))
   const errors = faults.filter(fault => 'error' in fault).length
   const powerLosses = crashes.filter(({losses}) => losses.size > 0).length
-  return 100 * crashes.length + 10 * errors + powerLosses
+  const lasting = faults.filter(fault => 'error' in fault && isLasting(fault.error.rule)).length
+  return 100 * crashes.length + 10 * errors + 3 * lasting + powerLosses
 }
 
-/** Each list lacks one fault that precedes the last crash, or has a kill in its place. A guilty error stays. */
+/** Each list lacks one fault that precedes the last crash, or has a milder one in its place. A guilty error stays. */
 function milderThan({state, culprit}: Diagnosis): Fault[][] {
   const faults = faultsOf(state)
   const lastError = faults.findLast(fault => 'error' in fault)
   return faults.slice(0, -1).flatMap((fault, at) => {
     const without = faults.toSpliced(at, 1)
-    if ('error' in fault) return fault === lastError && culprit?.step.operation.isInjected ? [] : [without]
+    if ('error' in fault) {
+      const {error} = fault
+      const single = isLasting(error.rule)
+        ? [faults.with(at, {error: {...error, rule: {...error.rule, times: 1}}})]
+        : []
+      return fault === lastError && culprit?.step.operation.isInjected ? single : [without, ...single]
+    }
     const {crash} = fault
     // The second crash of a guilty error needs the restart between them.
     if (crash.timeline.injected || isCleanStop(crash)) return []

@@ -3,6 +3,7 @@
 import type {DiskHistory} from '../../../disk/power-loss/states/disk-history.ts'
 import {keptBytes} from '../../../disk/power-loss/states/loss.ts'
 import {isChange, isWrite, type Step} from '../../../disk/power-loss/states/step.ts'
+import {isRead} from '../../../disk/tracer/sites.ts'
 import {type Failure, harmKindOf} from '../subject.ts'
 import {firstWrites} from '../trace/acknowledgements.ts'
 import {keeping, lostSteps, withPowerLoss} from '../trace/state-losses.ts'
@@ -194,7 +195,9 @@ export async function failsOnlyWhileIncomplete(failure: Isolated): Promise<boole
   const {step} = culprit
   if (!isWrite(step)) return false
   if (step.operation.isInjected)
-    return (await hasSameHarm(failure, killRightAfter(failure, step))) && passes(failure, killRightBefore(failure, step))
+    return (
+      (await hasSameHarm(failure, killRightAfter(failure, step))) && passes(failure, killRightBefore(failure, step))
+    )
   // A kill between two whole records of one update has the same pattern as one between a header and its body.
   if (isKill(failure))
     return fails(failure, tornAt(state.timeline, state.node, step, {hasFirstHalf: true, keepsSize: false}))
@@ -301,6 +304,13 @@ export async function passesBeforeCleanUp(failure: Isolated): Promise<Outcome> {
 /** If such a kill fails too, no handling of the error could have helped, and the recovery is at fault. */
 export function passesRightAfterError(failure: Isolated): Promise<boolean> {
   return passes(failure, killRightAfter(failure, failure.culprit.step))
+}
+
+/** A program that only crashes at the error has the same pattern, but leaves a disk that passes. */
+export async function passesRightAfterFailedRead(failure: Isolated): Promise<boolean> {
+  const {state, culprit, violation} = failure
+  if (!isRead(culprit.step.operation) || !(await passesRightAfterError(failure))) return false
+  return violation.harm !== 'exit' || fails(failure, state)
 }
 
 async function hasSameHarm(failure: Isolated, state: CrashState): Promise<boolean> {

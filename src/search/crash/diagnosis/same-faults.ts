@@ -1,6 +1,6 @@
 // Repeats the faults of a crash state in another run of the program, at the operations that correspond to them.
 import type {Step} from '../../../disk/power-loss/states/step.ts'
-import {errorsAt} from '../plan/injections.ts'
+import {errorLike} from '../plan/injections.ts'
 import type {Replay, Scope, Subject} from '../subject.ts'
 import type {CrashState, Injection, Timeline} from '../trace/timeline.ts'
 import {injectedStep} from './error.ts'
@@ -62,7 +62,7 @@ export class FaultRepeater {
 
   async #withError(error: Injection, run: Timeline): Promise<Replay | undefined> {
     const [at] = occurrencesLike(error.source, error, run)
-    const injection = at && errorsAt(run, at).find(({rule}) => rule.action === error.rule.action)
+    const injection = at && errorLike(error, run, at)
     const replay = injection && (await this.#subject.replay(injection))
     return replay && 'timeline' in replay ? replay : undefined
   }

@@ -58,13 +58,12 @@ function variantsLike(variant: Variant, sites: readonly string[]): Variant[] {
  */
 export function occurrencesLike(original: Timeline, at: NodeStep, run: Timeline): NodeStep[] {
   const {node, step} = at
-  const ofSite = (timeline: Timeline): NodeStep[] =>
-    timeline.ownSteps(node).flatMap(one => (one.site === step.site ? {node, step: one} : []))
+  const ofSite = (timeline: Timeline): NodeStep[] => timeline.callsAt(node, step.site).map(one => ({node, step: one}))
   const request = original.requestNumberOf?.(step)
   const ofRequest = (timeline: Timeline): NodeStep[] =>
     request === undefined ? [] : ofSite(timeline).filter(one => timeline.requestNumberOf?.(one.step) === request)
   const sameIn = (select: (timeline: Timeline) => NodeStep[]): NodeStep | undefined =>
-    select(run)[select(original).findIndex(one => one.step.index === step.index)]
+    select(run)[select(original).findIndex(one => one.step.operation === step.operation)]
 
   const neighbours = neighboursOf(original, at)
   const likeness = (one: NodeStep): number =>

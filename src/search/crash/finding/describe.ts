@@ -10,6 +10,7 @@ import {describeOperation, shownPath, siteOf} from '../../../disk/tracer/sites.t
 import type {Diagnosis} from '../diagnosis/diagnose.ts'
 import {injectedStep} from '../diagnosis/error.ts'
 import type {Culprit} from '../diagnosis/patterns.ts'
+import {isLasting} from '../plan/injections.ts'
 import {type CrashState, cutOf, firstCrashOf, type Injection, isCleanStop, type Timeline} from '../trace/timeline.ts'
 import {callWords, fileWords} from './file-words.ts'
 
@@ -45,7 +46,7 @@ export function describeState(state: CrashState, culprit?: Culprit): string {
   if (!culprit && isCleanStop(state)) return 'restart after a clean stop'
   const earlier = origin?.timeline.injected
   if (earlier && !injected && culprit?.step.operation.isInjected)
-    return `error in ${operationWords(earlier.step, earlier.source)}, then a restart and a ${faultWords(state)}`
+    return `${errorWords(origin.timeline)} in ${operationWords(earlier.step, earlier.source)}, then a restart and a ${faultWords(state)}`
   const faults = injectedStep(state) ? describeError(state, culprit) : describeCrash(state, culprit)
   if (injected?.from) return `restart, then ${faults}`
   return firstCrashOf(state) ? `${faults} from a first crash` : faults
@@ -55,10 +56,10 @@ function describeError(state: CrashState, culprit: Culprit | undefined): string 
   const {timeline, atMs, losses} = state
   const {step, source} = timeline.injected as Injection
   if (culprit && !culprit.step.operation.isInjected)
-    return `error in ${callWords(step)}, then a ${describeCrash(state, culprit)}`
+    return `${errorWords(timeline)} in ${callWords(step)}, then a ${describeCrash(state, culprit)}`
   // A cluster is killed at the end of such a run, but a command has ended by itself.
   const hasEnded = timeline.printedBy !== undefined && atMs >= timeline.endedAtMs && losses.size === 0
-  return `error in ${operationWords(step, source)}${hasEnded ? '' : `, then a ${faultWords(state)}`}`
+  return `${errorWords(timeline)} in ${operationWords(step, source)}${hasEnded ? '' : `, then a ${faultWords(state)}`}`
 }
 
 function describeCrash(state: CrashState, culprit: Culprit | undefined): string {
@@ -74,6 +75,13 @@ function describeCrash(state: CrashState, culprit: Culprit | undefined): string 
   // For a write through a mapping, the trace has the time at which the write was seen, and not when it was made.
   if (step.operation.isMapped) return `${fault} after write of ${fileWords(step)} through a mapping`
   return `${fault} ${step.index < cutOf(state, state.node) ? 'after' : 'before'} ${operationWords(step, timeline)}`
+}
+
+/** An error that would have lasted counts as a single one unless the program has repeated the call. */
+function errorWords(run: Timeline): string {
+  const {node, rule} = run.injected as Injection
+  const failures = run.ownSteps(node).filter(({operation}) => operation.isInjected)
+  return isLasting(rule) && failures.length > 1 ? 'lasting error' : 'error'
 }
 
 function faultWords({losses}: CrashState): string {

@@ -4,6 +4,7 @@ import {DEFAULT_FILE_SYSTEM} from '../../../base/contracts/power-loss.ts'
 import {nameOfSite} from '../../../disk/power-loss/states/power-loss.ts'
 import type {Step} from '../../../disk/power-loss/states/step.ts'
 import {siteOf} from '../../../disk/tracer/sites.ts'
+import {isLasting} from '../plan/injections.ts'
 import {neighboursOf} from '../plan/regression.ts'
 import {type CrashState, faultOf, isCleanStop} from '../trace/timeline.ts'
 import type {Finding} from './finding.ts'
@@ -41,7 +42,11 @@ function selectorOfState(state: CrashState, expected: ExpectedFinding, guilty?: 
     change: variant && 'nth' in variant ? changeOf(variant) : undefined,
     crashAt: nameOfSite(selected) !== nameOfSite(step) ? nameOfSite(step) : undefined,
     between: neighboursOf(timeline, {node, step}),
-    occurrence: timeline.ownSteps(node, step.index).filter(({site}) => site === step.site).length,
+    occurrence: Math.max(
+      0,
+      timeline.callsAt(node, step.site).findIndex(one => one.operation === step.operation),
+    ),
+    isLasting: (injected && isLasting(injected.rule)) || undefined,
   }
   return {call, file, during: timeline.phaseOf(step), fault: faultOf(state), finding}
 }

@@ -11,8 +11,9 @@ import {asWarnings, type ContextClassifier, eachKind} from './each-kind.ts'
 import {eachPair} from './each-pair.ts'
 import {allRequired, everyState, STATE_KINDS} from './every-state.ts'
 import {afterFailedFsync, afterIncompleteWrite} from './inherited-damage.ts'
-import {errorGroups, errorsAt} from './injections.ts'
+import {canMeetError, errorGroups, errorsAt, isLasting, lastingErrorAt, lastingErrorGroups} from './injections.ts'
 import {markLikelyFailures} from './likely-failures.ts'
+import {everyReadError, followsAcknowledgement, sampledReadErrors} from './read-errors.ts'
 import {neighboursOf} from './regression.ts'
 import type {Planner} from './search-plan.ts'
 import {coversSite, type PlanOptions, type Task, type TaskGroup, type TimelinePlan} from './task.ts'
@@ -31,13 +32,18 @@ const SECOND_STATES_MAX = 20_000
  */
 const ERRORS_OF_A_KIND = 3
 
+const byNeighbours: ContextClassifier = ({neighbours}) => neighbours.slice(0, 2)
 const byContext: ContextClassifier = ({key}) => [key]
-const byUnsynced: ContextClassifier = ({unsyncedSites, atStake}) => [atStake, ...unsyncedSites.toSorted()]
+const byUnsynced: ContextClassifier = ({unsyncedSites, atStake, isReplacing}) => [
+  atStake,
+  isReplacing,
+  ...unsyncedSites.toSorted(),
+]
 const byDeviation: ContextClassifier = ({deviation, neighbours}) => [
   deviation,
   deviation === 'new order' && neighbours[0],
 ]
-const byPlace: ContextClassifier = ({place, isLarge, atStake}) => [atStake, place, isLarge]
+const byPlace: ContextClassifier = ({place, isLarge, atStake, isReplacing}) => [atStake, isReplacing, place, isLarge]
 
 export const COMMAND_PLAN: Planner = {
   priorityOf: () => 'required',
@@ -49,17 +55,20 @@ export const COMMAND_PLAN: Planner = {
     'let --run print a line after each change that must be durable, and let --check read those lines from its standard input and fail unless it finds each change; make sure that the run turns on the log or the syncs of the library',
   plan(timeline, sites, options) {
     const {failedStep, origin, injected} = timeline
-    if (!failedStep && !origin) return ofRun(timeline, sites, options)
+    if (!failedStep && !origin) return ofCommand(timeline, sites, options)
     const run = (injected?.source ?? origin?.timeline) as Timeline
     const ofEachKind = failedStep
       ? ofErrorRun(timeline, failedStep, sites, options)
       : ofRecovery(timeline, sites, options)
     // The extent describes one or two faults in a row. A third fault is always tried once for each kind.
-    if (run.origin || run.injected) return {groups: ofEachKind}
-    const all = allRequired(everyState(timeline, options), SECOND_STATES_MAX / stateCountOf(run, options))
-    if (!all) return {groups: ofEachKind, extent: 'each kind of state'}
+    if (run.origin || run.injected) return {groups: [...ofEachKind, ...sampledReadErrors(timeline)]}
+    const count = stateCountOf(run, options)
+    const all = count < Infinity && allRequired(everyState(timeline, options), SECOND_STATES_MAX / count)
+    // Each further call that a lasting error fails is a further fault.
+    if (!all && injected && isLasting(injected.rule)) return {groups: ofEachKind}
+    if (!all) return {groups: [...ofEachKind, ...sampledReadErrors(timeline)], extent: 'each kind of state'}
     const others = ofEachKind.filter(({kind}) => !STATE_KINDS.some(one => one === kind))
-    return {groups: [...others, ...all], extent: 'every state'}
+    return withEveryReadError(timeline, [...others, ...all])
   },
 }
 
@@ -69,11 +78,18 @@ export const ADAPTER_PLAN: Planner = {
   plan(timeline, sites, options) {
     const {failedStep, origin, script} = timeline
     if (failedStep) return {groups: ofErrorRun(timeline, failedStep, sites, options)}
-    if (origin) return {groups: ofRecovery(timeline, sites, options)}
-    if (script === MAIN_SCRIPT) return ofRun(timeline, sites, options)
+    if (origin) {
+      const readErrors = followsAcknowledgement(timeline) ? sampledReadErrors(timeline) : []
+      return {groups: [...ofRecovery(timeline, sites, options), ...readErrors]}
+    }
     if (timeline.phases.some(({isDetailed}) => isDetailed))
       return {groups: ofDetailedPhases(timeline, sites, options), extent: 'each kind of state'}
-    return {groups: ofLongScript(timeline, sites, options), extent: 'each kind of state'}
+    if (script !== MAIN_SCRIPT) return {groups: ofLongScript(timeline, sites, options), extent: 'each kind of state'}
+    const groups = ofShortRun(timeline, options, errorsAt) ?? ofLongRun(timeline, sites, options)
+    return {
+      groups: [...groups, ...lastingErrors(timeline, sites), ...sampledReadErrors(timeline)],
+      extent: 'each kind of state',
+    }
   },
 }
 
@@ -87,26 +103,54 @@ function stateCountOf(run: Timeline, options: PlanOptions): number {
   return count
 }
 
-function ofRun(timeline: Timeline, sites: readonly SiteContext[][], options: PlanOptions): TimelinePlan {
+function ofCommand(timeline: Timeline, sites: readonly SiteContext[][], options: PlanOptions): TimelinePlan {
+  const short = ofShortRun(timeline, options, singleAndLastingErrorsAt)
+  if (short) return withEveryReadError(timeline, short)
+  const groups = [
+    ...ofLongRun(timeline, sites, options),
+    ...lastingErrors(timeline, sites),
+    ...sampledReadErrors(timeline),
+  ]
+  return {groups, extent: 'each kind of state'}
+}
+
+/** `groups` has every state of the trace, and its other errors. */
+function withEveryReadError(timeline: Timeline, groups: readonly TaskGroup[]): TimelinePlan {
+  const all = everyReadError(timeline)
+  if (all) return {groups: [...groups, ...all], extent: 'every state'}
+  return {groups: [...groups, ...sampledReadErrors(timeline)], extent: 'each kind of state'}
+}
+
+/** Retries belong to the code of a site, so a trace that does not get every error gets one that lasts at each site. */
+function lastingErrors(timeline: Timeline, sites: readonly SiteContext[][]): TaskGroup[] {
+  return sites.flatMap(contexts => lastingErrorGroups(timeline, contexts))
+}
+
+/** Returns undefined if the run has too many states. */
+function ofShortRun(timeline: Timeline, options: PlanOptions, errorsOf: typeof errorsAt): TaskGroup[] | undefined {
+  const all = allRequired(everyState(timeline, options), STATES_MAX)
+  return (
+    all && markLikelyFailures(timeline, [...all, ...everyError(timeline, errorsOf), ...everyWarning(timeline, options)])
+  )
+}
+
+function everyWarning(timeline: Timeline, options: PlanOptions): TaskGroup[] {
+  return asWarnings(posix => everyState(timeline, posix), options)
+}
+
+function ofLongRun(timeline: Timeline, sites: readonly SiteContext[][], options: PlanOptions): TaskGroup[] {
   const all = everyState(timeline, options)
-  const warnings = asWarnings(posix => everyState(timeline, posix), options)
-  const small = allRequired(all, STATES_MAX)
-  if (small)
-    return {
-      groups: markLikelyFailures(timeline, [...small, ...everyError(timeline), ...warnings]),
-      extent: 'every state',
-    }
   const ofWholeDisks = allRequired(all.filter(coversSite), STATES_MAX)
   const whole = ofWholeDisks ? undefined : byContext
   const kinds = {kill: whole, 'everything lost': whole, 'one change lost': byContext, 'one change kept': byContext}
   const groups = [
     ...(ofWholeDisks ?? [...atAcknowledgements(timeline, options), ...eachPair(timeline, sites, options, 'required')]),
     ...eachKind(timeline, sites, options, {...kinds, isThorough: true}).map(one => ({...one, optional: undefined})),
-    ...sites.flatMap(contexts => errorGroups(timeline, contexts, ({neighbours}) => neighbours.slice(0, 2))),
+    ...sites.flatMap(contexts => errorGroups(timeline, contexts, byNeighbours)),
     ...all.filter(one => !ofWholeDisks || !coversSite(one)),
-    ...warnings,
+    ...everyWarning(timeline, options),
   ]
-  return {groups: markLikelyFailures(timeline, groups), extent: 'each kind of state'}
+  return markLikelyFailures(timeline, groups)
 }
 
 /**
@@ -122,6 +166,7 @@ function ofLongScript(timeline: Timeline, sites: readonly SiteContext[][], optio
     ...eachPair(timeline, sites, options, 'required'),
     ...inWideRequests.filter(coversSite).map(group => ({...group, optional: undefined})),
     ...atEachSite(timeline, sites, options),
+    ...sampledReadErrors(timeline),
   ]
 }
 
@@ -137,7 +182,7 @@ function ofDetailedPhases(timeline: Timeline, sites: readonly SiteContext[][], o
     .map(group => ({...group, required: [...(group.optional?.() ?? [])].filter(({step}) => isDetailed(step))}))
   const ownSites = sites.map(all => all.filter(({phase}) => phases.has(phase))).filter(all => all.length > 0)
   const byPhase: ContextClassifier = ({phase, place, isLarge}) => [phase, place, isLarge]
-  const errors = everyError(timeline, isDetailed).map(group => ({
+  const errors = everyError(timeline, errorsAt, isDetailed).map(group => ({
     ...group,
     required: group.required
       .filter(task => !(task.action() as Injection).isRepetition)
@@ -174,6 +219,7 @@ function atEachSite(timeline: Timeline, sites: readonly SiteContext[][], options
   return [
     ...eachKind(timeline, sites, options, {...kinds, isThorough: true}),
     ...sites.flatMap(contexts => errorGroups(timeline, contexts, ({atStake}) => [atStake])),
+    ...lastingErrors(timeline, sites),
     ...asWarnings(posix => eachKind(timeline, sites, posix, {}), options),
   ]
 }
@@ -197,23 +243,31 @@ function ofErrorRun(
   ]
 }
 
-function everyError(timeline: Timeline, isWanted: (step: Step) => boolean = () => true): TaskGroup[] {
-  const bySite = new Map<string, TaskGroup & {required: Task[]}>()
+function singleAndLastingErrorsAt(timeline: Timeline, at: NodeStep): Injection[] {
+  return canMeetError(at.step) ? [...errorsAt(timeline, at), lastingErrorAt(timeline, at)] : []
+}
+
+function everyError(
+  timeline: Timeline,
+  errorsOf: typeof errorsAt,
+  isWanted: (step: Step) => boolean = () => true,
+): TaskGroup[] {
+  const groups = new Map<string, TaskGroup & {required: Task[]}>()
   const counts = new Map<string, number>()
   for (const node of timeline.disks.keys())
     for (const step of timeline.ownSteps(node).filter(isWanted)) {
       const kind = [step.site, ...neighboursOf(timeline, {node, step}), step.operation.length > PAGE_BYTES].join('|')
       const earlier = counts.get(kind) ?? 0
       counts.set(kind, earlier + 1)
-      for (const injection of errorsAt(timeline, {node, step})) {
+      for (const injection of errorsOf(timeline, {node, step})) {
         const site = siteOf(step.operation)
-        const group = bySite.get(step.site) ?? {kind: 'error', site, fault: 'error', timeline, required: []}
-        bySite.set(step.site, group)
+        const group = groups.get(step.site) ?? {kind: 'error', site, fault: 'error', timeline, required: []}
+        groups.set(step.site, group)
         const action = () => ({...injection, isRepetition: earlier >= ERRORS_OF_A_KIND})
         group.required.push({key: ['error', step.site, group.required.length].join('|'), step, action})
       }
     }
-  return [...bySite.values()]
+  return [...groups.values()]
 }
 
 /**

@@ -8,7 +8,7 @@ import type {Step} from '../../../disk/power-loss/states/step.ts'
 import {type Culprit, suspicionOf} from '../diagnosis/patterns.ts'
 import type {NodeStep, Timeline} from '../trace/timeline.ts'
 import {type Deviation, deviationsOf} from './deviations.ts'
-import {recordsAtStake} from './records-at-stake.ts'
+import {recordsAtStake, replacesData} from './records-at-stake.ts'
 import {UnsyncedSites} from './unsynced-sites.ts'
 
 /**
@@ -38,6 +38,8 @@ export interface SiteContext {
    * two.
    */
   atStake: number
+  /** In the run of a command or an adapter: the operation belongs to an update that replaces acknowledged data. */
+  isReplacing: boolean
   suspicion?: Culprit
   /** Present in a run with an injected error. */
   deviation?: Deviation
@@ -79,7 +81,7 @@ const NO_NAME: NameId = 0
 interface Candidate
   extends Pick<
     SiteContext,
-    'phase' | 'hasRecords' | 'atStake' | 'suspicion' | 'deviation' | 'isLarge' | 'occurrences'
+    'phase' | 'hasRecords' | 'atStake' | 'isReplacing' | 'suspicion' | 'deviation' | 'isLarge' | 'occurrences'
   > {
   /** The nearest first. */
   before: NameId[]
@@ -113,6 +115,7 @@ class Candidates {
         phase: timeline.phaseOf(step),
         hasRecords: firstRecordMs <= endedMs,
         atStake: atStake[at],
+        isReplacing: replacesData(timeline, {node, step}),
         suspicion: suspicionOf(disk, step),
         deviation: deviations?.get(step),
         isLarge: kind === 'write' && length > PAGE_BYTES,
@@ -124,22 +127,14 @@ class Candidates {
     }
   }
 
-  describe({phase, hasRecords, atStake, suspicion, deviation, isLarge, occurrences, ...ids}: Candidate): SiteContext {
-    const [before, after, unsyncedSites] = [ids.before, ids.after, ids.unsynced].map(all =>
+  describe(candidate: Candidate): SiteContext {
+    const {phase, hasRecords, atStake, isReplacing, suspicion, deviation, isLarge, occurrences} = candidate
+    const [before, after, unsyncedSites] = [candidate.before, candidate.after, candidate.unsynced].map(all =>
       all.map(id => this.#names[id]),
     )
     const {site} = occurrences[0].step
-    const parts = [
-      site,
-      phase,
-      hasRecords,
-      atStake,
-      isLarge,
-      suspicion?.pattern,
-      before,
-      after,
-      unsyncedSites.toSorted(),
-    ]
+    const stakes = [hasRecords, atStake, isReplacing]
+    const parts = [site, phase, stakes, isLarge, suspicion?.pattern, before, after, unsyncedSites.toSorted()]
     const key = createHash('sha1').update(parts.join('|')).digest('base64')
     const neighbours = [`-1 ${before[0]}`, `1 ${after[0]}`, `2 ${after[1]}`]
     const place = [...after, undefined].findIndex(other => other !== site)
@@ -152,6 +147,7 @@ class Candidates {
       unsyncedSites,
       hasRecords,
       atStake,
+      isReplacing,
       suspicion,
       deviation,
       occurrences: sampled(occurrences),
@@ -162,7 +158,7 @@ class Candidates {
     const {phase, hasRecords, atStake, suspicion, deviation, isLarge, before, after, unsynced, occurrences} = candidate
     const {site} = occurrences[0].step
     const group = [site, phase, suspicion?.pattern ?? '', deviation ?? ''].map(name => this.#idOf(name))
-    const flags = 2 * Number(hasRecords) + Number(isLarge)
+    const flags = 4 * Number(candidate.isReplacing) + 2 * Number(hasRecords) + Number(isLarge)
     const key = String.fromCodePoint(
       ...group,
       flags,
@@ -218,9 +214,9 @@ function ordered(candidates: readonly Candidate[]): Candidate[] {
     return known[position].get(value) as Feature
   }
   const left = candidates.map(candidate => {
-    const {phase, before, after, suspicion, deviation, occurrences} = candidate
+    const {phase, before, after, suspicion, deviation, isReplacing, occurrences} = candidate
     const isLarge = occurrences[0].step.operation.length > PAGE_BYTES
-    const kind = suspicion ? `${suspicion.pattern} ${isLarge}` : isLarge
+    const kind = [suspicion?.pattern, isLarge, isReplacing].join()
     return {candidate, features: [deviation ?? phase, before[0], after[0], after[1], kind].map(featureOf)}
   })
   const result: Candidate[] = []

@@ -8,7 +8,7 @@ import {isWrite, type Step} from '../../../disk/power-loss/states/step.ts'
 import {siteOf} from '../../../disk/tracer/sites.ts'
 import {type CrashState, cutOf, killAt, killDuring, type NodeStep, type Timeline} from '../trace/timeline.ts'
 import {everythingLost, singleChange} from './crashes.ts'
-import {shapeOf} from './shape.ts'
+import {shapeOfChanges} from './shape.ts'
 import type {PlanOptions, Task, TaskGroup} from './task.ts'
 
 export const STATE_KINDS = ['kill', 'everything lost', 'one change lost', 'one change kept'] as const
@@ -63,7 +63,7 @@ export function allRequired(all: readonly TaskGroup[], most: number): TaskGroup[
 function crashPointsOf(timeline: Timeline, {fileSystem}: PlanOptions): CrashPoint[] {
   const {origin, failedStep} = timeline
   // Recoveries that make the same operations after the same output share their tasks, so only one of them is crashed.
-  const kindOfRecovery = origin && [shapeOf(timeline, fileSystem), origin.timeline.responsesBy(origin.atMs)]
+  const kindOfRecovery = origin && [shapeOfChanges(timeline, fileSystem), origin.timeline.responsesBy(origin.atMs)]
   const fromMs = failedStep?.step.operation.endedMs ?? -Infinity
   const acknowledgements = timeline.acknowledgements().filter(({atMs}) => atMs > (origin?.atMs ?? -Infinity))
   return [...timeline.disks].flatMap(([node, disk]) => {
@@ -71,7 +71,9 @@ function crashPointsOf(timeline: Timeline, {fileSystem}: PlanOptions): CrashPoin
     if (own.length === 0) return []
     const before = (atMs: number): Step => disk.steps[Math.max(own[0].index, disk.cutAt(atMs) - 1)]
     const points = [
-      ...own.flatMap(step => {
+      ...own.flatMap((step, nth) => {
+        // A retry that fails too leaves the same disk.
+        if (step.operation.error && own[nth - 1]?.operation.error && own[nth - 1].site === step.site) return []
         const after = {step, atMs: step.operation.endedMs, name: step.site}
         return isWrite(step) && step.operation.isSynced ? [{...after, isDuring: true as const}, after] : after
       }),

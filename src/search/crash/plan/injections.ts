@@ -3,7 +3,7 @@ import {constants} from 'node:os'
 import {grows, type Step} from '../../../disk/power-loss/states/disk-history.ts'
 import type {FaultRule} from '../../../disk/tracer/control.ts'
 import type {FileOperation} from '../../../disk/tracer/records.ts'
-import {canMeetFault, isSync, pathMatcher, siteOf} from '../../../disk/tracer/sites.ts'
+import {canMeetFault, isRead, isSync, pathMatcher, siteOf} from '../../../disk/tracer/sites.ts'
 import {endOf, type Injection, type NodeStep, type Timeline} from '../trace/timeline.ts'
 import type {SiteContext} from './contexts.ts'
 import {type Actions, type ContextClassifier, groupAt} from './each-kind.ts'
@@ -12,11 +12,34 @@ import type {Crash, PlanOptions, TaskGroup} from './task.ts'
 const {EIO, ENOSPC} = constants.errno
 const NEED_SPACE = ['create', 'mkdir', 'allocate', 'mknod', 'bind', 'setxattr']
 
-type Action = Pick<FaultRule, 'action' | 'value'>
+/** An error that lasts fails this many calls of its site in a row, which is more than most programs retry. */
+const LASTING_CALLS = 12
+
+type Action = Pick<FaultRule, 'action' | 'value' | 'times'>
 
 /** The errors that an operation can meet. */
 export function errorsAt(source: Timeline, at: NodeStep): Injection[] {
   return errorsFor(at.step).map(action => ({...at, source, fault: 'error', rule: ruleFor(source, at, action)}))
+}
+
+/** The error that fails an operation, and the next calls of its site too. The operation must be able to meet errors. */
+export function lastingErrorAt(source: Timeline, at: NodeStep): Injection {
+  const {value} = errorsFor(at.step).find(({action}) => action === 'fail') as Action
+  return {...at, source, fault: 'error', rule: ruleFor(source, at, {action: 'fail', value, times: LASTING_CALLS})}
+}
+
+export function canMeetError(step: Step): boolean {
+  return errorsFor(step).length > 0
+}
+
+export function isLasting({times = 1}: Pick<FaultRule, 'times'>): boolean {
+  return times > 1
+}
+
+/** The same error at an operation of another run, if that operation can meet it. */
+export function errorLike({rule}: Injection, run: Timeline, at: NodeStep): Injection | undefined {
+  const single = errorsAt(run, at).find(other => other.rule.action === rule.action)
+  return single && isLasting(rule) ? lastingErrorAt(run, at) : single
 }
 
 function errorsFor(step: Step): Action[] {
@@ -40,14 +63,26 @@ export function errorGroups(
   return groupAt(timeline, contexts, {...group, actions, classifier})
 }
 
+/** Requires one lasting error at the site of these contexts, if possible in an update that replaces acknowledged data. */
+export function lastingErrorGroups(timeline: Timeline, contexts: readonly SiteContext[]): TaskGroup[] {
+  const ordered = contexts.toSorted((a, b) => Number(b.isReplacing) - Number(a.isReplacing))
+  const actions: Actions = at =>
+    canMeetError(at.step) ? [['lasting', () => ({...lastingErrorAt(timeline, at), isRepetition: true})]] : []
+  return groupAt(timeline, ordered, {
+    kind: 'error',
+    fault: 'error',
+    occurrencesOf: earliestOf,
+    actions,
+    classifier: () => [],
+  })
+}
+
 /**
  * Requires one error at a site that writes or syncs. If possible, the error hits an operation after the first
  * acknowledgement. An append is cut short by a full disk, because a partial record is the hardest result to handle.
  */
 export function oneErrorAt(timeline: Timeline, contexts: readonly SiteContext[]): TaskGroup[] {
-  const usable = contexts.filter(
-    ({occurrences: [{step}]}) => isWriteOrSync(step.operation) && errorsFor(step).length > 0,
-  )
+  const usable = contexts.filter(({occurrences: [{step}]}) => isWriteOrSync(step.operation) && canMeetError(step))
   const withRecords = usable.filter(({hasRecords}) => hasRecords)
   const occurrences = (withRecords.length > 0 ? withRecords : usable).flatMap(one => one.occurrences)
   if (occurrences.length === 0) return []
@@ -89,14 +124,18 @@ export function ruleSince(injection: Injection, fromMs: number): FaultRule {
 function ruleFor(timeline: Timeline, at: NodeStep, action: Action, fromMs = -Infinity): FaultRule {
   const {kind, file: pattern} = siteOf(at.step.operation)
   const skip = countedBefore(timeline, at, pattern).filter(({endedMs}) => endedMs > fromMs).length
-  return {...action, kinds: [kind], pattern, skip, times: 1}
+  return {times: 1, ...action, kinds: [kind], pattern, skip}
 }
 
 /** The earlier calls that a rule for this step counts, including those that have failed by themselves. */
 function countedBefore(timeline: Timeline, {node, step}: NodeStep, pattern: string): FileOperation[] {
   const matches = pathMatcher(pattern)
-  const failed = timeline.disk(node).failedCalls.filter(({endedMs}) => endedMs <= step.operation.endedMs)
-  return [...timeline.ownSteps(node, step.index).map(({operation}) => operation), ...failed]
+  const {failedCalls, reads} = timeline.disk(node)
+  const failed = failedCalls.filter(({endedMs}) => endedMs <= step.operation.endedMs)
+  const earlier = isRead(step.operation)
+    ? reads.filter(({operation}) => operation.endedMs < step.operation.endedMs)
+    : timeline.ownSteps(node, step.index)
+  return [...earlier.map(({operation}) => operation), ...failed]
     .flatMap(asRulesSee)
     .filter(call => call.kind === step.operation.kind && matches(call))
 }

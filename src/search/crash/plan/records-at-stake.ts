@@ -1,11 +1,11 @@
-// A second crash proves nothing in a recovery that has nothing to lose. So recoveries that remove data from a file
-// count as different, depending on whether acknowledged writes have gone into that file.
+// A crash proves little at an operation that has nothing to lose. So operations count as different, depending on whether
+// they replace or remove acknowledged data.
 
 import type {NodeId} from '../../../base/ids.ts'
 import {partitionPoint} from '../../../base/lists.ts'
 import type {Inode} from '../../../disk/power-loss/states/image.ts'
 import {isWrite, type Step} from '../../../disk/power-loss/states/step.ts'
-import type {Timeline} from '../trace/timeline.ts'
+import type {NodeStep, Timeline} from '../trace/timeline.ts'
 
 /** A file with one acknowledged write may hold only its header. One with two has a record. */
 const RECORDS_MAX = 2
@@ -30,6 +30,21 @@ export function recordsAtStake(recovery: Timeline, node: NodeId): number[] {
     }
     return atStake.get(file) ?? 0
   })
+}
+
+/**
+ * Says whether a step of a run without faults belongs to an update that replaces acknowledged data. The requests of an
+ * adapter tell that. For a command, the step must itself remove data from a file that has had an acknowledged write.
+ */
+export function replacesData(run: Timeline, {node, step}: NodeStep): boolean {
+  if (run.origin || run.injected || !run.printedBy) return false
+  if (run.replacesDataAt) return run.replacesDataAt(step)
+  if (!removesData(step)) return false
+  const times =
+    acknowledgedFilesOf(run)
+      .get(node)
+      ?.get(step.replaced ?? step.inode) ?? []
+  return times.some(atMs => atMs < step.operation.endedMs)
 }
 
 function removesData(step: Step): boolean {

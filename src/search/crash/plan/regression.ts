@@ -4,10 +4,10 @@
 import type {CrashSelector, ExpectedFinding} from '../../../base/contracts/crash-search.ts'
 import type {FileSystemModel} from '../../../base/contracts/power-loss.ts'
 import {isTear, nameOfSite, TEARS, type Variant} from '../../../disk/power-loss/states/power-loss.ts'
-import {filesOf, matchesSite, siteName, siteOf} from '../../../disk/tracer/sites.ts'
+import {filesOf, isRead, matchesSite, siteName, siteOf} from '../../../disk/tracer/sites.ts'
 import {firstCrashOf, killAfter, type NodeStep, type Timeline} from '../trace/timeline.ts'
 import {lastMoment, powerLossAt} from './crashes.ts'
-import {errorsAt, killsAt} from './injections.ts'
+import {canMeetError, errorsAt, killsAt, lastingErrorAt} from './injections.ts'
 import type {Planner} from './search-plan.ts'
 import {type Action, coversSite, type PlanOptions, type Task, type TaskGroup} from './task.ts'
 
@@ -18,7 +18,7 @@ const OCCURRENCES_MAX = 64
 
 /** The operations of a timeline at the selected site. */
 export function occurrencesOf(timeline: Timeline, selector: CrashSelector): NodeStep[] {
-  return allOf(timeline).filter(({step}) => matchesSite(selector, siteOf(step.operation)))
+  return allOf(timeline, selector).filter(({step}) => matchesSite(selector, siteOf(step.operation)))
 }
 
 /** Says whether a regression test lacks the operation at which its finding had its only crash. */
@@ -27,8 +27,12 @@ export function lacksOperationOf(timeline: Timeline, selector: CrashSelector): b
   return finding !== undefined && !finding.after && occurrencesOf(timeline, selector).length === 0
 }
 
-function allOf(timeline: Timeline): NodeStep[] {
-  return [...timeline.disks.keys()].flatMap(node => timeline.ownSteps(node).map(step => ({node, step})))
+/** Reads count only for a finding at a read or an open. */
+function allOf(timeline: Timeline, {call = ''}: CrashSelector): NodeStep[] {
+  const hasReads = isRead({kind: call})
+  return [...timeline.disks].flatMap(([node, {reads}]) =>
+    [...timeline.ownSteps(node), ...(hasReads ? reads : [])].map(step => ({node, step})),
+  )
 }
 
 export interface RegressionOptions extends PlanOptions {
@@ -51,7 +55,7 @@ export function regressionGroups(
   const isSecond = firstCrashOf({timeline}) !== undefined
   // Work that the first run has left undone happens at the restart after its clean stop.
   const canHaveIt = isSecond === (after?.fault !== undefined)
-  const onFile = sitesOnFile(timeline, file)
+  const onFile = sitesOnFile(timeline, selector)
   const isNew = (site: string): boolean => !timeline.origin && original?.sites.includes(site) === false
   const isWanted = ({site, isEssential}: TaskGroup): boolean =>
     options.keeps === 'all' ||
@@ -83,22 +87,24 @@ function nearestCrashes(planned: readonly TaskGroup[], sites: ReadonlySet<string
 }
 
 /** Does a pass in this group say something about the bug? */
-export function isEvidenceFor({file, finding}: CrashSelector, {timeline, site}: TaskGroup): boolean {
+export function isEvidenceFor(selector: CrashSelector, {timeline, site}: TaskGroup): boolean {
+  const {file, finding} = selector
   const isSecond = firstCrashOf({timeline}) !== undefined
   if (file === undefined) return true
-  return (isSecond || finding?.after?.fault === undefined) && sitesOnFile(timeline, file).has(siteName(site))
+  return (isSecond || finding?.after?.fault === undefined) && sitesOnFile(timeline, selector).has(siteName(site))
 }
 
-function sitesOnFile(timeline: Timeline, file: string | undefined): Set<string> {
+function sitesOnFile(timeline: Timeline, selector: CrashSelector): Set<string> {
+  const {file} = selector
   const concerns = ({step}: NodeStep): boolean => file !== undefined && filesOf(step.operation).includes(file)
-  return new Set(allOf(timeline).flatMap(one => (concerns(one) ? one.step.site : [])))
+  return new Set(allOf(timeline, selector).flatMap(one => (concerns(one) ? one.step.site : [])))
 }
 
 function sameCrash(timeline: Timeline, selector: CrashSelector, options: RegressionOptions): TaskGroup[] {
   const {fault = 'kill', finding} = selector
   const selected = occurrencesOf(timeline, selector)
   if (selected.length === 0) return []
-  const at = (site: string): NodeStep[] => allOf(timeline).filter(({step}) => nameOfSite(step) === site)
+  const at = (site: string): NodeStep[] => allOf(timeline, selector).filter(({step}) => nameOfSite(step) === site)
   const group = (name: string, all: NodeStep[], actions: (one: NodeStep) => Action[]): TaskGroup[] => {
     const kind = `the same ${name}`
     const site = siteOf(selected[0].step.operation)
@@ -115,6 +121,8 @@ function sameCrash(timeline: Timeline, selector: CrashSelector, options: Regress
     return tasks.length > 0 ? [{kind, site, fault, timeline, required, optional, isEssential: true}] : []
   }
   const moments = finding?.crashAt ? at(finding.crashAt) : selected
+  if (fault === 'error' && finding?.isLasting)
+    return group('error', moments, one => (canMeetError(one.step) ? [lastingErrorAt(timeline, one)] : []))
   if (fault === 'error') return group('error', moments, one => errorsAt(timeline, one))
   if (fault === 'all-nodes') return group('kill of each node', moments, one => [killsAt(timeline, one)])
   if (fault === 'kill')
@@ -176,5 +184,6 @@ function spread<T>(items: readonly T[]): T[] {
 export function neighboursOf(timeline: Timeline, {node, step}: NodeStep): [string, string] {
   const {steps} = timeline.disk(node)
   const siteAt = (index: number): string => (steps[index] ? nameOfSite(steps[index]) : '')
-  return [siteAt(step.index - 1), siteAt(step.index + 1)]
+  const isBetweenSteps = isRead(step.operation) && !step.operation.error
+  return [siteAt(step.index - 1), siteAt(isBetweenSteps ? step.index : step.index + 1)]
 }

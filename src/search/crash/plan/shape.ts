@@ -8,17 +8,24 @@ import {grows, isChange, type Step} from '../../../disk/power-loss/states/step.t
 import {followsLossOnXfs} from '../trace/state-losses.ts'
 import type {Timeline} from '../trace/timeline.ts'
 import {inheritedDamageOf} from './inherited-damage.ts'
+import {sampledReadErrors} from './read-errors.ts'
 import {recordsAtStake} from './records-at-stake.ts'
 
 /** A plan tries the first, the middle and the last part of a write, so further parts add no task. */
 const PARTS_MAX = 3
 
-/**
- * Returns a digest of everything on which the keys of a recovery's required tasks depend: the operations, the unsynced
- * changes at the beginning, when each change becomes durable, the records at stake, and the inherited damage. Two
- * recoveries with the same digest may differ in their data and in the exact sizes of their writes.
- */
+/** Returns a key of everything on which the keys of a recovery's required tasks depend. */
 export function shapeOf(recovery: Timeline, fileSystem: FileSystemModel): string {
+  const readErrors = sampledReadErrors(recovery).flatMap(({required}) => required.map(({key}) => key))
+  return [shapeOfChanges(recovery, fileSystem), ...readErrors].join()
+}
+
+/**
+ * Returns a digest of the operations, the unsynced changes at the beginning, when each change becomes durable, the
+ * records at stake, and the inherited damage. Two recoveries with the same digest may differ in their reads, in their
+ * data and in the exact sizes of their writes.
+ */
+export function shapeOfChanges(recovery: Timeline, fileSystem: FileSystemModel): string {
   const followsError = recovery.origin?.timeline.injected !== undefined
   const isPlannedForXfs = fileSystem === 'ext4' && followsLossOnXfs(recovery)
   const features: unknown[] = [recovery.script, followsError, isPlannedForXfs, inheritedDamageOf(recovery)]

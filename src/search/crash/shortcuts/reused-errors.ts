@@ -27,7 +27,7 @@ export function reusingProcessesForErrors(injector: Injector, parts: Parts): Err
     async run(injection, purpose) {
       const {fault, rule, step} = injection
       const hasPassed = fault === 'error' && reuse.isTrusted && (await passes(injection, purpose, injector, parts))
-      if (hasPassed && reuse.acceptsPass([`error ${rule.action} ${rule.value} at ${step.site}`])) {
+      if (hasPassed && reuse.acceptsPass([`error ${rule.action} ${rule.value} ${rule.times} at ${step.site}`])) {
         results.add(purpose.group, 'pass')
         return {result: 'pass'}
       }

@@ -5,7 +5,7 @@ import {fileSystemWords} from '../../../base/contracts/power-loss.ts'
 import {some} from '../../../base/lists.ts'
 import {count} from '../../../base/plural.ts'
 import {formatCount} from '../../../base/units.ts'
-import {siteName} from '../../../disk/tracer/sites.ts'
+import {isRead, siteName} from '../../../disk/tracer/sites.ts'
 import {isCovered} from '../check/coverage.ts'
 
 const SITES_MAX = 12
@@ -72,7 +72,8 @@ export function describeCoverage(coverage: CrashCoverage): string {
 export function sitesTriedWith({sites}: CrashCoverage, fault: CrashFault): {tried: number; of: number} {
   const results = sites.flatMap(({faults}) => faults[fault] ?? [])
   // A power loss that a pass does not need is listed only once it was tried.
-  const of = fault === 'power-loss' && results.length > 0 ? sites.length : results.length
+  const crashed = sites.filter(({call}) => !isRead({kind: call}))
+  const of = fault === 'power-loss' && results.length > 0 ? crashed.length : results.length
   return {tried: results.filter(result => result !== 'not tried').length, of}
 }
 

@@ -137,6 +137,9 @@ export abstract class Timeline {
   /** Returns the number that the request in progress at this step had in the original workload. */
   requestNumberOf?(step: Step): number | undefined
 
+  /** Present if chronik sends the requests. It says whether the one in progress replaces acknowledged data. */
+  replacesDataAt?(step: Step): boolean
+
   /** How many responses of any kind the program had given. With the disks, it determines what a check expects. */
   responsesBy(atMs: number): number {
     return this.acknowledgements().filter(one => one.atMs <= atMs).length
@@ -159,6 +162,11 @@ export abstract class Timeline {
     return this.disk(node).steps.slice(this.#firstSteps.get(node), cut)
   }
 
+  /** The own calls of a node at one site, in order. They are steps, or else reads that have not failed. */
+  callsAt(node: NodeId, site: string): Step[] {
+    return [...this.ownSteps(node), ...this.disk(node).reads].filter(step => step.site === site)
+  }
+
   /** The number of a node's steps that had completed at this time. It includes all those of the origin. */
   cutAt(node: NodeId, atMs: number): number {
     const inherited = this.origin && this.#firstSteps.get(node)
@@ -167,7 +175,7 @@ export abstract class Timeline {
 
   /** Makes it the timeline of a run that was killed at this earlier moment. */
   endAt(atMs: number): void {
-    this.disks = new Map([...this.disks].map(([node, disk]) => [node, disk.killedAt(disk.cutAt(atMs))]))
+    this.disks = new Map([...this.disks].map(([node, disk]) => [node, disk.endedAt(atMs)]))
     this.endedAtMs = atMs
   }
 

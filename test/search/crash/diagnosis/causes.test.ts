@@ -103,6 +103,11 @@ const afterBackup = (handler: string) => (disk: FakeRun) => {
   handling('open f; write f text; fsync f', handler)(disk)
 }
 
+function emptyingIfUnreadable(disk: FakeRun): void {
+  run(disk, BACKUP)
+  handling('read a', 'open a')(disk)
+}
+
 /** `resembles` has a pattern of this cause, and gets the cause `instead`. */
 const EXAMPLES: Record<CauseName, {has: Example; resembles: Example; instead: CauseName | undefined}> = {
   'stale-contents': {
@@ -252,6 +257,18 @@ const EXAMPLES: Record<CauseName, {has: Example; resembles: Example; instead: Ca
     has: trustsCache,
     resembles: {program: store('ignores fsync error')},
     instead: 'fsync-error-ignored',
+  },
+  'read-error-ignored': {
+    has: {
+      ...updating(emptyingIfUnreadable, ({a, made}) => !!made && !a, at('error', 'read', 'a')),
+      async state(subject) {
+        const timeline = await subject.trace()
+        const [error] = errorsAt(timeline, {node: 1, step: timeline.callsAt(1, 'read a')[0]})
+        return endOf(((await subject.replay(error)) as Replay).timeline)
+      },
+    },
+    resembles: updating(afterBackup('unlink a'), ({a, made}) => !!made && !a, at('error', 'write', 'f')),
+    instead: 'harmful-error-handler',
   },
   'harmful-error-handler': {
     has: updating(afterBackup('unlink a'), ({a, made}) => !!made && !a, at('error', 'write', 'f')),

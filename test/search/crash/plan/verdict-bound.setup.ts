@@ -2,9 +2,10 @@ import fc from 'fast-check'
 import {expect} from 'vitest'
 import {allowedLoss, losableSteps, NOTHING, ONLY_LENGTH} from '../../../../src/disk/power-loss/states/loss.ts'
 import {grows, type Step} from '../../../../src/disk/power-loss/states/step.ts'
-import {errorsAt} from '../../../../src/search/crash/plan/injections.ts'
+import {errorsAt, lastingErrorAt} from '../../../../src/search/crash/plan/injections.ts'
+import type {Passed} from '../../../../src/search/crash/subject.ts'
 import {coverageOf} from '../../../../src/search/crash/summary/summary.ts'
-import {type CrashState, cutOf, killAt, type Timeline} from '../../../../src/search/crash/trace/timeline.ts'
+import {type CrashState, cutOf, endOf, killAt, type Timeline} from '../../../../src/search/crash/trace/timeline.ts'
 import {resultOf, searchOn} from '../fake-program.ts'
 import {type Design, designs, GeneratedProgram} from '../generated-programs.ts'
 
@@ -28,20 +29,36 @@ function* crashesOf(timeline: Timeline): Generator<CrashState> {
 }
 
 /** The least that is needed to make the program fail. */
-async function neededFaults(program: GeneratedProgram) {
+export async function neededFaults(program: GeneratedProgram) {
   const failsIn = async (timeline: Timeline) => {
     for (const state of crashesOf(timeline)) if ((await program.check(state)).result === 'fail') return true
     return false
   }
-  const run = await program.trace()
-  if (await failsIn(run)) return 'crash'
-  for (const step of run.ownSteps(1)) {
-    const replay = await program.replay(errorsAt(run, {node: 1, step})[0])
-    if ('timeline' in replay && (await failsIn(replay.timeline))) return 'error'
+  const failsAfter = async (error: typeof lastingErrorAt, timeline: Timeline, calls: readonly Step[]) => {
+    for (const step of calls) {
+      const replay = await program.replay(error(timeline, {node: 1, step}))
+      if ('missed' in replay) continue
+      // In a recovery, a further crash would be a third fault.
+      const hasFailed = timeline.origin
+        ? (await program.check(endOf(replay.timeline))).result === 'fail'
+        : await failsIn(replay.timeline)
+      if (hasFailed) return true
+    }
+    return false
   }
+  const singleErrorAt: typeof lastingErrorAt = (timeline, at) => errorsAt(timeline, at)[0]
+
+  const run = await program.trace()
+  const {reads} = run.disk(1)
+  if (await failsIn(run)) return 'crash'
+  if (await failsAfter(singleErrorAt, run, run.ownSteps(1))) return 'error'
+  if (await failsAfter(singleErrorAt, run, reads)) return 'read error'
+  if (await failsAfter(lastingErrorAt, run, [...run.ownSteps(1), ...reads])) return 'lasting error'
   for (const state of crashesOf(run)) {
-    const outcome = await program.check(state, {wantsTrace: () => true})
-    if (outcome.result === 'pass' && (await failsIn(outcome.recovery!))) return 'second crash'
+    const {recovery} = (await program.check(state, {wantsTrace: () => true})) as Passed
+    if (await failsIn(recovery!)) return 'second crash'
+    for (const error of [singleErrorAt, lastingErrorAt])
+      if (await failsAfter(error, recovery!, recovery!.disk(1).reads)) return 'read error in a recovery'
   }
   return 'nothing'
 }

@@ -2,13 +2,14 @@
 import {expect, it} from 'vitest'
 import {searchOn} from '../fake-program.ts'
 import {CORRECT, type Design, GeneratedProgram} from '../generated-programs.ts'
-import {compare, verdictOn} from './verdict-bound.setup.ts'
+import {compare, neededFaults, verdictOn} from './verdict-bound.setup.ts'
 
 it('fails every program that some error, crash or second crash makes fail', () => compare(40))
 
 it.each<Partial<Design>>([
   {},
   {store: 'replaced file'},
+  {store: 'replaced file', attempts: 3, reads: 'with calls'},
   {onError: 'save again'},
   {store: 'replaced file', onError: 'clean up and go on'},
   {recovery: 'rewrite if damaged'},
@@ -25,4 +26,15 @@ it.each<[Partial<Design>, string]>([
 ])('names the mistake of %o', async (changes, cause) => {
   const search = await searchOn([new GeneratedProgram({...CORRECT, ...changes})], {}, () => 0)
   expect(search.findings.all.map(({culprit}) => culprit?.pattern)).toContain(cause)
+})
+
+it.each<[Partial<Design>, string]>([
+  [{store: 'replaced file', ignores: 'read'}, 'read error'],
+  [{store: 'replaced file', ignores: 'read', attempts: 3}, 'lasting error'],
+  [{store: 'replaced file', ignores: 'rename', attempts: 3}, 'lasting error'],
+  [{ignores: 'read in recovery'}, 'read error in a recovery'],
+  [{ignores: 'read in recovery', attempts: 3}, 'read error in a recovery'],
+])('fails %o, which needs a %s', async (changes, needed) => {
+  const design: Design = {...CORRECT, reads: 'with calls', ...changes}
+  expect([await neededFaults(new GeneratedProgram(design)), await verdictOn(design)]).toEqual([needed, 'fail'])
 })

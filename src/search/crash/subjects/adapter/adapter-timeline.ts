@@ -9,6 +9,7 @@ import {CommandTimeline, NODE} from '../directory/command-timeline.ts'
 import type {TimedCall} from './conversation.ts'
 import {isOk} from './model.ts'
 import {type Call, concurrentWith, isRead, isWrite, requestText, responseText} from './protocol.ts'
+import {replacingCalls} from './replacements.ts'
 import type {Store} from './store.ts'
 import {stepsOf, type Workload, type WorkloadStep} from './workload.ts'
 
@@ -34,6 +35,7 @@ export class AdapterTimeline extends CommandTimeline {
   /** The beginning and the end of each call that matters, with a digest of the history up to there. */
   #events: Array<{isAfter(atMs: number): boolean; digest: Buffer}> = []
   readonly #firstDigest: Buffer
+  #replacing: Set<Call> | undefined
 
   constructor(start: Image | AdapterState) {
     super(start)
@@ -117,6 +119,13 @@ export class AdapterTimeline extends CommandTimeline {
     const nth = partitionPoint(this.#calls, ({answeredAtMs}) => answeredAtMs < operation.endedMs)
     const call = this.origin ? undefined : this.#calls.at(nth)?.call
     return call && this.stepNumberOf(call.number)
+  }
+
+  override replacesDataAt({operation}: Step): boolean {
+    this.#replacing ??= replacingCalls(this.#calls.map(({call}) => call))
+    const answered = partitionPoint(this.#calls, ({answeredAtMs}) => answeredAtMs < operation.endedMs)
+    const begun = partitionPoint(this.#calls, ({beganMs}) => beganMs < operation.endedMs)
+    return this.#calls.slice(answered, begun).some(({call}) => this.#replacing?.has(call))
   }
 
   override requestsBy(atMs: number): SentRequest[] {

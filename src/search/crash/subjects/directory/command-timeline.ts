@@ -19,6 +19,8 @@ interface Print extends Acknowledgement {
 }
 
 export class CommandTimeline extends Timeline {
+  /** Errors are planned at its reads and opens, so those are recorded. */
+  needsReads = false
   #output: Buffer
   #prints: Print[] = []
 

@@ -124,6 +124,7 @@ export abstract class DirectorySubject<T extends CommandTimeline> implements Sub
     }
     const timeline = this.newTimeline(await this.setUp())
     timeline.script = script
+    timeline.needsReads = true
     const run = await this.succeeding('run', limits => this.perform(timeline, {limits}))
     this.requireUsable(timeline, run)
     timeline.limits.push(...outsideLimitOf(run))
@@ -142,6 +143,7 @@ export abstract class DirectorySubject<T extends CommandTimeline> implements Sub
     const {isThorough, wantsTrace, reusesProcess} = options
     this.options.signal.throwIfAborted()
     const recovery = this.newTimeline(state)
+    recovery.needsReads = wantsTrace !== undefined
     const beganMs = performance.now()
     const conditions = {
       limits: this.limitsOf('check', !isThorough),
@@ -235,6 +237,7 @@ export abstract class DirectorySubject<T extends CommandTimeline> implements Sub
   protected async traceVariation(prepare: (timeline: T) => void): Promise<T | undefined> {
     this.options.signal.throwIfAborted()
     const timeline = this.newTimeline(await this.setUp())
+    timeline.needsReads = true
     prepare(timeline)
     const {isSuccess} = await this.perform(timeline, {limits: this.limitsOf('run', true)})
     return isSuccess && this.directory.whyIncomplete(timeline.disk(NODE)) === undefined ? timeline : undefined

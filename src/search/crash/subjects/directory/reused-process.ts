@@ -5,7 +5,7 @@ import {childrenByProc, processTree} from '../../../../base/io/node/process-tree
 import {timeoutClock} from '../../../../base/io/node/timeout-clock.ts'
 import {beginIncarnation, removeJournal} from '../../../../disk/power-loss/undo/journal.ts'
 import {isIn} from '../../../../disk/power-loss/undo/paths.ts'
-import {type FaultRule, TraceControl} from '../../../../disk/tracer/control.ts'
+import {type FaultRule, failsReads, TraceControl} from '../../../../disk/tracer/control.ts'
 import {type ShellCall, type ShellOptions, type ShellPeer, type ShellResult, TracedShell} from './traced-shell.ts'
 
 /** A process is replaced after so many runs, which bounds what a library can leak. */
@@ -25,9 +25,10 @@ export type Talk = ShellCall & {input(peer: ShellPeer): Promise<void>}
 
 /**
  * A process that has met an injected error may remember it, so checks and errors have a process each. No crash state is
- * derived from the trace of a check, so it does without the times of the responses, which cost most.
+ * derived from the trace of a check, so it does without the times of the responses, which cost most. Only a process
+ * that has begun with a rule for reads stops at them.
  */
-export type ReusedFor = 'checks' | 'errors'
+export type ReusedFor = 'checks' | 'errors' | 'read-errors'
 
 interface Running {
   peer: ShellPeer
@@ -51,7 +52,7 @@ export class ReusedProcess {
   constructor(root: string, use: ReusedFor, options: ShellOptions) {
     mkdirSync(options.side)
     this.#root = root
-    this.#tracesOutput = use === 'errors'
+    this.#tracesOutput = use !== 'checks'
     this.side = options.side
     this.control = new TraceControl(options.side)
     this.#shell = new TracedShell(options)
@@ -66,6 +67,7 @@ export class ReusedProcess {
   /** Makes one run on the disk as it is. The rule goes into this slot of the control file. */
   async run(call: Talk, slot: number, rule: FaultRule | undefined): Promise<ShellResult> {
     this.control.beginRunOfReusedProcess({tracesOutput: this.#tracesOutput})
+    if (failsReads(rule)) this.control.interceptReads({isRecorded: false})
     if (rule) this.control.setRule(slot, rule)
     this.#running ??= await this.#start(call)
     const running = this.#running

@@ -12,16 +12,17 @@ import {differenceOnDisk, type InodeMap, readImage, writeImage} from '../../../.
 import {RestoredFiles} from '../../../../disk/power-loss/states/restored-files.ts'
 import {beginIncarnation, hasJournal, readHeader, removeJournal} from '../../../../disk/power-loss/undo/journal.ts'
 import {whyDataIsOutside} from '../../../../disk/power-loss/undo/outside-data.ts'
-import {type FaultRule, IO_URING_REFUSED, RULES_MAX, TraceControl} from '../../../../disk/tracer/control.ts'
+import {type FaultRule, failsReads, IO_URING_REFUSED, RULES_MAX, TraceControl} from '../../../../disk/tracer/control.ts'
 import {InterpreterHooks} from '../../../../disk/tracer/interpreter-hooks.ts'
 import {libraryFor} from '../../../../disk/tracer/library.ts'
 import {programAt} from '../../../../disk/tracer/program.ts'
 import {type FileOperation, monotonicMs} from '../../../../disk/tracer/records.ts'
-import {shownPath, siteName, siteOf} from '../../../../disk/tracer/sites.ts'
+import {isRead, shownPath, siteName, siteOf} from '../../../../disk/tracer/sites.ts'
 import type {GeneratedNames} from '../../trace/generated-names.ts'
 import {IO_URING_LIMIT, MEMORY_DISK_LIMIT} from '../../trace/limits.ts'
 import {restoreAccess} from './access.ts'
 import {type CommandTimeline, NODE} from './command-timeline.ts'
+import {type LastingError, LastingErrors} from './lasting-errors.ts'
 import {type ReusedFor, ReusedProcess, type Talk} from './reused-process.ts'
 import {type ShellCall, type ShellOptions, type ShellResult, TracedShell} from './traced-shell.ts'
 
@@ -63,6 +64,9 @@ export class TracedDirectory {
   readonly #names: GeneratedNames
   readonly #restored = new RestoredFiles()
   readonly #options: DirectoryOptions
+  readonly #lastingErrors: LastingErrors
+  /** The error of the command that is running, or has just run, if it is one that lasts. */
+  #lastingError: LastingError | undefined
   /** The last trace was that of a check, with data and without a fault. */
   #isPlain = false
   /** While it is set, this library takes the place of the tracer. */
@@ -74,6 +78,7 @@ export class TracedDirectory {
   constructor(env: NodeJS.ProcessEnv, names: GeneratedNames, options: DirectoryOptions = {}) {
     this.#options = options
     this.#names = names
+    this.#lastingErrors = new LastingErrors(options.noShortcuts)
     const top = realpathSync(makeTemporaryFolder('chronik-command-', diskFolder()))
     this.#top = top
     this.#root = join(top, 'disk')
@@ -96,8 +101,9 @@ export class TracedDirectory {
     return this.#last.control.fired(SLOT) > 0
   }
 
-  /** A disk that an injected fault has filled has space again. */
+  /** A disk that an injected fault has filled has space again, and an error that lasts has ended. */
   freeSpace(): void {
+    this.#lastingError?.end()
     this.#last.control.setFreeBytes(undefined)
   }
 
@@ -124,6 +130,7 @@ export class TracedDirectory {
     const progress = this.#progress
     const {operations, end} = this.#last.control.readFrom(progress.bytes)
     for (const one of operations) {
+      if (isRead(one)) continue
       if (one.kind !== 'print' && one.kind !== 'outside') progress.sites.add(siteName(siteOf(this.#names.mark(one))))
       if (one.kind === 'unlink' || (one.kind === 'truncate' && !one.byOpen)) progress.removals++
     }
@@ -144,18 +151,21 @@ export class TracedDirectory {
     disk.bind(this.#restore(disk.current))
     // A check need not be traced to give a verdict.
     this.#beginTrace({recordsData: true, needsWholeTrace: call.tracesOutput}, rule)
+    const {needsReads} = timeline
+    if (needsReads || failsReads(rule)) this.#control.interceptReads({isRecorded: needsReads})
     this.#progress = {sites: new Set(), removals: 0, bytes: 0}
-    const result = await this.#runShell(call)
+    const result = await this.#endingError(this.#control, rule, call, withinMs => this.#runShell({...call, withinMs}))
     return this.#endTimeline(timeline, call, result)
   }
 
-  /** Does the same in a process that stays running. Its trace has no stacks, and ends where the call pauses it. */
+  /** Does the same in a process that stays running. Its trace has no stacks or reads, and ends where the call pauses it. */
   async runInReusedProcess(
     timeline: CommandTimeline,
     call: Talk,
-    use: ReusedFor,
+    purpose: Exclude<ReusedFor, 'read-errors'>,
     rule?: FaultRule,
   ): Promise<TracedRun> {
+    const use = failsReads(rule) ? 'read-errors' : purpose
     const reused = this.#reused.get(use) ?? new ReusedProcess(this.#root, use, this.#shellOptions(join(this.#top, use)))
     this.#reused.set(use, reused)
     const disk = timeline.disk(NODE)
@@ -170,7 +180,10 @@ export class TracedDirectory {
       trace ??= this.#readTrace(timeline)
       reused.control.setPaused(true)
     }
-    const result = await reused.run({...call, input: peer => call.input({...peer, pauseTrace})}, SLOT, rule)
+    const input: Talk['input'] = peer => call.input({...peer, pauseTrace})
+    const result = await this.#endingError(reused.control, rule, call, withinMs =>
+      reused.run({...call, input, withinMs}, SLOT, rule),
+    )
     this.#noteChangesOfLastRun()
     const run = this.#endTimeline(timeline, call, result, trace)
     return {...run, lacksWrites: await reused.replaceIfRedirected()}
@@ -224,6 +237,18 @@ export class TracedDirectory {
     return {cwd: this.path, env: {...this.#env, ...own}, side, removes: this.#top}
   }
 
+  /** Makes a run, and ends its error in time if that lasts. The program may wait for that, so it gets more time. */
+  async #endingError(
+    control: TraceControl,
+    rule: FaultRule | undefined,
+    {withinMs}: ShellCall,
+    run: (withinMs: number) => Promise<ShellResult>,
+  ): Promise<ShellResult> {
+    const error = this.#lastingErrors.watch(control, SLOT, rule)
+    this.#lastingError = error
+    return run(withinMs + (error?.lastsMs ?? 0)).finally(error?.end)
+  }
+
   /** A library may go on working after it is closed, which would change the disk of the next run. */
   async #stopBusyProcesses(): Promise<void> {
     for (const reused of this.#reused.values()) if (!reused.isIdle) await reused.stop()
@@ -255,6 +280,7 @@ export class TracedDirectory {
     }
     const operations = trace ?? this.#readTrace(timeline)
     timeline.endedAtMs = monotonicMs()
+    this.#lastingError?.learnFrom(operations)
     const of = (kind: FileOperation['kind']): FileOperation[] => operations.filter(one => one.kind === kind)
     if (call.tracesOutput) timeline.setOutput(result.output, of('print'))
     if (control.hasRefusedIoUring) timeline.limits.push(IO_URING_LIMIT)
@@ -292,11 +318,12 @@ export class TracedDirectory {
   #beginTrace(options: {recordsData: boolean; needsWholeTrace: boolean}, rule?: FaultRule): void {
     const isPlain = options.recordsData && !options.needsWholeTrace && !rule && !this.#library
     // Most checks change nothing, and replacing the journal would take longer than they do.
-    const isUnused = hasJournal(this.#side) && this.#control.isUnused && !readHeader(this.#side).trouble
-    if (isUnused && this.#isPlain && isPlain && !this.#options.noShortcuts) return
+    const mayKeepJournal = this.#isPlain && isPlain && !this.#options.noShortcuts
+    if (!mayKeepJournal || !hasJournal(this.#side) || !this.#control.hasOnlyRead || readHeader(this.#side).trouble) {
+      removeJournal(this.#side)
+      beginIncarnation(this.#side, this.#library ? 'preload' : 'ptrace')
+    }
     this.#isPlain = isPlain
-    removeJournal(this.#side)
-    beginIncarnation(this.#side, this.#library ? 'preload' : 'ptrace')
     this.#control.reset({...options, isCommand: true})
     if (!this.#options.noShortcuts) this.#control.setTracking('trace-only')
     if (rule) this.#control.setRule(SLOT, rule)

@@ -8,6 +8,13 @@ describe.runIf(canTrace && hasCompiler)('a store', {timeout: 180_000}, () => {
     expect(reasonsOf(await withErrors('keeps-lock', 'write'))).toContain('no verdict')
   })
 
+  it('fails with a short example if it takes an unreadable log for an empty one', async () => {
+    const only = {script: 'main', call: 'read', file: 'log', fault: 'error'} as const
+    expect((await searched({adapter: adapterWith('unreadable-is-empty')}, {only})).findings).toMatchObject([
+      {cause: 'read-error-ignored', file: 'log', harm: 'loss'},
+    ])
+  })
+
   it('fails if a large value makes it crash', async () => {
     expect((await searched({adapter: adapterWith('crashes-on-large')})).findings).toMatchObject([
       {harm: 'exit', requests: 1},

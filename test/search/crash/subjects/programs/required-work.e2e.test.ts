@@ -111,12 +111,13 @@ describe.runIf(canTrace)('a command', () => {
 
   it('checks equal disks with equal output once, also with several workers', async () => {
     const log = join(tempDir(), 'checks')
-    const check = `echo "$(cat | tr -d '\\n') $(ls -A | xargs) $(cat ./* | od -An -c | xargs)" >> ${log}`
+    // A check that meets an injected read error logs nothing.
+    const check = `if [ -e t ] && bytes=$(od -An -tx1 f t); then echo "$(cat | tr -d '\\n') f t $(echo $bytes)" >> ${log}; fi`
     const {coverage} = await searched(
       {...FILE, run: `echo new > t && ${COMMIT}`, check},
       {jobs: 2, fileSystem: 'posix'},
     )
-    const lines = readFileSync(log, 'utf8').trim().split('\n')
+    const lines = readFileSync(log, 'utf8').split('\n')
     // The tests of the check, before and after the search, repeat other disks than those with an unfinished save.
     const unfinished = lines.filter(line => line.startsWith(' f t '))
     expect(unfinished.length).toBeGreaterThan(1)
