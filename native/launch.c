@@ -170,6 +170,15 @@ static _Noreturn void run_on_clock(char **words, int skips_idle_time) {
 }
 #endif
 
+/**
+ * The tracer records a short write of a reused process to its standard output before the result is known. If a full
+ * pipe refuses that write, the trace has too much output, and chronik must repeat the run in a new process.
+ */
+static void enlarge_output_pipe(void) {
+  enum { UNPRIVILEGED_BYTES_MAX = 1 << 20 };
+  fcntl(STDOUT_FILENO, F_SETPIPE_SZ, UNPRIVILEGED_BYTES_MAX);
+}
+
 int main(int count, char **words) {
   if (count == 2 && strcmp(words[1], "--print-attributes") == 0) return print_attributes();
   if (count == 2 && strcmp(words[1], "--restore-metadata") == 0) return restore_metadata();
@@ -198,5 +207,6 @@ int main(int count, char **words) {
   if (count < 2) return 0;
   /* If these fail, the program is only slower. */
   if (omits_syncs) omit_syncs();
+  if (watching() && is_reused()) enlarge_output_pipe();
   run(words + 1 + omits_syncs);
 }

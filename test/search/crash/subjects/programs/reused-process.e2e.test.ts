@@ -1,4 +1,5 @@
-import {once} from 'node:events'
+import {execFileSync} from 'node:child_process'
+import {on, once} from 'node:events'
 import {readFileSync} from 'node:fs'
 import {join} from 'node:path'
 import {describe, expect, it, onTestFinished} from 'vitest'
@@ -82,4 +83,44 @@ it.runIf(canTrace)('a reused process starts although its trace is paused at once
   }
   await directory.runInReusedProcess(new CommandTimeline(directory.read()), talk, 'checks')
   expect(response).toBe('ok\n')
+})
+
+it.runIf(canTrace)('a reused process has an exact trace of responses that chronik reads late', async () => {
+  const directory = new TracedDirectory(process.env, new GeneratedNames())
+  onTestFinished(() => directory.close())
+  const [lines, lineBytes] = [100, 2_000]
+  const done = join(tempDir(), 'done')
+  // As the standard output of Node.js does, it writes without blocking, and repeats a write that a full pipe refuses.
+  const program = `
+    const fs = require('fs')
+    process.stdout
+    process.stdin.on('data', () => {
+      for (let nth = 0; nth < ${lines}; nth++) {
+        try {
+          fs.writeSync(1, 'x'.repeat(${lineBytes}))
+        } catch {
+          process.stdout.write('x'.repeat(${lineBytes}))
+        }
+      }
+      fs.writeFileSync(process.argv[1], '')
+    })`
+  let readBytes = 0
+  const talk: Talk = {
+    command: [process.execPath, '-e', program, done].map(shellWord).join(' '),
+    withinMs: 30_000,
+    backgroundMs: 0,
+    tracesOutput: true,
+    async input({input, output}) {
+      input.write('read\n')
+      // This blocks the event loop, as the planning for another worker does.
+      execFileSync('sh', ['-c', 'until [ -e "$0" ]; do sleep 0.01; done', done], {timeout: 30_000})
+      for await (const [chunk] of on(output, 'data')) {
+        readBytes += chunk.length
+        if (readBytes === lines * lineBytes) return
+      }
+    },
+  }
+  const timeline = new CommandTimeline(directory.read())
+  await directory.runInReusedProcess(timeline, talk, 'errors')
+  expect(timeline.printedBytes).toBe(readBytes)
 })
