@@ -309,7 +309,11 @@ export function passesRightAfterError(failure: Isolated): Promise<boolean> {
 /** A program that only crashes at the error has the same pattern, but leaves a disk that passes. */
 export async function passesRightAfterFailedRead(failure: Isolated): Promise<boolean> {
   const {state, culprit, violation} = failure
-  if (!isRead(culprit.step.operation) || !(await passesRightAfterError(failure))) return false
+  // A write that is acknowledged after the failed call was not on the disk yet.
+  const losesLaterWrite = state.timeline
+    .acknowledgements()
+    .some(({id, atMs}) => atMs > culprit.step.operation.endedMs && id === violation.lost?.[0])
+  if (!isRead(culprit.step.operation) || losesLaterWrite || !(await passesRightAfterError(failure))) return false
   return violation.harm !== 'exit' || fails(failure, state)
 }
 

@@ -26,7 +26,7 @@ export interface Finding extends Diagnosis, Pick<Suspect, 'subject' | 'scope'> {
   stacks?: ReadonlyMap<Step, CallStack>
   /** The run with the injected error has failed by itself, before any recovery. */
   isOfErrorRun?: true
-  /** Present if the recovery is at fault: the recovery's first operation on the file that has caused the failure. */
+  /** Present if the recovery may be at fault: an operation with which it handles the guilty file. */
   recovery?: {timeline: Timeline; step: Step}
   /**
    * The same bug in a shorter workload, or without a crash. The user sees the example. Regression tests and lists of

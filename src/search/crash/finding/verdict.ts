@@ -93,7 +93,7 @@ export function verdictOf(findings: SameFix, presentation: Presentation): Titled
     known: known?.id,
     dir: saved?.dir,
     node: state.node,
-    operations: hasCrash ? operationsAround(state, culprit?.step, DISTANCE.report) : [],
+    operations: hasCrash ? operationsAround(state, cause && culprit?.step, DISTANCE.report) : [],
     code: code.length > 0 ? code : undefined,
     files: hasCrash && files?.length ? files : undefined,
     cells,

@@ -167,6 +167,7 @@ export abstract class DirectorySubject<T extends CommandTimeline> implements Sub
   async traceRecovery(state: CrashState<T>): Promise<T> {
     this.options.signal.throwIfAborted()
     const recovery = this.newTimeline(state)
+    recovery.needsReads = true
     await this.perform(recovery, {limits: this.limitsOf('check', true), needsTrace: true})
     this.endRecovery(recovery)
     return recovery

@@ -87,6 +87,24 @@ describe.runIf(canTrace)('a finding', {timeout: 60_000}, () => {
     expect(crash.code?.[0].source).toEqual({file: 'append.c', line: 6, firstLine: 2, lines: source.slice(1)})
   })
 
+  it.runIf(hasCompiler)('shows first where a recovery has read the record that it refuses', async () => {
+    const dir = tempDir()
+    const source = [
+      '#include <fcntl.h>',
+      '#include <unistd.h>',
+      'int main(void) {',
+      '  char text[64];',
+      '  long length = read(open("data", O_RDONLY), text, sizeof text);',
+      '  return length > 0 && text[length - 1] != 10;',
+      '}',
+    ]
+    writeFileSync(join(dir, 'load.c'), source.join('\n'))
+    expect(spawnSync('cc', ['-g', 'load.c', '-o', 'load'], {cwd: dir}).status).toBe(0)
+    const command = {setup, run: 'echo new >> data && sync data', check: join(dir, 'load')}
+    const {crash} = await findingOf(command, {only: {fault: 'power-loss'}})
+    expect([crash.cause, crash.code?.[0]]).toMatchObject(['incomplete-write', {role: 'recovery', frames: [{line: 5}]}])
+  })
+
   it('names the library, and not only the helper package whose callback makes the call', async () => {
     const dir = tempDir()
     const packages = {
