@@ -14,7 +14,7 @@ var db *pebble.DB
 func handle(request string, args []string) (words []string, err error) {
 	switch request {
 	case "describe":
-		return []string{"kv", "durable"}, nil
+		return []string{"kv", "durable", "concurrent"}, nil
 	case "open":
 		db, err = pebble.Open(args[0], &pebble.Options{MemTableSize: 32 << 10, MaxManifestFileSize: 32 << 10})
 		return nil, err
@@ -51,5 +51,5 @@ func handle(request string, args []string) (words []string, err error) {
 }
 
 func main() {
-	protocol.Serve(handle)
+	protocol.Serve(handle, "put", "batch", "delete", "maintain")
 }

@@ -6,6 +6,7 @@ import (
 	"errors"
 	"fmt"
 	"os"
+	"slices"
 	"strconv"
 	"strings"
 )
@@ -16,21 +17,41 @@ var ErrUnsupported = errors.New("unsupported")
 // A Handler carries out one request, and returns the words that follow "ok".
 type Handler func(request string, args []string) (words []string, err error)
 
-// Serve answers each line of standard input.
-func Serve(handle Handler) {
+// Serve answers each line of standard input. Each request that is named in concurrent gets a goroutine.
+// The responses keep the order of the requests.
+func Serve(handle Handler, concurrent ...string) {
 	// Some libraries log to standard output, which must have only the responses.
 	responses := os.Stdout
 	os.Stdout = os.Stderr
+	printed := make(chan bool)
+	close(printed)
 	for lines := bufio.NewScanner(os.Stdin); lines.Scan(); {
 		request := strings.Split(lines.Text(), " ")
-		switch words, err := handle(request[0], request[1:]); err {
-		case nil:
-			fmt.Fprintln(responses, strings.Join(append([]string{"ok"}, words...), " "))
-		case ErrUnsupported:
-			fmt.Fprintln(responses, "unsupported")
-		default:
-			fmt.Fprintln(responses, "error", strings.ReplaceAll(err.Error(), "\n", " "))
+		earlier, done := printed, make(chan bool)
+		printed = done
+		serve := func() {
+			response := respond(handle, request)
+			<-earlier
+			fmt.Fprintln(responses, response)
+			close(done)
 		}
+		if slices.Contains(concurrent, request[0]) {
+			go serve()
+		} else {
+			serve()
+		}
+	}
+	<-printed
+}
+
+func respond(handle Handler, request []string) string {
+	switch words, err := handle(request[0], request[1:]); err {
+	case nil:
+		return strings.Join(append([]string{"ok"}, words...), " ")
+	case ErrUnsupported:
+		return "unsupported"
+	default:
+		return "error " + strings.ReplaceAll(err.Error(), "\n", " ")
 	}
 }
 
