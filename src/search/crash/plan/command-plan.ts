@@ -31,6 +31,8 @@ const SECOND_STATES_MAX = 20_000
  * operations often have no record to lose yet.
  */
 const ERRORS_OF_A_KIND = 3
+/** The detailed phases of a script get a crash at each point only if that gives at most this many states. */
+const DETAILED_STATES_MAX = 300
 
 const byNeighbours: ContextClassifier = ({neighbours}) => neighbours.slice(0, 2)
 const byContext: ContextClassifier = ({key}) => [key]
@@ -171,33 +173,49 @@ function ofLongScript(timeline: Timeline, sites: readonly SiteContext[][], optio
 }
 
 /**
- * A short further script gets a kill and the loss of everything at each crash point of its detailed phases, single
- * changes in each of their contexts, and the first errors of each kind.
+ * A short further script gets a kill and the loss of everything at each crash point of its detailed phases. If those
+ * are too many, it gets them at each acknowledgement and each kind of operation.
  */
 function ofDetailedPhases(timeline: Timeline, sites: readonly SiteContext[][], options: PlanOptions): TaskGroup[] {
   const phases = new Set(timeline.phases.flatMap(({name, isDetailed}) => (isDetailed ? name : [])))
   const isDetailed = (step: Step | undefined): boolean => step !== undefined && phases.has(timeline.phaseOf(step))
-  const ofWholeDisks = everyState(timeline, options)
+  const ownSites = sites.map(all => all.filter(({phase}) => phases.has(phase))).filter(all => all.length > 0)
+  const atEachPoint = everyState(timeline, options)
     .filter(coversSite)
     .map(group => ({...group, required: [...(group.optional?.() ?? [])].filter(({step}) => isDetailed(step))}))
-  const ownSites = sites.map(all => all.filter(({phase}) => phases.has(phase))).filter(all => all.length > 0)
-  const byPhase: ContextClassifier = ({phase, place, isLarge}) => [phase, place, isLarge]
-  const errors = everyError(timeline, errorsAt, isDetailed).map(group => ({
-    ...group,
-    required: group.required
-      .filter(task => !(task.action() as Injection).isRepetition)
-      .map(task => ({...task, key: `${timeline.script}|${task.key}`})),
-  }))
+  const isFew = atEachPoint.flatMap(({required}) => required).length <= DETAILED_STATES_MAX
+  const byPhase: ContextClassifier = ({phase, place}) => [phase, place]
+  const whole = isFew ? undefined : byPhase
+  const kinds = {kill: whole, 'everything lost': whole, 'one change lost': byPhase, 'one change kept': byPhase}
   return markLikelyFailures(timeline, [
-    ...ofWholeDisks,
-    ...eachKind(timeline, ownSites, options, {
-      'one change lost': byPhase,
-      'one change kept': byPhase,
-      isThorough: true,
-    }),
-    ...errors,
-    ...atEachSite(timeline, sites, options),
+    ...(isFew ? atEachPoint : atAcknowledgements(timeline, options, {isEach: true})),
+    ...eachKind(timeline, ownSites, options, {...kinds, isThorough: isFew}),
+    ...firstErrors(timeline, isDetailed),
+    ...atEachSite(timeline, sites, options).filter(({fault}) => fault !== 'error'),
   ])
+}
+
+/**
+ * Returns the errors at the first two operations of each site in each phase, such as the sync of one writer and that of
+ * the next group. An operation that precedes a creation, as in a rotation, counts as one of another site.
+ */
+function firstErrors(timeline: Timeline, isWanted: (step: Step) => boolean): TaskGroup[] {
+  const [[node, disk]] = timeline.disks
+  const byKind = new Map<string, Step[]>()
+  for (const step of timeline.ownSteps(node).filter(isWanted)) {
+    const kind = [timeline.phaseOf(step), step.site, disk.steps.at(step.index + 1)?.operation.kind === 'create'].join(
+      '|',
+    )
+    byKind.set(kind, [...(byKind.get(kind) ?? []), step].slice(0, 2))
+  }
+  const steps = new Set([...byKind.values()].flat())
+  // The main script has tested the handlers of these errors. Concurrent writers make other operations in each run.
+  const errorsOf: typeof errorsAt = (...at) =>
+    errorsAt(...at).map(error => ({...error, isRepetition: true, isOneHitEnough: true}))
+  return everyError(timeline, errorsOf, step => steps.has(step)).map(group => ({
+    ...group,
+    required: group.required.map(task => ({...task, key: `${timeline.script}|${task.key}`})),
+  }))
 }
 
 /** Most recoveries make the same operations, so all recoveries together are planned like one long trace. */
@@ -263,7 +281,7 @@ function everyError(
         const site = siteOf(step.operation)
         const group = groups.get(step.site) ?? {kind: 'error', site, fault: 'error', timeline, required: []}
         groups.set(step.site, group)
-        const action = () => ({...injection, isRepetition: earlier >= ERRORS_OF_A_KIND})
+        const action = () => ({isRepetition: earlier >= ERRORS_OF_A_KIND, ...injection})
         group.required.push({key: ['error', step.site, group.required.length].join('|'), step, action})
       }
     }
@@ -272,14 +290,14 @@ function everyError(
 
 /**
  * Any acknowledgement may come too early. Acknowledgements between the same two sites are of one kind, and the first
- * and the last of each kind are tried.
+ * and the last of each kind are tried. With `isEach`, every one is a kind of its own.
  */
-function atAcknowledgements(timeline: Timeline, options: PlanOptions): TaskGroup[] {
+function atAcknowledgements(timeline: Timeline, options: PlanOptions, {isEach = false} = {}): TaskGroup[] {
   const [[node, disk]] = timeline.disks
   const kinds = new Map<string, [first: number, last: number]>()
-  for (const {atMs} of timeline.acknowledgements()) {
+  for (const {id, atMs} of timeline.acknowledgements()) {
     const cut = disk.cutAt(atMs)
-    const kind = [disk.steps[cut - 1]?.site, disk.steps[cut]?.site].join('|')
+    const kind = [disk.steps[cut - 1]?.site, disk.steps[cut]?.site, ...(isEach ? [timeline.script, id] : [])].join('|')
     kinds.set(kind, [kinds.get(kind)?.[0] ?? atMs, atMs])
   }
   return [...kinds].flatMap(([between, moments]) =>

@@ -21,6 +21,7 @@ describe.runIf(canTrace)('a store with group commit', {timeout: 600_000}, () => 
     ['joins-fsync', 'kv durable concurrent', {cause: 'not-synced'}],
     ['joins-fsync', 'queue durable concurrent', {cause: 'not-synced'}],
     ['joins-fsync', 'kv buffered concurrent', {cause: 'not-synced'}],
+    ['fails-one-writer', 'kv durable concurrent', {harm: 'loss', selector: {fault: 'error'}}],
     ['syncs-only-new-terms', 'log durable', {cause: 'not-synced'}],
     ['writes-late', 'kv in-page-cache', {harm: 'loss'}],
     ['stays-failed', 'log durable', {harm: 'unavailable', selector: {fault: 'error'}}],
