@@ -33,11 +33,11 @@ export interface Isolated extends Pick<Failure, 'state' | 'violation'>, Pick<Hyp
 export type Outcome = boolean | Step | undefined
 
 /** A state that does not exist, or whose check has no verdict, neither passes nor fails. */
-export async function passes({probe}: Isolated, state: CrashState | undefined): Promise<boolean> {
+async function passes({probe}: Isolated, state: CrashState | undefined): Promise<boolean> {
   return state !== undefined && (await probe(state)).passed > 0
 }
 
-export async function fails({probe}: Isolated, state: CrashState | undefined): Promise<boolean> {
+async function fails({probe}: Isolated, state: CrashState | undefined): Promise<boolean> {
   return state !== undefined && (await probe(state)).failures.length > 0
 }
 
@@ -117,7 +117,7 @@ async function recoversFromTornAppend(failure: Isolated): Promise<boolean> {
 }
 
 /** A crash during a later append at the guilty site. Undefined: the files of that site are written only once. */
-export function tornAppendOf({state, culprit: {step}}: Pick<Isolated, 'state' | 'culprit'>): CrashState | undefined {
+function tornAppendOf({state, culprit: {step}}: Pick<Isolated, 'state' | 'culprit'>): CrashState | undefined {
   const {node, losses} = state
   const run = firstRunOf(state.timeline)
   const disk = run.disk(node)
