@@ -1,7 +1,8 @@
 // The reads and opens that fail with EIO. They change nothing, so they are no crash points. But a program that takes an
 // unreadable file for an absent one, or a failed read for the end of its log, goes on to lose data.
 import {createHash} from 'node:crypto'
-import {siteOf} from '../../../disk/tracer/sites.ts'
+import type {DiskHistory} from '../../../disk/power-loss/states/disk-history.ts'
+import {isSync, siteOf} from '../../../disk/tracer/sites.ts'
 import {type Injection, MAIN_SCRIPT, type NodeStep, type Timeline} from '../trace/timeline.ts'
 import {errorsAt, lastingErrorAt} from './injections.ts'
 import {recordsAtStake} from './records-at-stake.ts'
@@ -35,7 +36,10 @@ interface Situation {
   sample: Sample
 }
 
-/** Returns a single and a lasting error at each read and open, or undefined if there are too many of those. */
+/**
+ * Returns a single and a lasting error at each read and open, or undefined if there are too many of those. A recovery
+ * has had a fault already, so it gets the lasting error only at the first call of each site.
+ */
 export function everyReadError(timeline: Timeline): TaskGroup[] | undefined {
   const {origin} = timeline
   const reads = readsOf(timeline)
@@ -43,10 +47,9 @@ export function everyReadError(timeline: Timeline): TaskGroup[] | undefined {
   const recovery = origin ? kindOfShortRecovery(timeline) : []
   const tasks = reads.flatMap((at, nth) => {
     const key = ['read error', ...recovery, at.step.site, nth].join('|')
-    return [
-      taskAt(at, key, () => singleErrorAt(timeline, at)),
-      taskAt(at, `${key}|lasting`, () => lastingErrorAt(timeline, at)),
-    ]
+    const single = taskAt(at, key, () => singleErrorAt(timeline, at))
+    if (origin && reads.find(({step}) => step.site === at.step.site) !== at) return single
+    return [single, taskAt(at, `${key}|lasting`, () => lastingErrorAt(timeline, at))]
   })
   return groupsOf(timeline, tasks)
 }
@@ -116,7 +119,20 @@ function kindOfShortRecovery(recovery: Timeline): unknown[] {
 }
 
 function readsOf(timeline: Timeline): NodeStep[] {
-  return [...timeline.disks].flatMap(([node, {reads}]) => reads.map(step => ({node, step})))
+  return [...timeline.disks].flatMap(([node, disk]) =>
+    disk.reads.flatMap((step, nth) => (opensOnlyToSync(disk, nth) ? [] : {node, step})),
+  )
+}
+
+/**
+ * A directory that the program has just changed is in the cache, so opening it for its fsync needs no read. Programs
+ * such as SQLite skip that fsync on purpose if the open fails, because some systems refuse it.
+ */
+function opensOnlyToSync({reads, steps}: DiskHistory, nth: number): boolean {
+  const {index, operation} = reads[nth]
+  const next = steps.at(index)?.operation
+  if (!next || reads.at(nth + 1)?.index === index) return false
+  return isSync(next) && next.isDirectory && next.path === operation.path
 }
 
 type ReadTask = Task & Pick<NodeStep, 'step'>

@@ -21,6 +21,8 @@ describe.runIf(canTrace)('a command', {timeout: 120_000}, () => {
     const {result, coverage} = await searched({setup, run: appending('exit 1'), check})
     expect([result, coverage?.extent]).toEqual(['pass', 'every state'])
     expect(coverage?.sites).toContainEqual({call: 'read', file: 'list', faults: {error: 'passed'}})
+    // The directory is opened only for its fsync.
+    expect(coverage?.sites).not.toContainEqual(expect.objectContaining({call: 'open', file: 'data'}))
   })
 
   it('fails if its recovery, which otherwise only reads, empties an unreadable file', async () => {
