@@ -149,6 +149,7 @@ function groupsOf(timeline: Timeline, tasks: readonly ReadTask[]): TaskGroup[] {
     site: siteOf(required[0].step.operation),
     fault: 'error',
     timeline,
-    required,
+    // A program that mishandles the errors of a site mostly does so at its first call.
+    required: required.with(0, {...required[0], isLikelyToFail: true}),
   }))
 }

@@ -25,20 +25,21 @@ describe.runIf(canTrace)('a command', {timeout: 120_000}, () => {
     expect(coverage?.sites).not.toContainEqual(expect.objectContaining({call: 'open', file: 'data'}))
   })
 
-  it('fails if its recovery, which otherwise only reads, empties an unreadable file', async () => {
+  it('fails if its recovery, which otherwise only reads, empties an unreadable file, and so does its regression test', async () => {
     const recovery = `cat list >/dev/null || : >list; ${check}`
-    const {causes} = await searched({setup, run: appending('exit 1'), check: recovery})
+    const command = {setup, run: appending('exit 1'), check: recovery}
+    const {causes, findings} = await searched(command)
     expect(causes).toEqual(['read-error-ignored list'])
+    expect((await searched(command, {only: findings[0].selector})).causes).toEqual(causes)
   })
 
   const retrying = (loop: string) => `set -e; printf 'a\\nb\\n' >tmp; sync tmp; ${loop}; sync .; echo saved`
 
-  it('fails if it goes on after its last retry, and so does a search for that lasting error alone', async () => {
+  it('fails if it goes on after its last retry, and so does its regression test', async () => {
     const command = {setup, run: retrying('for i in 1 2 3; do mv tmp list && break; done'), check}
-    expect((await searched(command, {only: errorsAt('rename')})).causes).toEqual(['error-ignored list'])
-    const only: CrashSelector = {...errorsAt('rename'), finding: {harm: 'wrong-data', isLasting: true}}
-    const {verdicts} = await searched(command, {only})
-    expect(verdicts.find(({result}) => result === 'fail')).toBeDefined()
+    const {causes, findings} = await searched(command, {only: errorsAt('rename')})
+    expect([causes, findings[0].selector?.finding?.isLasting]).toEqual([['error-ignored list'], true])
+    expect((await searched(command, {only: findings[0].selector})).causes).toEqual(causes)
   })
 
   it('passes if it retries for ever, also if the retries are too slow to use the error up', async () => {
