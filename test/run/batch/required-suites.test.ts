@@ -167,6 +167,7 @@ describe('at any speed, with any number of jobs, and whichever suites are stoppe
       {search, brief, whole, explore: {async runRequired() {}, async runOptional() {}}},
       {
         ...machine,
+        optionalEndsAtMs: machine.endsAtMs,
         now: () => nowMs,
         isStopped: isInterrupted,
         applies: () => true,
