@@ -107,7 +107,7 @@ function bugReportOf(findings: SameFix, known: KnownFinding | undefined): BugRep
 
 function faultWords({state, culprit}: Finding): string {
   const {injected, event} = state.timeline
-  if (event?.failed) return 'Without a crash'
+  if (event?.failed || state.timeline.failure) return 'Without a crash'
   if (!culprit && isCleanStop(state)) return 'After a restart'
   const crash = state.losses.size > 0 ? 'a power loss' : 'a kill'
   if (!injected || !injectedStep(state)) return `After ${crash}`
@@ -118,6 +118,7 @@ function faultWords({state, culprit}: Finding): string {
 function methodOf(finding: Finding): string {
   const {state} = finding
   const {losses} = state
+  if (state.timeline.failure) return 'The test tool chronik sent these requests to the program, and injected no fault.'
   const recorded = 'The test tool chronik recorded the file operations of the unchanged program.'
   if (isCleanStop(state)) return `${recorded} It then started the program again on the files that it had left.`
   return [

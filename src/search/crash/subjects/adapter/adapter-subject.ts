@@ -371,5 +371,5 @@ function scriptFor({workload, script, stepNumbers}: AdapterTimeline, conversatio
 /** A check that follows a clean stop continues its run, so the failure has the calls of both. */
 function failedRunOf(timeline: AdapterTimeline, talk: Talk, ending: Ending): FailedRun {
   const calls = [...timeline.earlier, ...talk.conversation.calls]
-  return new FailedRun(timeline, failureOf(talk, ending, timeline.earlier, calls))
+  return new FailedRun(timeline, failureOf(talk, ending, timeline.earlier, calls), ending.call.request[0])
 }

@@ -29,11 +29,14 @@ const SUSPECTS: readonly Feature[] = [
 export class FailedRun extends FailedByItself {
   readonly timeline: AdapterTimeline
   readonly failed: Failed
+  /** The name of the request that has shown the harm. */
+  readonly request: string
 
-  constructor(timeline: AdapterTimeline, failed: Failed) {
+  constructor(timeline: AdapterTimeline, failed: Failed, request: string) {
     super(failed.violations[0].harm, `without any crash, ${failed.violations[0].message}`)
     this.timeline = timeline
     this.failed = failed
+    this.request = request
   }
 }
 
@@ -50,7 +53,7 @@ export interface Example {
 
 export async function exampleOf(original: FailedRun, trial: Trial): Promise<Example> {
   const store = original.timeline.store as Store
-  const harmOf = ({failed}: FailedRun): string => harmKindOf({violation: failed.violations[0]})
+  const harmOf = ({failed, request}: FailedRun): string => `${request} ${harmKindOf({violation: failed.violations[0]})}`
   const sameFailure = async (workload: Workload, tried = store): Promise<FailedRun | undefined> => {
     const run = await trial(workload, tried)
     return run && harmOf(run) === harmOf(original) ? run : undefined
@@ -81,7 +84,7 @@ export async function exampleOf(original: FailedRun, trial: Trial): Promise<Exam
   for (const feature of isIntermittent ? [] : SUSPECTS) needs ??= (await isNeeded(feature)) ? feature : undefined
 
   // This tells the bugs of one store apart, also in a list of accepted findings.
-  const kind = `without a fault, with ${needs ?? 'the required requests'}`
+  const kind = `${original.request} without a fault, with ${needs ?? 'the required requests'}`
   const {timeline, failed} = shortest
   const violations = failed.violations.map(one => ({...one, anomalies: [...(one.anomalies ?? []), kind]}))
   timeline.failure = {...failed, violations, repeats}
