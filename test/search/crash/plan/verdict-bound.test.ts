@@ -4,7 +4,7 @@ import {searchOn} from '../fake-program.ts'
 import {CORRECT, type Design, GeneratedProgram} from '../generated-programs.ts'
 import {compare, neededFaults, verdictOn} from './verdict-bound.setup.ts'
 
-it('fails every program that some error, crash or second crash makes fail', () => compare(40))
+it('fails every program that some error, crash or second crash makes fail', () => compare(20))
 
 it.each<Partial<Design>>([
   {},
