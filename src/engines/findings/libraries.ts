@@ -72,6 +72,29 @@ export const LIBRARIES: readonly Finding[] = [
     },
   },
   {
+    id: 'bbolt-failed-fsync',
+    program: 'bbolt 1.5.1',
+    kind: 'new',
+    text: 'After a failed fdatasync of the meta page, the next commit reuses pages that the meta page on the disk still needs. After a power loss, `Open` panics. This release also has `bbolt-short-first-write` and `etcd-torn-database`.',
+    programLab: {
+      needs: 'go',
+      crash: {fault: 'error', harm: 'exit', cause: 'fsync-error-ignored', file: 'bolt.db'},
+      seen: /panic/,
+    },
+  },
+  {
+    id: 'pebble-failed-listing',
+    program: 'Pebble of 2023-02-09',
+    kind: 'new',
+    text: 'If its directory cannot be listed, `Open` panics with a nil pointer, instead of returning the error. No data is lost.',
+    upstream: 'Like a review of pebble 2247 (jbowens), about the same clean-up',
+    programLab: {
+      needs: 'go',
+      crash: {fault: 'error', harm: 'exit', cause: 'error-ignored', file: 'data'},
+      seen: /nil pointer dereference/,
+    },
+  },
+  {
     id: 'tidwall-wal-failed-fsync',
     program: 'tidwall/wal 1.2.1',
     kind: 'new',

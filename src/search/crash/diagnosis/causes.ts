@@ -1,6 +1,6 @@
 // The causes that a finding can have, each with the prediction that tells it from the others. A finding gets the first
 // cause that lists its pattern, and whose prediction holds. If there is none, it has no cause and no advice.
-import type {Step} from '../../../disk/power-loss/states/step.ts'
+import {isWrite, type Step} from '../../../disk/power-loss/states/step.ts'
 import {callWords, directoryWords, fileWords} from '../finding/file-words.ts'
 import {cutOf} from '../trace/timeline.ts'
 import type {Pattern} from './patterns.ts'
@@ -14,6 +14,7 @@ import {
   failsWithoutNameAlone,
   type Isolated,
   isDeletion,
+  leavesIntactDisk,
   lostStepOf,
   needsNoFileUntilRename,
   type Outcome,
@@ -202,18 +203,19 @@ export const CAUSES = {
       `after a failed ${callWords(step)}, the error handler's ${callWords(named)} destroys what recovery needs`,
     advice: () => 'let the error handler remove only what the failed update has created',
   },
+  'crash-at-error': {
+    patterns: ['error-ignored'],
+    prediction: 'the disk that this crash has left passes',
+    holds: leavesIntactDisk,
+    text: ({step}) => `the program crashes after a failed ${callWords(step)}, although its files are intact`,
+    advice: () => 'correct the code that crashes, so that it returns the error',
+  },
   'error-ignored': {
     patterns: ['error-ignored'],
     prediction: 'a kill right after the error passes',
     holds: passesRightAfterError,
-    text: terms =>
-      hasReportedError(terms)
-        ? `the program reports a failed ${callWords(terms.step)}, but what it does after that error does harm`
-        : `the program does not handle a failed or short ${callWords(terms.step)}`,
-    advice: terms =>
-      hasReportedError(terms)
-        ? 'undo the failed request on the disk and in memory, or refuse further writes until the store is reopened'
-        : 'check the result and the number of bytes written; then exit, or fail the request and undo its changes',
+    text: terms => wordsOnError(terms).text,
+    advice: terms => wordsOnError(terms).advice,
   },
 } as const satisfies Record<string, Cause>
 export type CauseName = keyof typeof CAUSES
@@ -254,17 +256,44 @@ function adviceOnIncompleteWrite(terms: Terms): string {
 }
 
 function adviceOnFailedSync(terms: Terms): string {
-  const first = hasReportedError(terms) ? 'refuse further writes' : 'fail every request that waits for that fsync'
+  const first =
+    requestsFailedBy(terms) === 'all' ? 'refuse further writes' : 'fail every request that waits for that fsync'
   if (terms.step.operation.isDirectory) return `${first}, because the new names in that directory are not durable`
   return `${first}, and truncate or rewrite its data; Linux still reads those pages from its cache, but no later fsync writes them`
 }
 
-/** Says whether every request that was in progress at the error has failed. */
-function hasReportedError({state, step}: Terms): boolean {
+function wordsOnError(terms: Terms): {text: string; advice: string} {
+  const call = callWords(terms.step)
+  switch (requestsFailedBy(terms)) {
+    case 'all':
+      return {
+        text: `the program reports a failed ${call}, but what it does after that error does harm`,
+        advice:
+          'undo the failed request on the disk and in memory, or refuse further writes until the store is reopened',
+      }
+    case 'some':
+      return {
+        text: `after a failed ${call}, the program fails some concurrent requests, and acknowledges others`,
+        advice: 'fail every request of that group, and those that were queued behind it',
+      }
+    case 'none': {
+      const [how, what] = isWrite(terms.step) ? [' or short', ' and the number of bytes written'] : ['', '']
+      return {
+        text: `the program does not handle a failed${how} ${call}`,
+        advice: `check the result${what}; then exit, or fail the request and undo its changes`,
+      }
+    }
+  }
+}
+
+/** Says how many of the requests that were in progress at the error have failed, among those with a response. */
+function requestsFailedBy({state, step}: Terms): 'all' | 'some' | 'none' {
   const {endedMs: atMs} = step.operation
   const requests = runOf(state.timeline, step).requestsBy?.(state.atMs) ?? []
-  const overlapping = requests.filter(({beganMs, endedMs}) => beganMs < atMs && atMs <= endedMs)
-  return overlapping.length > 0 && overlapping.every(({response}) => response?.startsWith('error'))
+  const answered = requests.filter(({beganMs, endedMs, response}) => response && beganMs < atMs && atMs <= endedMs)
+  const failed = answered.filter(({response}) => response?.startsWith('error'))
+  if (failed.length === 0) return 'none'
+  return failed.length === answered.length ? 'all' : 'some'
 }
 
 function noteOnWriteback(terms: Terms): string {

@@ -301,6 +301,11 @@ export async function passesBeforeCleanUp(failure: Isolated): Promise<Outcome> {
   return (await fails(failure, killRightAfter(failure, inHandler))) && inHandler
 }
 
+/** A program that crashes on what its error has damaged has the same pattern, but fails at its next start too. */
+export async function leavesIntactDisk(failure: Isolated): Promise<boolean> {
+  return failure.violation.harm === 'exit' && passes(failure, failure.state)
+}
+
 /** If such a kill fails too, no handling of the error could have helped, and the recovery is at fault. */
 export function passesRightAfterError(failure: Isolated): Promise<boolean> {
   return passes(failure, killRightAfter(failure, failure.culprit.step))

@@ -5,7 +5,8 @@ import {covers} from '../../../../src/checks/accepted-findings.ts'
 import type {OperationKind} from '../../../../src/disk/tracer/records.ts'
 import {Checker} from '../../../../src/search/crash/check/checker.ts'
 import {CAUSES, type CauseName} from '../../../../src/search/crash/diagnosis/causes.ts'
-import {diagnose} from '../../../../src/search/crash/diagnosis/diagnose.ts'
+import {diagnose, withCause} from '../../../../src/search/crash/diagnosis/diagnose.ts'
+import {culprit} from '../../../../src/search/crash/diagnosis/patterns.ts'
 import {headlineOf} from '../../../../src/search/crash/finding/describe.ts'
 import type {Finding} from '../../../../src/search/crash/finding/finding.ts'
 import {selectorOf} from '../../../../src/search/crash/finding/selector.ts'
@@ -25,6 +26,8 @@ interface Example {
   only?: CrashSelector
   /** Builds the failing state instead. */
   state?(subject: FakeSubject): Promise<CrashState>
+  /** The run with an error at this site counts as crashed. */
+  crashesAt?: string
 }
 
 /** Makes calls such as `open f; write f text; write f text 0; rename f g; fsync .`. */
@@ -275,6 +278,14 @@ const EXAMPLES: Record<CauseName, {has: Example; resembles: Example; instead: Ca
     resembles: updating(afterBackup('unlink f; write a y'), ({a}) => isNot(a, 'x'), at('error', 'write', 'f')),
     instead: 'error-ignored',
   },
+  'crash-at-error': {
+    has: {...updating(handling(TWO_WRITES, 'fsync f'), () => false, at('error', 'write', 'f')), crashesAt: 'write f'},
+    resembles: {
+      ...updating(handling(TWO_WRITES, 'open done'), ({done}) => done !== undefined, at('error', 'write', 'f')),
+      crashesAt: 'write f',
+    },
+    instead: 'error-ignored',
+  },
   'error-ignored': {
     has: updating(handling(TWO_WRITES, 'open done'), ({done}) => done !== undefined, at('error', 'write', 'f')),
     resembles: updating(afterBackup('unlink a'), ({a, made}) => !!made && !a, at('error', 'write', 'f')),
@@ -282,7 +293,16 @@ const EXAMPLES: Record<CauseName, {has: Example; resembles: Example; instead: Ca
   },
 }
 
-async function findingOf({program, only, state: stateOf}: Example): Promise<Finding> {
+async function findingOf({program, only, state: stateOf, crashesAt}: Example): Promise<Finding> {
+  if (crashesAt) {
+    const [subject, scope, violation] = [new FakeSubject(program), {skipped: []}, {harm: 'exit', message: ''} as const]
+    const source = await subject.trace()
+    const [error] = errorsAt(source, {node: 1, step: source.callsAt(1, crashesAt)[0]})
+    const {timeline} = (await subject.replay(error)) as Replay
+    const probe = new Checker(subject.check.bind(subject)).probeFor(violation, scope, () => true)
+    const failure = {state: endOf(timeline), violation, culprit: culprit('error-ignored', timeline.failedStep!.step)}
+    return withCause({...failure, subject, scope} as unknown as Finding, probe)
+  }
   if (stateOf) {
     const [subject, scope] = [new FakeSubject(program), {skipped: []}]
     const probe = new Checker(subject.check.bind(subject)).probeFor({harm: 'loss', message: ''}, scope, () => true)
