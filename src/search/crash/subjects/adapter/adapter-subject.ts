@@ -185,7 +185,7 @@ export class AdapterSubject extends DirectorySubject<AdapterTimeline> {
       this.requireUsable(timeline, run)
       return first.store
     }
-    if (first?.refusable && mistake !== undefined) {
+    if (first?.refusable && mistake !== undefined && !hasCrashed(run) && !hasHung(talk)) {
       refused.set(first.refusable, mistake)
       return this.#learnStore(image)
     }

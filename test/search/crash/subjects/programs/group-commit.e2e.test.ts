@@ -13,6 +13,11 @@ describe.runIf(canTrace)('a store with group commit', {timeout: 120_000}, () => 
     expect(readFileSync(join(runDir, findings[0].dir!, 'history.txt'), 'utf8')).toMatch(/-> ok +\(concurrent with /)
   })
 
+  it('fails if it crashes in a request that it could have refused', async () => {
+    const {result, findings} = await searched(storeWith('crashes-when-empty', 'log durable'), {failFast: true})
+    expect([result, findings]).toMatchObject(['fail', [{harm: 'exit', operations: []}]])
+  })
+
   it('fails without any fault if its close discards writes, and the folder repeats that', async () => {
     const {result, findings, runDir} = await searched(storeWith('close-discards', 'kv buffered'))
     expect([result, findings]).toMatchObject(['fail', [{harm: 'loss', requests: 3, operations: []}]])
