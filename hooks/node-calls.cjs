@@ -1,4 +1,4 @@
-// Logs each call of `fs` that may change or read the traced directory, with the program's stack, and again when it has ended.
+// Logs each call of `fs` that may change or read the traced directory, with its stack, and again when it has ended.
 // Most operations are made on other threads, so src/disk/source-lines/interpreters matches them by call, path and time.
 const {createHook, executionAsyncResource} = require('node:async_hooks')
 const fs = require('node:fs')

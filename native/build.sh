@@ -26,7 +26,7 @@ for cpu in x64:x86_64 arm64:aarch64; do
   # Not by `cc`, which would add and export its own memcpy and maths functions.
   $ZIG ld.lld -shared -s -z now --eh-frame-hdr -o "$objects/library" "$objects"/*.o
   [ "${cpu%:*}" = x64 ] || clock=
-  $ZIG cc -target "${cpu#*:}-linux-musl" $flags -static -s -DTRACER -I "$objects" -o "$objects/tracer" $shared $clock filter.c registers.c metadata.c unix-peers.c python.c reaper.c tracer.c launch.c
+  $ZIG cc -target "${cpu#*:}-linux-musl" $flags -static -s -DTRACER -I "$objects" -o "$objects/tracer" $shared $clock filter.c registers.c resume.c metadata.c unix-peers.c python.c reaper.c tracer.c launch.c
   # Moved into place: a broker may be running with the ones before.
   mv "$objects/library" "unsynced-${cpu%:*}.so"
   mv "$objects/tracer" "tracer-${cpu%:*}"

@@ -4,8 +4,8 @@
 #include "clock-file.h"
 #include "clock-waits.h"
 #include "filter.h"
+#include "resume.h"
 #include "system.h"
-#include "tracer.h"
 #include <signal.h>
 #include <sys/ptrace.h>
 #include <sys/time.h>

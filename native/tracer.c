@@ -10,6 +10,7 @@
 #include "pages.h"
 #include "python.h"
 #include "registers.h"
+#include "resume.h"
 #include "routes.h"
 #include "stacks.h"
 #include "system.h"
@@ -35,16 +36,6 @@ struct pending {
   struct pending *next;
 };
 static struct pending *calls;
-
-/**
- * A running process cannot be given the filter for reads, which would slow it down all its life. So a process without
- * that filter stops at every call, but only while a rule needs its reads.
- */
-static int stops_at_every_call(void) { return has_rule_for_reads() && !control()->stops_at_reads; }
-
-void resume_thread(int request, int thread, int signal) {
-  sys(SYS_ptrace, request == PTRACE_CONT && stops_at_every_call() ? PTRACE_SYSCALL : request, thread, 0, signal);
-}
 
 static int call_info(int thread, struct ptrace_syscall_info *info) {
   return sys(SYS_ptrace, PTRACE_GET_SYSCALL_INFO, thread, sizeof *info, info) > 0;

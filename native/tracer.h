@@ -4,5 +4,3 @@
 int attach(int pid);
 /** Journals the calls of the traced processes until the last one has ended. */
 void trace(void);
-/** Lets a stopped thread go on, with a request of ptrace such as PTRACE_CONT. */
-void resume_thread(int request, int thread, int signal);

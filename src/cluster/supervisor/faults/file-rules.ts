@@ -30,7 +30,7 @@ export class FileRules {
   #hasInjectedErrors = false
   #killsBefore = 0
 
-  /** `side`: the directory of the node's undo journal. `interrupt` makes each of its threads stop once for its tracer. */
+  /** `side`: the directory of the node's undo journal. `interrupt` makes each thread stop once for its tracer. */
   constructor(side: string, interrupt: () => void) {
     this.#control = new TraceControl(side)
     this.#interrupt = interrupt

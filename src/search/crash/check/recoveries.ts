@@ -1,7 +1,7 @@
 // Decides which of one worker's recoveries get second crashes.
 
 import {interruptsHandlingOfFsync} from '../plan/inherited-damage.ts'
-import {shapeOf} from '../plan/shape.ts'
+import {shapeOf} from '../plan/recovery-shape.ts'
 import type {Crash, TaskGroup} from '../plan/task.ts'
 import type {TimelinePlans} from '../plan/timeline-plans.ts'
 import type {Jobs} from '../scheduling/jobs.ts'

@@ -141,7 +141,7 @@ async function withoutNeedlessFaults(
   }
 }
 
-/** A bug looks harmless before the first acknowledgement, so the same crash is tried at a later operation of its site. */
+/** A bug looks harmless before the first acknowledgement, so its crash is tried at a later operation of its site. */
 async function withDataAtStake(
   diagnosis: Diagnosis,
   context: DiagnosisContext,

@@ -14,7 +14,7 @@ const NODE_FRAME = /^\s*at (?:(?<name>.+) \()?(?<file>[^\s()]+):(?<line>\d+):\d+
 const RUST_PANIC = /\bpanicked at (?:'.*', )?(\S+\.rs):(\d+):\d+/
 const CAUSED_BY = /^\s*(Caused by|\[cause\]): /
 
-/** Returns the program's own frames, the innermost first. Of nested exceptions, the one that was thrown first counts. */
+/** Returns the program's own frames, the innermost first. Of nested exceptions, the first to be thrown counts. */
 export function crashFramesIn(traceback: readonly string[]): SourceFrame[] {
   const formats = [goFrames, rustFrames, pythonFrames, jvmOrNodeFrames]
   return (formats.map(read => read(traceback)).find(frames => frames.length > 0) ?? []).map(shownFrame)

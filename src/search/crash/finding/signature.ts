@@ -18,8 +18,8 @@ export type Diagnosed = Pick<Diagnosis, 'state' | 'culprit' | 'cause' | 'violati
 }
 
 /**
- * With these patterns, a request is acknowledged without being durable. That may hold for some kinds of request only, for
- * example for `delete` and not for `put`, so the signature names the kind.
+ * With these patterns, a request is acknowledged without being durable. That may hold for some kinds of request only,
+ * for example for `delete` and not for `put`, so the signature names the kind.
  */
 const OF_REQUESTS: ReadonlyArray<Pattern> = [
   'not-synced',

@@ -63,7 +63,7 @@ export function errorGroups(
   return groupAt(timeline, contexts, {...group, actions, classifier})
 }
 
-/** Requires one lasting error at the site of these contexts, if possible in an update that replaces acknowledged data. */
+/** Requires one lasting error at the site of these contexts, if possible where it replaces acknowledged data. */
 export function lastingErrorGroups(timeline: Timeline, contexts: readonly SiteContext[]): TaskGroup[] {
   const ordered = contexts.toSorted((a, b) => Number(b.isReplacing) - Number(a.isReplacing))
   const actions: Actions = at =>

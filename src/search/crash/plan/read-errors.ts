@@ -84,8 +84,9 @@ export function followsAcknowledgement({origin}: Timeline): boolean {
 }
 
 /**
- * `first`: the first read of one kind. The errors of a recovery go to the earliest crash that has its situation, and so to the least data. The end of each
- * script therefore is a situation too, because it has the most files.
+ * `first`: the first read of one kind. The errors of a recovery go to the earliest crash that has its
+ * situation, and so to the least data. The end of each script therefore is a situation too, because it has the most
+ * files.
  */
 function situationOf(timeline: Timeline, first: NodeStep): Situation {
   const {origin, script, phases} = timeline
@@ -98,7 +99,7 @@ function situationOf(timeline: Timeline, first: NodeStep): Situation {
   return {name: ['a recovery', followsAcknowledgement(timeline), removesData].join(' '), sample: USUAL_SAMPLE}
 }
 
-/** An error in the run of an adapter repeats much of its script, while its recoveries make the same opens at less cost. */
+/** An error in an adapter's run repeats much of its script. Its recoveries make the same opens at less cost. */
 function sampleOfRun(run: Timeline, {node, step}: NodeStep): Sample {
   if (!run.requestsBy) return LARGE_SAMPLE
   if (run.script === MAIN_SCRIPT) return step.operation.kind === 'read' ? USUAL_SAMPLE : SMALL_SAMPLE

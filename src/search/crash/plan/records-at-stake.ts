@@ -1,5 +1,5 @@
-// A crash proves little at an operation that has nothing to lose. So operations count as different, depending on whether
-// they replace or remove acknowledged data.
+// A crash proves little at an operation that has nothing to lose. So operations count as different, depending on
+// whether they replace or remove acknowledged data.
 
 import type {NodeId} from '../../../base/ids.ts'
 import {partitionPoint} from '../../../base/lists.ts'

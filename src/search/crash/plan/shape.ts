@@ -1,4 +1,4 @@
-// Recognises the recoveries that have the same plan, which takes much less time than planning them.
+// Recognises the recoveries that make the same changes, and so get the same crashes.
 import {createHash} from 'node:crypto'
 import type {FileSystemModel} from '../../../base/contracts/power-loss.ts'
 import {partCounts} from '../../../disk/power-loss/states/changes.ts'
@@ -8,17 +8,10 @@ import {grows, isChange, type Step} from '../../../disk/power-loss/states/step.t
 import {followsLossOnXfs} from '../trace/state-losses.ts'
 import type {Timeline} from '../trace/timeline.ts'
 import {inheritedDamageOf} from './inherited-damage.ts'
-import {sampledReadErrors} from './read-errors.ts'
 import {recordsAtStake} from './records-at-stake.ts'
 
 /** A plan tries the first, the middle and the last part of a write, so further parts add no task. */
 const PARTS_MAX = 3
-
-/** Returns a key of everything on which the keys of a recovery's required tasks depend. */
-export function shapeOf(recovery: Timeline, fileSystem: FileSystemModel): string {
-  const readErrors = sampledReadErrors(recovery).flatMap(({required}) => required.map(({key}) => key))
-  return [shapeOfChanges(recovery, fileSystem), ...readErrors].join()
-}
 
 /**
  * Returns a digest of the operations, the unsynced changes at the beginning, when each change becomes durable, the

@@ -58,7 +58,7 @@ export class AdapterTimeline extends CommandTimeline {
     super.setOutput(Buffer.alloc(0), writes)
   }
 
-  /** After `setOutput`. A call, or a group of concurrent calls, begins right after the response to the one before it. */
+  /** After `setOutput`. A call, or a group of concurrent calls, begins right after the previous response. */
   setCalls(calls: readonly TimedCall[]): void {
     const answeredAtMs = calls.map(({outputEnd}) => (outputEnd === undefined ? Infinity : this.printedAtMs(outputEnd)))
     this.#calls = calls.map((call, nth) => {

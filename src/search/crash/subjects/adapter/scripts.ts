@@ -245,7 +245,7 @@ export function furtherScriptsFor({supports}: Store): TraceScript[] {
   ].map(name => ({name}))
 }
 
-/** Returns the script that sends a workload. `onStep` gets each step, and the number of its call if that is not the next. */
+/** The script that sends a workload. `onStep` gets each step, and the number of its call if that is not the next. */
 export function scriptOf(workload: Workload, onStep: (step: WorkloadStep, call?: number) => void): Script {
   return async context => {
     const {client, phase} = context

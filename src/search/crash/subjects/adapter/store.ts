@@ -21,7 +21,7 @@ export interface Store {
   kind: StoreKind
   /** A write survives a power loss only after the next `sync`. */
   isBuffered: boolean
-  /** A write survives a kill once it is acknowledged. Unless the store `isBuffered`, it may never survive a power loss. */
+  /** An acknowledged write survives a kill. Unless the store `isBuffered`, it may never survive a power loss. */
   isInPageCache?: boolean
   /** `close` may discard the writes since the last `sync`. */
   closeDiscards?: boolean

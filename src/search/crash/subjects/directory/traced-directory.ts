@@ -158,7 +158,7 @@ export class TracedDirectory {
     return this.#endTimeline(timeline, call, result)
   }
 
-  /** Does the same in a process that stays running. Its trace has no stacks or reads, and ends where the call pauses it. */
+  /** Does the same in a process that stays running. Its trace lacks stacks and reads, and ends where it is paused. */
   async runInReusedProcess(
     timeline: CommandTimeline,
     call: Talk,

@@ -38,7 +38,7 @@ describe.runIf(canTrace)('a command', {timeout: 120_000}, () => {
   it('fails if it goes on after its last retry, and so does its regression test', async () => {
     const command = {setup, run: retrying('for i in 1 2 3; do mv tmp list && break; done'), check}
     const {causes, findings} = await searched(command, {only: errorsAt('rename')})
-    expect([causes, findings[0].selector?.finding?.isLasting]).toEqual([['error-ignored list'], true])
+    expect([causes, findings[0].selector]).toMatchObject([['error-ignored list'], {finding: {isLasting: true}}])
     expect((await searched(command, {only: findings[0].selector})).causes).toEqual(causes)
   })
 
