@@ -314,12 +314,20 @@ export function passesRightAfterError(failure: Isolated): Promise<boolean> {
 /** A program that only crashes at the error has the same pattern, but leaves a disk that passes. */
 export async function passesRightAfterFailedRead(failure: Isolated): Promise<boolean> {
   const {state, culprit, violation} = failure
-  // A write that is acknowledged after the failed call was not on the disk yet.
-  const losesLaterWrite = state.timeline
-    .acknowledgements()
-    .some(({id, atMs}) => atMs > culprit.step.operation.endedMs && id === violation.lost?.[0])
-  if (!isRead(culprit.step.operation) || losesLaterWrite || !(await passesRightAfterError(failure))) return false
+  if (!isRead(culprit.step.operation) || (await losesOnlyLaterWrite(failure))) return false
+  if (!(await passesRightAfterError(failure))) return false
   return violation.harm !== 'exit' || fails(failure, state)
+}
+
+/** A write that is acknowledged after the failed call was not on the disk yet. */
+async function losesOnlyLaterWrite(failure: Isolated): Promise<boolean> {
+  const {state, culprit, violation} = failure
+  const {endedMs} = culprit.step.operation
+  const later = state.timeline.acknowledgements().filter(({atMs}) => endedMs < atMs && atMs <= state.atMs)
+  if (violation.lost?.length) return later.some(({id}) => id === violation.lost?.[0])
+  // The check of a command does not say what is lost, so it gets the same disk without the later output.
+  const isCommand = state.timeline.printedBy !== undefined && !state.timeline.requestsBy
+  return isCommand && later.length > 0 && passes(failure, {...state, atMs: endedMs})
 }
 
 async function hasSameHarm(failure: Isolated, state: CrashState): Promise<boolean> {
