@@ -25,6 +25,9 @@ export default function setup(root: TestProject): () => void {
   const id = randomBytes(8).toString('hex')
   process.env.CHRONIK_TEST_RUN = id
   process.env.CHRONIK_TEST_FOLDERS = join(tmpdir(), `chronik-test-folders-${id}`)
+  // A command that a test runs in its own process would otherwise read the clusters of the user.
+  process.env.XDG_STATE_HOME = join(tmpdir(), `chronik-test-state-${id}`)
+  removeAtEndOfRun(process.env.XDG_STATE_HOME)
 
   // After a signal, Vitest exits without any teardown, and the clusters of the tests would keep running.
   const interrupt = (): void => {
