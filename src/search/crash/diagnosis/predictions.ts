@@ -7,7 +7,7 @@ import {isRead} from '../../../disk/tracer/sites.ts'
 import {type Failure, harmKindOf} from '../subject.ts'
 import {firstWrites} from '../trace/acknowledgements.ts'
 import {keeping, lostSteps, withPowerLoss} from '../trace/state-losses.ts'
-import {type CrashState, cutOf, firstCrashOf, killAt, killBefore} from '../trace/timeline.ts'
+import {type CrashState, cutOf, firstCrashOf, isOfCommand, killAt, killBefore} from '../trace/timeline.ts'
 import {
   losingSite,
   sameDamageAfter,
@@ -172,8 +172,7 @@ function restsOfUpdate(failure: Isolated): Step[][] {
   const later = diskOf(failure)
     .steps.slice(step.index + 1, (harmlessAfter?.index ?? Infinity) + 1)
     .filter(isChange)
-  const isCommand = timeline.printedBy !== undefined && !timeline.requestsBy
-  const ofThread = isCommand ? later : later.filter(one => threadOf(one) === threadOf(step))
+  const ofThread = isOfCommand(timeline) ? later : later.filter(one => threadOf(one) === threadOf(step))
   const request = timeline.requestsBy?.(Infinity).find(({endedMs}) => endedMs >= step.operation.endedMs)
   const ofRequest = request && later.filter(({operation}) => operation.endedMs <= request.endedMs)
   const isOfRequest = ofRequest && threadOf(step) === threadOf(timeline.ownSteps(node)[0])
@@ -326,8 +325,7 @@ async function losesOnlyLaterWrite(failure: Isolated): Promise<boolean> {
   const later = state.timeline.acknowledgements().filter(({atMs}) => endedMs < atMs && atMs <= state.atMs)
   if (violation.lost?.length) return later.some(({id}) => id === violation.lost?.[0])
   // The check of a command does not say what is lost, so it gets the same disk without the later output.
-  const isCommand = state.timeline.printedBy !== undefined && !state.timeline.requestsBy
-  return isCommand && later.length > 0 && passes(failure, {...state, atMs: endedMs})
+  return isOfCommand(state.timeline) && later.length > 0 && passes(failure, {...state, atMs: endedMs})
 }
 
 async function hasSameHarm(failure: Isolated, state: CrashState): Promise<boolean> {

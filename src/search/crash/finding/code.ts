@@ -1,4 +1,5 @@
 // The source lines of a finding: where the program made the operation that caused it, and the operation that was lost.
+
 import type {OperationCode} from '../../../base/contracts/crash-search.ts'
 import type {SourceFrame, SourceLines} from '../../../base/contracts/source-lines.ts'
 import type {Step} from '../../../disk/power-loss/states/step.ts'
@@ -7,6 +8,7 @@ import {frameText} from '../../../disk/source-lines/frame-text.ts'
 import {linesOf} from '../../../disk/source-lines/lookup.ts'
 import {siteOf} from '../../../disk/tracer/sites.ts'
 import {injectedStep} from '../diagnosis/error.ts'
+import {isOfCommand} from '../trace/timeline.ts'
 import {operationWords} from './code-words.ts'
 import {crashFramesIn} from './crash-frames.ts'
 import {shownCulpritOf} from './describe.ts'
@@ -37,7 +39,7 @@ export function wholeCodeOf(finding: Located): OperationCode[] {
   const isOfRecovery = ({role}: OperationCode): boolean => role === 'recovery' && cause?.fault !== 'either'
   const others = [...operations.filter(isOfRecovery), ...operations.filter(code => !isOfRecovery(code))]
   // The check of a command may throw only to say that the writer has lost data.
-  const isCommand = state.timeline.printedBy !== undefined && !state.timeline.requestsBy
+  const isCommand = isOfCommand(state.timeline)
   return isCommand && cause && !cause.fault ? [...others, ...crash] : [...crash, ...others]
 }
 

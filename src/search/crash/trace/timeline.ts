@@ -205,6 +205,11 @@ export interface CrashState<T extends Timeline = Timeline> {
   alteredDisk?: {node: NodeId; image: Image}
 }
 
+/** An adapter prints too, but only in response to requests. */
+export function isOfCommand({printedBy, requestsBy}: Timeline): boolean {
+  return printedBy !== undefined && !requestsBy
+}
+
 export function cutOf({cuts}: CrashState, node: NodeId): number {
   return cuts.get(node) ?? 0
 }
