@@ -34,6 +34,8 @@ export type Ending =
   | {result: 'not applicable'; detail?: string}
   | {result: 'open'; reason: OpenReason; detail?: string}
 
+export const OUT_OF_TIME: Ending = {result: 'open', reason: 'out of time'}
+
 export type WorkItem = Ending & {
   kind: WorkKind
   /** A site, a script, an event, a suite, or the title of a check. */

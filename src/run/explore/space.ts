@@ -14,7 +14,7 @@ import type {Subject} from './runner.ts'
 /** What a search may draw from. It follows from the engine's contract and the user's flags. */
 export interface SearchSpace {
   faults: readonly FaultName[]
-  /** Half of the time goes to runs with rapid faults, or all of it if there are no other `faults`. */
+  /** Some runs have rapid faults, or all of them if there are no other `faults`. */
   hasRapidRuns: boolean
   rapidPatterns: readonly RapidPattern[]
   /** The spaces of the other sizes that a run may have. Each of those has `drawnNodes`. */

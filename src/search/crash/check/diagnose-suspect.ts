@@ -1,6 +1,6 @@
 // Diagnoses a state that has failed, and revises the verdict of its item in the ledger.
 
-import type {Ending} from '../../../base/contracts/work.ts'
+import {type Ending, OUT_OF_TIME} from '../../../base/contracts/work.ts'
 import {siteOf} from '../../../disk/tracer/sites.ts'
 import {investigate} from '../diagnosis/investigation.ts'
 import type {Finding, Suspect} from '../finding/finding.ts'
@@ -36,7 +36,7 @@ export async function diagnoseSuspect(
   if (rest) {
     // The known bug may have hidden another one in this state.
     if (group && severity.isPossible(state)) results.coverage.withdraw(group)
-    ending = search.hasTime ? await full.check(rest) : {result: 'open', reason: 'out of time'}
+    ending = search.hasTime ? await full.check(rest) : OUT_OF_TIME
   } else if (group) knownBugs.addDuplicate(group)
   // If the search has started again since the failure, the item gets a new check instead.
   if (key !== undefined && ledger.hasEnded(key)) ledger.end(key, ending)

@@ -1,12 +1,12 @@
 // Chooses the required errors that share one run, and keeps the timeline of each until its job checks it.
-import type {Ending} from '../../../base/contracts/work.ts'
+import {type Ending, OUT_OF_TIME} from '../../../base/contracts/work.ts'
 import {messageWithError} from '../finding/harm.ts'
 import type {Crash, Task, TaskGroup} from '../plan/task.ts'
 import type {SearchState} from '../search-state.ts'
 import type {Replay, Subject} from '../subject.ts'
 import type {Injection, Timeline} from '../trace/timeline.ts'
 import type {FullCheck} from './full-check.ts'
-import {type Injector, OUT_OF_TIME} from './injector.ts'
+import type {Injector} from './injector.ts'
 import type {ErrorCheck, OfGroup} from './interfaces.ts'
 
 /** Each error adds to the disks of the later ones, and a trace that is not exact costs the whole series. */

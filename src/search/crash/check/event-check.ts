@@ -1,7 +1,7 @@
 // Traces Raft's events on one subject, and checks their crash states. They add no site to the coverage.
 
 import {FILE_SYSTEM_MODELS} from '../../../base/contracts/power-loss.ts'
-import type {Ending} from '../../../base/contracts/work.ts'
+import {type Ending, OUT_OF_TIME} from '../../../base/contracts/work.ts'
 import type {NodeId} from '../../../base/ids.ts'
 import {crashesDuring, type EventCrash} from '../plan/events.ts'
 import type {Job, Jobs} from '../scheduling/jobs.ts'
@@ -72,7 +72,7 @@ export class EventCheck {
       const {traces, isOver} = this.#search.budget
       return this.#add(await traces.time(() => this.#subject.trace(script, isOver)), key)
     } catch (error) {
-      if (error instanceof SearchTimeOver) return {result: 'open', reason: 'out of time'}
+      if (error instanceof SearchTimeOver) return OUT_OF_TIME
       if (!(error instanceof Untraceable)) throw error
       const reason = error instanceof FailedByItself ? 'no verdict' : 'not reached'
       const ending = {result: 'open', reason, detail: error.message} as const

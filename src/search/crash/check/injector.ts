@@ -1,5 +1,5 @@
 // Tries the faults that need a new run, and checks the disk after each, however that run has ended.
-import type {Ending} from '../../../base/contracts/work.ts'
+import {type Ending, OUT_OF_TIME} from '../../../base/contracts/work.ts'
 import {siteName} from '../../../disk/tracer/sites.ts'
 import {investigateReplay} from '../diagnosis/investigation.ts'
 import {atAnyOperation, crashesAfterKills} from '../plan/injections.ts'
@@ -21,7 +21,6 @@ interface CrashAfterFault {
 
 /** A required error gets so many runs, because a run can miss its operation by chance. */
 const ATTEMPTS = 3
-export const OUT_OF_TIME: Ending = {result: 'open', reason: 'out of time'}
 
 export class Injector implements ErrorCheck {
   readonly #subject: Subject

@@ -1,6 +1,6 @@
 // The required work of one search. Planning enters each item as open, and only a check's verdict closes the item.
 
-import type {Ending, WorkItem} from '../../../base/contracts/work.ts'
+import {type Ending, OUT_OF_TIME, type WorkItem} from '../../../base/contracts/work.ts'
 import {invariant} from '../../../base/invariant.ts'
 
 export type Requirement = Pick<WorkItem, 'kind' | 'name' | 'isEssential'>
@@ -11,8 +11,6 @@ interface Entry extends Requirement {
   /** Entries with the same `key` are listed as one item. The key is computed again when the entry's ending changes. */
   listed?: {key: string; ending: Ending}
 }
-
-const UNTRIED: Ending = {result: 'open', reason: 'out of time'}
 
 export function traceKey(script: string): string {
   return `trace ${script}`
@@ -85,7 +83,7 @@ export class Ledger {
   /** An item that another trace has entered already stays as it is. */
   require(key: string, requirement: Requirement): void {
     if (this.#entries.has(key)) return
-    this.#entries.set(key, {...requirement, status: 'waiting', ending: UNTRIED})
+    this.#entries.set(key, {...requirement, status: 'waiting', ending: OUT_OF_TIME})
     this.#pending++
   }
 

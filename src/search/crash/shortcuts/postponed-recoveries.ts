@@ -9,6 +9,7 @@ import type {TimelinePlans} from '../plan/timeline-plans.ts'
 import type {Jobs} from '../scheduling/jobs.ts'
 import type {SearchState} from '../search-state.ts'
 import type {Timeline} from '../trace/timeline.ts'
+import {PASSED_FAILING_STATE} from './process-reuse.ts'
 
 /** Makes the recovery again in a new process, for the item of the ledger that has this key. */
 type Repeat = (key: string) => Promise<Ending>
@@ -30,7 +31,7 @@ export class PostponedRecoveries {
     return (state, request) => {
       const repeat: Repeat = async key => {
         const ending = await full.check({kill: state, group: request.crash?.group, key, isRepetition: true})
-        if (ending.result === 'fail') reuse.distrust('it passed a state that a new one failed')
+        if (ending.result === 'fail') reuse.distrust(PASSED_FAILING_STATE)
         return ending
       }
       const secondCrashesOf = reuse.isTrusted ? this.withoutPostponed(request, repeat) : request.secondCrashesOf

@@ -4,6 +4,8 @@
 /** A reused process may time out so often on a state that a new one passes, because a busy machine can cause that. */
 const TIMEOUTS_MAX = 2
 
+export const PASSED_FAILING_STATE = 'it passed a state that a new one failed'
+
 export class ProcessReuse {
   readonly #seen = new Set<string>()
   #passes = 0

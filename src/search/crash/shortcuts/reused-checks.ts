@@ -8,6 +8,7 @@ import type {SearchState} from '../search-state.ts'
 import type {CheckOutcome, Scope, Subject} from '../subject.ts'
 import {asKill, lostSteps} from '../trace/state-losses.ts'
 import {type CrashState, faultOf, killAt, type Timeline} from '../trace/timeline.ts'
+import {PASSED_FAILING_STATE} from './process-reuse.ts'
 import {isBehindSuspicion} from './suspicious-states.ts'
 
 /** How far the passes of a reused process are trusted. */
@@ -80,7 +81,7 @@ export function reusingProcesses(
       outcome = await inNewProcess(state, {...request, isThorough: true})
     if (reused.result === 'pass' && outcome.result !== 'pass') {
       await subject.stopReusedProcesses?.()
-      reuse.distrust('it passed a state that a new one failed')
+      reuse.distrust(PASSED_FAILING_STATE)
       // The new process may not have started only because the reused one held a port, or a lock outside the directory.
       if (!showsDamage(outcome) && !subject.reusesOnlyRuntime) outcome = await inNewProcess(state, request)
     }
