@@ -38,6 +38,12 @@ describe('generated schedules', () => {
     }
   })
 
+  // A run in which no fault takes effect has no verdict, and makes the whole search unknown.
+  it.each(['embedded', 'etcd', 'nats'] as const)('transfer no leadership on a single node of %s', engine => {
+    const faultsOn = (nodes: number) => searchSpace({who: WHO, engine, options: {nodes}}, 'default').faults
+    expect([faultsOn(1).includes('transfer'), faultsOn(2).includes('transfer')]).toEqual([false, true])
+  })
+
   it('use every role and trigger', () => {
     const steps = [...drawn({}), ...drawn({engine: 'kafka'})].flatMap(testCase => testCase.incidents.flat())
     expect([...new Set(steps.map(targetOf))]).toEqual(expect.arrayContaining([...ROLES]))

@@ -18,7 +18,7 @@ export interface TransferAction {
 export const transfer: ActionDefinition<TransferAction> & FaultType<TransferAction, 'transfer'> = {
   name: 'transfer',
   summary: 'ask a leader to transfer its leadership',
-  needs: ['transfer'],
+  needs: ['transfer', 'peers'],
   effect: 'degraded',
   isPromised: () => true,
   fields: {who, to: z.optional(node), group: maybeText},
@@ -29,7 +29,6 @@ export const transfer: ActionDefinition<TransferAction> & FaultType<TransferActi
   ],
   describe: ({to, group}, nodes) =>
     `transfer leadership${group ? ` of ${group}` : ''} from ${nodes}${to ? ` to n${to}` : ''}`,
-  presets: () => [{name: 'transfer', needs: ['peers'], action: {do: 'transfer'}}],
   next: () => ['chronik status'],
   draw: () => ({do: 'transfer'}),
 }
