@@ -138,6 +138,7 @@ export interface EngineNode<Port extends string = never> extends Member<Port> {
 
 /** A node's state in a Raft group. */
 export interface RaftState {
+  /** `leader`, `follower`, `candidate` or `pre-candidate`. */
   role: Role
   /** Raft's `currentTerm`, not the term of the last entry. Once the node has acted on it, it must survive a restart. */
   term: number
@@ -403,8 +404,9 @@ export interface EngineDefinition<Port extends string = never> {
   partitions?(node: EngineNode<Port>, options: {signal: AbortSignal}): Awaitable<readonly PartitionReplica[]>
   /**
    * Reads a data directory or a copy of one, synchronously, and throws if it cannot be decoded. Adds `hardstate`,
-   * the `wal` commands and the checks of disks. In place of a function, it can name one of chronik's own readers, such
-   * as `'etcd-wal'` or `'hashicorp-raft'`.
+   * the `wal` commands and the checks of disks. In place of a function, it can name one of chronik's own readers:
+   * `'hashicorp-raft'` or `'etcd-wal'` for the files of those libraries, `'kafka'`, `'nats'` or `'rabbitmq'` for the
+   * data directories of those brokers, or `'chronik-wal'` for the WAL of the embedded broker.
    */
   disk?: string | ((dir: string) => DiskState)
   /** Lets `verify crash-points` check most crash states on one node, without an election. */

@@ -19,7 +19,7 @@ export const raftRules = defineCheck({
   failureMeans: 'broken invariant',
   title: "the votes, logs and commits follow Raft's rules",
   description:
-    "Under rapid faults and in `explore`, each write to a node's disk is compared with [Raft's rules](debug-raft.md#the-rules). A failure names the first broken rule, and its node.",
+    "Under rapid faults and in `explore`, each write to a node's disk is compared with [Raft's rules](raft-program.md#rafts-rules). A failure names the first broken rule, and its node.",
   source: 'disk contents',
   needs: ['traced-logs'],
   evidence: ['recordings'],

@@ -22,15 +22,23 @@ async function expectPass(file: string, env = {}): Promise<void> {
   expect(code, stdout + stderr).toBe(0)
 }
 
+const OF_THE_MOCK = `config: base.config, client: base.client, nodeId: base.nodeId,
+disk(dir) {
+  const {term, vote} = JSON.parse(readFileSync(dir + '/raft.json', 'utf8'))
+  return {hardState: {file: 'raft.json', term, vote}}
+},
+damage: ['**/*.log', 'snapshots/*'],
+`
+
 describe("the manual's examples", () => {
   beforeEach(() => {
-    const page = readFileSync(join(projectRoot, 'docs/your-program.md'), 'utf8')
+    const page = readFileSync(join(projectRoot, 'docs/raft-program.md'), 'utf8')
     const portable = process.platform === 'linux' ? page : page.replaceAll('peer.listen', 'peer.advertise')
-    const [file, ...parts] = [...portable.matchAll(/^```ts\n(.*?)^```/gms)].map(([, code]) => code)
-    // The mock takes its settings from a file, and has its own protocol.
+    const [file, state, recovered] = [...portable.matchAll(/^```ts\n(.*?)^```/gms)].map(([, code]) => code)
+    // The mock takes its settings from a file, and has its own ids, protocol and files.
     const imports = "import {readFileSync} from 'node:fs'\nimport {base} from './base.ts'\n"
-    const rest = `config: base.config, client: base.client,\n${parts.join('')}})\n`
-    writeFileSync(join(home.dir, 'mine.ts'), imports + file.replace(/^\}\)\n/m, () => rest))
+    const rest = `${OF_THE_MOCK}${state}${recovered}})\n`
+    writeFileSync(join(home.dir, 'mine.ts'), imports + file.replace(/^ {2}workloads:.*/ms, () => rest))
     const script = `#!/bin/sh\nexec '${process.execPath}' '${home.dir}/broker.mjs' "$(dirname "$4").conf"\n`
     writeFileSync(join(home.dir, 'mine'), script, {mode: 0o700})
   })

@@ -1,4 +1,4 @@
-// The reader is the example of docs/disk-reader.md.
+// The reader is the example of docs/raft-program.md.
 import {raftServer, state} from './definition.ts'
 import {disk} from './disk.ts'
 

@@ -1,4 +1,4 @@
-// The requests and responses of an adapter, which are lines of words. docs/your-program.md defines them.
+// The requests and responses of an adapter, which are lines of words. docs/adapter-api.md defines them.
 import {formatCount} from '../../../../base/units.ts'
 
 export const STORE_KINDS = ['kv', 'log', 'queue'] as const
