@@ -5,6 +5,7 @@ import {reported} from './errors.ts'
 import {HELP_PAGES} from './help/pages.ts'
 import {commandHelp, topicHelp} from './help/render.ts'
 import {ROOT_HELP, rootFooter} from './help/root.ts'
+import {VERIFY_HELP} from './help/verify.ts'
 
 const HELP_FLAGS = new Set(['-h', '--help'])
 
@@ -51,6 +52,7 @@ async function main(argv: string[]): Promise<void> {
   const {command, rest, plain} = find(config, typed)
   if (wantsHelp || (!command && plain.length === 1)) {
     const topic = command ? undefined : topicHelp(config, plain.join(':'))
+    if (command?.id === 'verify' && first !== 'help' && !words.includes('--help')) return print(VERIFY_HELP)
     if (command) return print(commandHelp(command, config.commands))
     if (topic) return print(topic)
   }

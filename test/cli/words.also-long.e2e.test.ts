@@ -93,9 +93,9 @@ describe('help', () => {
     ci: ['two commands', ['kill', 'cluster:up']],
     long: ['every command', ids],
   })
-  it(`-h prints the help of ${which}`, async () => {
+  it(`--help prints the help of ${which}`, async () => {
     for (const id of some)
-      expect(await home.run([...id.split(':'), '-h']), id).toMatchObject({code: 0, stdout: helpOf(id), stderr: ''})
+      expect(await home.run([...id.split(':'), '--help']), id).toMatchObject({code: 0, stdout: helpOf(id), stderr: ''})
   })
 
   it('every command fits 80 columns, has an example, and all that it prints to type is real', () => {
