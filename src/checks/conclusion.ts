@@ -13,7 +13,7 @@ export interface Circumstances {
   allowsPartial?: boolean
   /** `--strict` */
   isStrict?: boolean
-  /** Something is shown as WARN. */
+  /** Something is shown as WARNING. */
   hasWarning?: boolean
   interrupted?: boolean
   /** What has ended the command before its work was done. */

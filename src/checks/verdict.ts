@@ -108,7 +108,7 @@ export interface Verdict {
   restartCounts?: RestartCounts
   /** For rapid faults and schedules: the failure with which their finding begins. */
   faults?: FaultFinding
-  /** With `not applicable`: it would be a failure on another file system than the run's, and is shown as WARN. */
+  /** With `not applicable`: it would be a failure on another file system than the run's, and is shown as WARNING. */
   warning?: true
   /** With `warning`: the reason for which `--accepted` lists this failure. It is shown as ACCEPTED. */
   accepted?: string
@@ -149,7 +149,7 @@ export type WithResult = Pick<Verdict, 'result' | 'loss' | 'warning' | 'accepted
   missed?: string
 }
 
-/** A permitted loss is shown as LOST, never as PASS. A step that has nothing but warnings is shown as WARN. */
+/** A permitted loss is shown as LOST, never as PASS. A step that has nothing but warnings is shown as WARNING. */
 export function outcomeOf({result, loss, warning, accepted, partial, checks, missed}: WithResult): Outcome {
   if (result === 'not applicable' && accepted) return 'accepted'
   const unknowns = checks?.filter(c => c.result === 'unknown') ?? []

@@ -2,6 +2,7 @@
 import {oneLine} from '../base/one-line.ts'
 import {wrapWords} from '../base/wrap.ts'
 import type {Report} from './report.ts'
+import {WORD} from './text.ts'
 
 type Ended = Pick<Report, 'result' | 'partial' | 'loss'>
 
@@ -22,7 +23,7 @@ export function lastLines(ended: Ended, parts: ReadonlyArray<string | false | un
 
 /** A permitted loss is never shown as a pass. */
 function verdictWord({result, partial, loss}: Ended): string {
-  if (result === 'fail') return 'FAIL'
-  if (result === 'pass') return loss ? 'LOST' : 'PASS'
-  return partial ? 'PARTIAL' : 'UNKNOWN'
+  if (result === 'fail') return WORD.fail
+  if (result === 'pass') return loss ? WORD.lost : WORD.pass
+  return partial ? WORD.partial : WORD.unknown
 }

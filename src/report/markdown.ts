@@ -23,20 +23,20 @@ import {
   notPassed,
   openWorkList,
   resultLine,
-  runOutcome,
+  runWord,
   seconds,
   settingsNotes,
   TIME_WORDS,
   WORD,
 } from './text.ts'
 
-const IN_TABLE = {...WORD, fail: '**FAIL**', lost: '**LOST**', warning: '**WARN**'} as const
+const IN_TABLE = {...WORD, fail: `**${WORD.fail}**`, lost: `**${WORD.lost}**`, warning: `**${WORD.warning}**`} as const
 
 /** `report.md`: for people, and for the summary of a CI job. */
 export function markdownReport(report: Report): string {
   const out: string[] = []
   const {cluster} = report
-  out.push(`# ${text(subjectOf(report))}: ${runOutcome(report)}`, '')
+  out.push(`# ${text(subjectOf(report))}: ${runWord(report)}`, '')
   out.push(`${text(resultLine(report))} in ${seconds(report.tookMs)}.`, '')
   for (const [label, claim] of claimRows(report))
     out.push(`${label[0].toUpperCase()}${label.slice(1)}: ${text(claim)}`, '')
@@ -77,7 +77,7 @@ export function markdownReport(report: Report): string {
   out.push('| | step | checks | took | |', '|---|---|---|---|---|')
   for (const s of report.steps)
     out.push(
-      `| ${isCutShort(s, report) ? 'interrupted' : IN_TABLE[outcomeOf(s)]} | ${s.number} ${text(s.title)} | ${s.checks.length} | ${seconds(s.tookMs)} | ${text([s.loss?.summary ?? s.note, describeRemoved(s.powerLosses)].filter(Boolean).join('; '))} |`,
+      `| ${isCutShort(s, report) ? WORD.interrupted : IN_TABLE[outcomeOf(s)]} | ${s.number} ${text(s.title)} | ${s.checks.length} | ${seconds(s.tookMs)} | ${text([s.loss?.summary ?? s.note, describeRemoved(s.powerLosses)].filter(Boolean).join('; '))} |`,
     )
   out.push('')
 
@@ -140,7 +140,7 @@ function openWorkSection(of: Report | SummaryReport): string[] {
 /** Of several runs: one line each. */
 export function markdownSummary(summary: SummaryReport): string {
   const out = [
-    `# ${summary.runs.length} runs: ${outcomeOf(summary)}`,
+    `# ${summary.runs.length} runs: ${WORD[outcomeOf(summary)]}`,
     '',
     ...openWorkSection(summary),
     '| | run | seed | checks | took |',

@@ -32,7 +32,7 @@ export function workOfRun(verdicts: readonly Verdict[], {coverage, leftOpen = []
   return [...workOf(verdicts), ...unlisted.filter(item => item.result === 'open'), ...leftOpen]
 }
 
-/** Is a verdict or a setting of the run shown as WARN? */
+/** Is a verdict or a setting of the run shown as WARNING? */
 export function hasWarning(verdicts: readonly Verdict[], {cluster}: Run): boolean {
   return verdicts.some(verdict => outcomeOf(verdict) === 'warning') || (cluster?.warnings ?? []).length > 0
 }

@@ -10,21 +10,26 @@ import {limitWords, settingWarningWords} from './limit-words.ts'
 import type {Report} from './report.ts'
 import {type Concluded, STRICT_WORDS} from './run-work.ts'
 
+/** The word for each result, wherever it is shown. docs/verdicts.md defines them. */
 export const WORD = {
   pass: 'PASS',
   fail: 'FAIL',
   lost: 'LOST',
-  warning: 'WARN',
+  warning: 'WARNING',
   accepted: 'ACCEPTED',
   partial: 'PARTIAL',
   missed: 'MISS',
-  unknown: '????',
+  unknown: 'UNKNOWN',
   'not applicable': 'n/a',
+  interrupted: 'INTERRUPTED',
 } as const
 
-/** The outcome of a run, as it is displayed. */
-export function runOutcome(report: Report): Outcome | 'interrupted' {
-  return report.interrupted ? 'interrupted' : outcomeOf(report)
+export function toneOf(outcome: Outcome): 'good' | 'bad' | 'dim' | 'warn' {
+  return outcome === 'pass' ? 'good' : outcome === 'fail' ? 'bad' : outcome === 'not applicable' ? 'dim' : 'warn'
+}
+
+export function runWord(report: Report): string {
+  return WORD[report.interrupted ? 'interrupted' : outcomeOf(report)]
 }
 
 /** The step that was interrupted has no unknown check, so it does not get that word. */

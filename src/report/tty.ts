@@ -29,6 +29,8 @@ import {
   openWorkList,
   resultParts,
   seconds,
+  toneOf,
+  WORD,
 } from './text.ts'
 
 /** The characters of detail that are shown for each failure after the first. */
@@ -55,16 +57,13 @@ export interface Look {
   spell?(command: string): string
 }
 
-const WORD: Record<Outcome, [string, Tone]> = {
-  pass: ['PASS', 'good'],
-  fail: ['FAIL', 'bad'],
-  lost: ['LOST', 'warn'],
-  warning: ['WARN', 'warn'],
-  accepted: ['ACCEPTED', 'warn'],
-  partial: ['PARTIAL', 'warn'],
-  missed: ['MISS', 'warn'],
-  unknown: ['????', 'warn'],
-  'not applicable': ['n/a ', 'dim'],
+/** The word of a result, at least as wide as PASS. */
+function wordOf(outcome: Outcome): string {
+  return WORD[outcome].padEnd(WORD.pass.length)
+}
+
+function paintedWord(outcome: Outcome, look: Look): string {
+  return look.paint(wordOf(outcome), toneOf(outcome))
 }
 
 /** `recovery on a temporary cluster: 3 nodes, embedded, seed 7f3a91 (default is not touched)` */
@@ -95,7 +94,7 @@ export function headLine(o: {
 export function settingLines({notes = [], warnings = []}: ClusterReport, look: Look): string[] {
   const lines = (word: string, texts: string[]): string[] =>
     texts.flatMap(text => hanging(`${word}  `, oneLine(text), look.columns))
-  return [...lines(look.paint('NOTE', 'dim'), notes), ...lines(look.paint('WARN', 'warn'), warnings)]
+  return [...lines(look.paint('NOTE', 'dim'), notes), ...lines(paintedWord('warning', look), warnings)]
 }
 
 /** The line with which a step of a command's run begins. Its trace has a line only when it has ended. */
@@ -111,7 +110,7 @@ export function commandResultLines(step: StepReport, look: Look): string[] {
   if (outcome === 'fail' || outcome === 'unknown') return []
   const why = step.checks.find(v => v.result === 'not applicable' && !v.warning)?.because
   const text = oneLine((outcome === 'not applicable' && why) || step.note || step.title)
-  return hanging(`${look.paint(...WORD[outcome])}  ${step.number}  `, text, look.columns)
+  return hanging(`${paintedWord(outcome, look)}  ${step.number}  `, text, look.columns)
 }
 
 function stepHead({number}: Pick<StepReport, 'number'>, look: Look): string {
@@ -141,8 +140,7 @@ function notApplicableWords(step: StepReport, earlier: readonly StepReport[]): s
 /** One line for a step, when it ends. What its checks found follows the last step, each finding once. */
 export function stepLines(step: StepReport, look: Look, earlier: readonly StepReport[] = []): string[] {
   const outcome = outcomeOf(step)
-  const [word, tone] = WORD[outcome]
-  const head = `${look.paint(word, tone)}  ${String(step.number).padEnd(2)} ${oneLine(step.title).padEnd(32 - word.length)}  `
+  const head = `${paintedWord(outcome, look)}  ${String(step.number).padEnd(2)} ${oneLine(step.title).padEnd(32 - wordOf(outcome).length)}  `
   if (outcome === 'not applicable') return besideOrBelow(head, oneLine(notApplicableWords(step, earlier)), look)
   const {failed, unknown, warnings, accepted} = countsOf(step.checks.filter(v => !v.partial))
   const notPassed = [failed && `${failed} failed`, unknown && `${unknown} unknown`].filter(Boolean).join(', ')
@@ -248,7 +246,7 @@ function notOfferedLines(report: Report, look: Look): string[] {
     const step = report.steps.find(one => whyNotApplicable(one)?.because === reason)
     const checks = count(reasons.filter(other => other === reason).length, 'check')
     const text = `${checks}: ${step ? `see step ${step.number}` : oneLine(reason)}`
-    return hanging(`${look.paint(...WORD['not applicable'])}  `, text, look.columns)
+    return hanging(`${paintedWord('not applicable', look)}  `, text, look.columns)
   })
 }
 
@@ -328,12 +326,11 @@ function shortened(text: string): string {
 }
 
 function headed(v: NumberedVerdict, text: string, look: Look): string[] {
-  const [word, tone] = WORD[outcomeOf(v)]
-  return hanging(`${look.paint(word, tone)}  ${v.number}  `, text, look.columns)
+  return hanging(`${paintedWord(outcomeOf(v), look)}  ${v.number}  `, text, look.columns)
 }
 
 function indentOf(v: NumberedVerdict): number {
-  return `FAIL  ${v.number}  `.length
+  return `${wordOf(outcomeOf(v))}  ${v.number}  `.length
 }
 
 function titleAndNodes(v: NumberedVerdict): string {

@@ -44,7 +44,7 @@ describe('docs/app.md', {timeout: 400_000}, () => {
   const telling = (printed: string): string[] =>
     printed
       .split('\n')
-      .filter(line => /^(PASS|FAIL|\?{4}) |^ +cause/.test(line))
+      .filter(line => /^(PASS|FAIL|UNKNOWN) |^ +cause/.test(line))
       .map(line =>
         line
           .replace(/\d[\d,.]*/g, '0')

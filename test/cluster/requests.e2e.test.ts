@@ -23,6 +23,6 @@ describe('faults on single requests', {timeout: 180_000}, () => {
 
   it('a lab cannot pass on a fault that matched nothing', async () => {
     const {stdout} = await home.run(['verify', join(projectRoot, 'test/labs/user-labs/request-faults.ts'), '-n', '1'])
-    expect(stdout).toMatch(/^PASS +1 +matched.*\n\?{4} +2 +not matched .* 1 unknown$/m)
+    expect(stdout).toMatch(/^PASS +1 +matched.*\nUNKNOWN +2 +not matched .* 1 unknown$/m)
   })
 })

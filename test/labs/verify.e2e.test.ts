@@ -184,7 +184,7 @@ export default lab('nosy', async ({check}) => {
       ),
     ])
     expect(broken.code).toBe(3)
-    expect(broken.stdout).toMatch(/\?\?\?\? {2}1\.1 {2}the lab runs to its end +oh/)
+    expect(broken.stdout).toMatch(/UNKNOWN {2}1\.1 {2}the lab runs to its end +oh/)
     const empty = await home.run([
       'verify',
       lab('empty.ts', `import {lab} from 'chronik/lab'\nexport default lab('empty', async () => undefined)\n`),

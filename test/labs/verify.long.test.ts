@@ -21,7 +21,7 @@ describe('verify recovery', () => {
       /^Interrupted in step \d\. Temporary cluster removed, \d processes stopped\. Report \(interrupted\): /,
     )
     expect(report()).toMatchObject({interrupted: true, exitCode: 130})
-    expect(readFileSync(join(latest(), 'report.md'), 'utf8')).toMatch(/^# recovery: interrupted/)
+    expect(readFileSync(join(latest(), 'report.md'), 'utf8')).toMatch(/^# recovery: INTERRUPTED/)
   })
 })
 

@@ -189,7 +189,7 @@ describe('report.html', () => {
           (error, stdout) => (error ? reject(error) : resolve(stdout)),
         )
       })
-      expect(/<title>([^<]*)</.exec(dom)?.[1]).toMatch(/^&lt;img src=x .*: fail$/)
+      expect(/<title>([^<]*)</.exec(dom)?.[1]).toMatch(/^&lt;img src=x .*: FAIL$/)
       for (const [what, there] of [
         [/<svg class="chart"/, true],
         [/First failure/, true],

@@ -35,7 +35,7 @@ describe('a search that has left work open', () => {
     for (const text of [terminal(report).join('\n'), markdownReport(report), junitReport(report), html])
       for (const part of ['PARTIAL', '212 crashes (out of time)', 'rename manifest']) expect(text).toContain(part)
     for (const text of [terminal(report).join('\n'), markdownReport(report), heading(html)])
-      expect(text).not.toMatch(/PASS|passed|\?\?\?\?/)
+      expect(text).not.toMatch(/PASS|passed|UNKNOWN/)
     expect(terminal(report).at(-1)).toMatch(/^PARTIAL.*212 crashes.*8 of 82 sites/)
     expect(junitReport(report)).toContain('tests="1" failures="0" errors="0" skipped="1"')
   })

@@ -82,9 +82,9 @@ describe('report', () => {
 
   it('compare: checks that ended differently, figures beside each other', async () => {
     const {stdout} = await home.ok('report', 'compare', first, second)
-    expect(stdout).toMatch(/^result +pass +fail$/m)
+    expect(stdout).toMatch(/^result +PASS +FAIL$/m)
     expect(stdout).toMatch(/^differs {2}suite: good and bad$/m)
-    expect(stdout).toMatch(/^lab-assertion +pass +fail +killed and back: nodes$/m)
+    expect(stdout).toMatch(/^lab-assertion +PASS +FAIL +killed and back: nodes$/m)
     expect(stdout).toMatch(/^rejoin +5 ms +5 ms +1\.00 x$/m)
   })
 

@@ -62,7 +62,7 @@ describe('terminal', () => {
       '      cause the record also reads as Entry type 3 term 1 index 31: recovered as a phantom entry',
       '      see   chronik wal dump ~/.local/state/chronik/runs/latest/nodes/n2/wal --at 3496 --hex',
       'FAIL  2.2  a leader is elected after the restart        none within 5 s',
-      '????  2.3  all nodes have the same topics               no answer of n2: this check needs a response from every node',
+      'UNKNOWN  2.3  all nodes have the same topics               no answer of n2: this check needs a response from every node',
       'report ~/.local/state/chronik/runs/latest/report.html (chronik report open)',
       'FAIL: 1 passed, 2 failed, 1 unknown    rerun: chronik verify recovery --plant guess-payload-kind --seed 7f3a91',
     ])
@@ -84,7 +84,7 @@ describe('terminal', () => {
       expect.stringMatching(/^FAIL {2}3.4 {2}no-lost-write: LOST 3 of 9/),
       'FAIL  2.1  the recovered HardState matches the disk (2 times)   n2',
       'FAIL  2.2  a leader is elected after the restart (2 times) none within 5 s',
-      '????  2.3  and 1 more: this check needs a response from every node',
+      'UNKNOWN  2.3  and 1 more: this check needs a response from every node',
     ])
   })
 
@@ -174,7 +174,7 @@ describe('Markdown', () => {
       exitCode: 0,
       runs: [{dir: 'runs/1-recovery', suite, seed, result: 'pass', exitCode: 0, counts, tookMs}],
     })
-    expect(text).toContain('# 1 runs: pass')
+    expect(text).toContain('# 1 runs: PASS')
     expect(text).toContain(
       '| PASS | [runs/1-recovery](runs/1-recovery/report.md) recovery | `7f3a91` | 2 passed, 0 failed, 0 unknown | 3.6 s |',
     )

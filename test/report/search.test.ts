@@ -79,7 +79,8 @@ describe('a warning', () => {
 
   it('is shown with all of its lines', () => {
     for (const text of rendered(report)) {
-      for (const part of ['WARN', WARNING.seen, ...WARNING.lines.map(line => line.text)]) expect(text).toContain(part)
+      for (const part of ['WARNING', WARNING.seen, ...WARNING.lines.map(line => line.text)])
+        expect(text).toContain(part)
       expect(text).not.toContain('LOST')
     }
   })

@@ -105,7 +105,7 @@ describe('verify from: directories and logs of a run made elsewhere', () => {
 
   it('all of it stays within 80 columns, the commands to type aside', () => {
     const lines = reportLines(judged(), {paint: text => text, runPath: 'latest'})
-    const long = lines.filter(l => l.length > 80 && !/ chronik wal dump | {4}rerun: |^\?{4}/.test(l))
+    const long = lines.filter(l => l.length > 80 && !/ chronik wal dump | {4}rerun: |^UNKNOWN/.test(l))
     expect(long).toEqual([])
   })
 

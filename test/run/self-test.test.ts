@@ -93,7 +93,7 @@ describe('verify self-test', () => {
     [
       'a control that could not be seen',
       {controls: [{...sound.controls[0], result: 'unknown'}]},
-      /synced-twice .*unknown/,
+      /synced-twice .*UNKNOWN/,
     ],
     ['a vacuous check', {vacuous: ['records-valid']}, /VACUOUS {2}records-valid: no planted bug made it fail/],
   ])('%s fails, and is told', (_, change, told) => {

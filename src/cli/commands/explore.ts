@@ -238,7 +238,7 @@ function coverageText({coverage, findings}: Search, enabled: readonly string[]):
     ...(coverage.leaderChanges > 0 ? [`leaders    ${count(coverage.leaderChanges, 'change')} under rapid faults`] : []),
     `triggers   ${list(triggers)}`,
     `workloads  ${list(workloads)}`,
-    `runs       ${runs.passed} passed${repeated}, ${runs.failed} failed, ${runs.inconclusive} inconclusive${lost}`,
+    `runs       ${runs.passed} passed${repeated}, ${runs.failed} failed, ${runs.inconclusive} unknown${lost}`,
     ...findings.map(({summary}) => `           ${summary.runs} ${summary.key}`),
     ...Object.entries(reasons).map(([reason, n]) => `           ${n} ${oneLine(reason)}`),
   ].join('\n')

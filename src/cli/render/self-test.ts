@@ -1,4 +1,5 @@
 import {oneLine} from '../../base/one-line.ts'
+import {WORD} from '../../report/text.ts'
 import {type SelfTest, selfTestFailed} from '../../run/self-test.ts'
 import type {Place} from '../../run/self-test-plan.ts'
 import {columns, painted} from '../terminal.ts'
@@ -33,7 +34,12 @@ export function selfTestText(result: SelfTest, colour: boolean): string {
     ]),
     columns([
       ['CONTROL', 'WHERE', '', 'WHAT IT CHANGES'],
-      ...controls.map(c => [c.name, where(c), c.accused ? `FALSE POSITIVE in ${c.accused.check}` : c.result, c.change]),
+      ...controls.map(c => [
+        c.name,
+        where(c),
+        c.accused ? `FALSE POSITIVE in ${c.accused.check}` : WORD[c.result],
+        c.change,
+      ]),
     ]),
   ]
   for (const {name, accused, lab} of controls) {

@@ -1,28 +1,11 @@
 import {oneLine} from '../../base/one-line.ts'
-import {isViolation, type Outcome, outcomeOf} from '../../checks/verdict.ts'
+import {isViolation, outcomeOf} from '../../checks/verdict.ts'
 import type {NumberedVerdict} from '../../lab/results.ts'
 import {countsOf} from '../../report/report.ts'
-import {countsLine} from '../../report/text.ts'
-import {cells, fitted, type Line, span, type Tone} from './lines.ts'
+import {atRun, countsLine, toneOf, WORD} from '../../report/text.ts'
+import {cells, fitted, type Line, span} from './lines.ts'
 import type {VerifyView} from './model.ts'
 import {checksOf} from './verify-model.ts'
-
-const WORDS: Record<Outcome, [string, Tone | undefined]> = {
-  pass: ['PASS', 'good'],
-  fail: ['FAIL', 'bad'],
-  lost: ['LOST', 'warn'],
-  warning: ['WARN', 'warn'],
-  accepted: ['ACCEPTED', 'warn'],
-  partial: ['PARTIAL', 'warn'],
-  missed: ['MISS', 'warn'],
-  unknown: ['????', 'warn'],
-  'not applicable': ['n/a', 'dim'],
-}
-
-/** `RUN/` in a command stands for the run folder. */
-function atRun(text: string, runPath: string): string {
-  return text.replaceAll('RUN/', `${runPath}/`)
-}
 
 export function verifyTitle(view: VerifyView): {left: string; right: string} {
   const checks = checksOf(view)
@@ -59,12 +42,12 @@ function list(view: VerifyView, height: number): Line[] {
   for (const [i, check] of checks.entries()) {
     const chosen = i === view.chosen
     if (chosen) chosenAt = lines.length
-    const [word, tone] = WORDS[outcomeOf(check)]
+    const outcome = outcomeOf(check)
     const nodes = check.nodes.length > 0 ? `   ${check.nodes.map(n => `n${n}`).join(' ')}` : ''
     const why = check.result === 'pass' ? '' : `   ${oneLine(isViolation(check) ? check.seen : check.because)}`
     lines.push([
       span(` ${chosen ? '>' : ' '} `),
-      span(word.padEnd(9), tone),
+      span(WORD[outcome].padEnd(9), toneOf(outcome)),
       span(`${check.number.padEnd(5)} ${oneLine(check.title)}${nodes}${why}`),
     ])
     const see = check.lines.find(l => l.label === 'see')
@@ -77,8 +60,10 @@ function list(view: VerifyView, height: number): Line[] {
 function evidence(view: VerifyView, width: number): Line[] {
   const check = checksOf(view)[view.chosen]
   if (!check) return []
-  const [word, tone] = WORDS[outcomeOf(check)]
-  const lines: Line[] = [[span(` ${word}  `, tone), span(`${check.number}  ${oneLine(check.title)}`, 'strong')]]
+  const outcome = outcomeOf(check)
+  const lines: Line[] = [
+    [span(` ${WORD[outcome]}  `, toneOf(outcome)), span(`${check.number}  ${oneLine(check.title)}`, 'strong')],
+  ]
   const say = (label: string, text: string): void => {
     if (text === '') return
     const rows = wrapped(oneLine(atRun(text, view.runPath)), Math.max(20, width - 13))

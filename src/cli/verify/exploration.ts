@@ -1,6 +1,8 @@
 // Sets up the search of `explore` for `verify all --for`.
+
 import {oneLine} from '../../base/one-line.ts'
 import {contractOf} from '../../engines/index.ts'
+import {WORD} from '../../report/text.ts'
 import {REQUIRED_LEADER_CHANGES, SHARES} from '../../run/batch/exploration.ts'
 import {jobsOf} from '../../run/batch/schedule.ts'
 import type {ScheduleFinding} from '../../run/explore/finding.ts'
@@ -44,7 +46,7 @@ export async function searchOfVerify(host: SearchHost): Promise<{runner: LabRunn
     suspected: text => note(`explore repeats a run to confirm this: ${oneLine(text)}`),
     warn: text => {
       // Each suite shows the warnings about the settings.
-      if (!text.startsWith('WARN')) note(text)
+      if (!text.startsWith(WORD.warning)) note(text)
     },
     progress: () => undefined,
     reduced: () => undefined,

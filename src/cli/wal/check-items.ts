@@ -1,4 +1,5 @@
 // `wal verify` for a reader that reports the problems of each log among its items and files.
+
 import {basename, join} from 'node:path'
 import {systemCode} from '../../base/errors.ts'
 import type {GroupName} from '../../base/ids.ts'
@@ -14,8 +15,8 @@ import {bySeverity, type CheckedFile, type Verdict, withLoss} from '../../engine
 import {span} from '../../engines/disk/text.ts'
 import {type Inspection, logsOf, pathOf, replicasOf} from './inspection.ts'
 import {noLog, type Target} from './targets.ts'
+import {VERDICT_OF} from './verdicts.ts'
 
-const VERDICT_OF = {warning: 'WARNING', torn: 'TORN', undecoded: 'UNKNOWN', corrupt: 'CORRUPT'} as const
 const NOUNS = {Entry: ['entry', 'entries'], Record: ['record', 'records'], Snapshot: ['snapshot', 'snapshots']} as const
 
 interface FileTotals {

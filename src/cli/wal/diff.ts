@@ -3,6 +3,7 @@ import {EXIT, type ExitCode, UsageError} from '../../base/errors.ts'
 import {distinct, groupedBy} from '../../base/lists.ts'
 import {countWithCommas} from '../../base/plural.ts'
 import {formatCount} from '../../base/units.ts'
+import {NOT_FULLY_READABLE} from '../../cluster/replica-logs/compare.ts'
 import type {Replica} from '../../engines/disk/reader.ts'
 import {readSettled} from '../../engines/disk/reread.ts'
 import type {Absent, Comparison, Side} from '../../engines/disk/results.ts'
@@ -173,7 +174,7 @@ async function linesOf(
 
 function replicaLine(unit: string, {label, first, last, commit, damage}: Side): string {
   const range = last < first ? `no ${unit}` : `${unit} ${first} to ${last}`
-  return `  ${label}  ${range}${commit === undefined ? '' : `, committed to ${commit}`}${damage ? `  DAMAGED ${damage}` : ''}`
+  return `  ${label}  ${range}${commit === undefined ? '' : `, committed to ${commit}`}${damage ? `; ${NOT_FULLY_READABLE}: ${damage}` : ''}`
 }
 
 function pairLine(comparison: Comparison): string {

@@ -3,9 +3,9 @@ import {formatBytes, formatCount} from '../../base/units.ts'
 import type {DiskProblem} from '../../engines/api.ts'
 import type {DecodedItem, DecodedLog, Position} from '../../engines/disk/reader.ts'
 import {damageText, position} from '../../engines/disk/text.ts'
+import {VERDICT_OF} from './verdicts.ts'
 
 const PROBLEMS_SHOWN = 3
-const WORDS = {corrupt: 'DAMAGED', undecoded: 'UNKNOWN', warning: 'WARNING'} as const
 
 export type Problem = Position & DiskProblem
 
@@ -68,5 +68,5 @@ export class Totals {
 function problemText(problem: Problem): string {
   if (problem.problem === 'torn')
     return `torn tail: ${countWithCommas(problem.bytes, 'byte')} from ${position(problem)}`
-  return `${WORDS[problem.problem]} ${damageText(problem)}`
+  return `${VERDICT_OF[problem.problem]} ${damageText(problem)}`
 }

@@ -118,7 +118,7 @@ function cellsOf(row: Row): string[] {
 }
 
 function verdictText({problem, verdict}: Row): string | undefined {
-  if (problem) return `${problem.verdict === 'CORRUPT' ? 'DAMAGED' : problem.verdict} ${problem.why}`
+  if (problem) return `${problem.verdict} ${problem.why}`
   return verdict === 'ahead' ? 'ahead (normal: commit is written lazily)' : verdict
 }
 

@@ -1,7 +1,10 @@
-// The exit codes of the `wal` commands and `hardstate`.
+// The verdicts and exit codes of the `wal` commands and `hardstate`.
 import {EXIT, type ExitCode} from '../../base/errors.ts'
 import type {CheckedFile, Comparison, Verdict} from '../../engines/disk/results.ts'
 import type {Diagnosis} from './diagnosis.ts'
+
+/** The verdict for each kind of problem that a reader reports. */
+export const VERDICT_OF = {warning: 'WARNING', torn: 'TORN', undecoded: 'UNKNOWN', corrupt: 'CORRUPT'} as const
 
 /** A file that cannot be read or classified is neither a pass nor a failure. */
 export function exitOfVerdicts(verdicts: readonly Verdict[], strict: boolean): ExitCode {

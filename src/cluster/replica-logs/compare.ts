@@ -5,6 +5,8 @@ import {formatCount} from '../../base/units.ts'
 import {firstIndexOf, type GroupLogs, lastIndexOf, type Mark, type ReplicaLog, type StoredLog} from './model.ts'
 
 const OTHER_TOPIC = 'another topic ID'
+/** The log may be corrupt, encrypted or without read permission. `wal verify` tells these apart. */
+export const NOT_FULLY_READABLE = 'not fully readable'
 
 /** A replica, with the result of its comparison with the others. */
 export interface ComparedReplica extends ReplicaLog {
@@ -55,7 +57,7 @@ export function compareReplicas(logs: GroupLogs): ComparedReplica[] {
     const marks = [...(replica.marks ?? []), ...(from <= to ? [{from, to, note: `diverges at ${from}`}] : [])]
     const counts = Object.entries(countsOf(replica, reference, from, logs)).filter(([, count]) => count > 0)
     const notes = [
-      ...(replica.problem === undefined ? [] : ['DAMAGED']),
+      ...(replica.problem === undefined ? [] : [NOT_FULLY_READABLE]),
       ...new Set(marks.map(mark => mark.note)),
       ...(replica.notes ?? []),
       ...counts.map(([what, count]) => `${formatCount(count)} ${what}`),

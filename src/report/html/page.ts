@@ -17,7 +17,7 @@ import {
   machineWords,
   openWorkList,
   resultLine,
-  runOutcome,
+  runWord,
   seconds,
   settingsNotes,
   TIME_WORDS,
@@ -43,11 +43,11 @@ export function htmlReport(report: Report, dir: string): string {
   const facts = new PageFacts(report, dir)
   const timeline = facts.isSearchOnly ? null : timelineOf(report, dir, facts.stored)
   const restarts = facts.isSearchOnly ? '' : beforeAndAfter(report, facts)
-  const result = runOutcome(report)
+  const result = runWord(report)
   const body = `
 <header>
 <p class="eyebrow">chronik ${facts.isOfCommand && report.suite === 'crash-points' ? 'crash' : 'verify'} · ${text(report.run)}</p>
-<h1><span class="badge big ${report.interrupted ? 'unknown' : CLASS[outcomeOf(report)]}">${text(result.toUpperCase())}</span> ${text(subjectOf(report))}${report.plant ? ` <small>with the planted bug <code>${text(report.plant)}</code></small>` : ''}</h1>
+<h1><span class="badge big ${report.interrupted ? 'unknown' : CLASS[outcomeOf(report)]}">${result}</span> ${text(subjectOf(report))}${report.plant ? ` <small>with the planted bug <code>${text(report.plant)}</code></small>` : ''}</h1>
 ${overview(report, facts)}
 <ul class="facts">${factsOf(report)
     .map(f => `<li>${f}</li>`)
@@ -89,7 +89,7 @@ export function htmlSummary(s: SummaryReport): string {
   )
   const body = `<header><p class="eyebrow">chronik verify</p><h1><span class="badge big ${CLASS[outcomeOf(s)]}">${WORD[outcomeOf(s)]}</span> ${count(s.runs.length, 'run')}</h1>${failures.join('')}${openWork}</header>
 <main><div class="scroll"><table><thead><tr><th>result</th><th>run</th><th>suite</th><th>seed</th><th>checks</th><th>took</th></tr></thead><tbody>${rows}</tbody></table></div>${s.reach ? beside({columns: ['', ''], rows: reachCells(s.reach)}) : ''}${(s.engines ?? []).map(beside).join('')}${s.coverage ? sitesSection(s.coverage) : ''}</main>`
-  return page(`${s.runs.length} runs: ${outcomeOf(s)}`, body)
+  return page(`${s.runs.length} runs: ${WORD[outcomeOf(s)]}`, body)
 }
 
 function beside({columns, rows}: SideBySide): string {
@@ -193,7 +193,7 @@ function noteOf({loss, note, powerLosses}: StepReport, separator: string): strin
 }
 
 function stepBadge(step: StepReport, report: Report): string {
-  return isCutShort(step, report) ? '<span class="badge unknown">INTERRUPTED</span>' : badge(step)
+  return isCutShort(step, report) ? `<span class="badge unknown">${WORD.interrupted}</span>` : badge(step)
 }
 
 function stepSection(step: StepReport, report: Report, facts: PageFacts): string {

@@ -10,6 +10,7 @@ import {incidentStepId} from '../../lab/schedule/model.ts'
 import {distinctLimits} from '../../report/limits.ts'
 import {type Report, verdictsOf} from '../../report/report.ts'
 import {type Concluded, concluded} from '../../report/run-work.ts'
+import {WORD} from '../../report/text.ts'
 import {ADJUST_EVERY_MS, JobLimit, type Jobs, loadMeter} from '../batch/job-limit.ts'
 import type {Shard} from '../batch/schedule.ts'
 import {Coverage} from './coverage.ts'
@@ -66,7 +67,7 @@ export class Search {
   readonly #running = new Set<AbortController>()
   #space: SearchSpace
   readonly #kinds = new RunKinds()
-  /** What the runs have shown as WARN about the settings. */
+  /** What the runs have shown as WARNING about the settings. */
   readonly #warnings = new Set<string>()
   #limits: Limit[] | undefined
   /** Of the runs for `leaderChangesMin`: what those in progress add, and whether all have passed. */
@@ -247,7 +248,7 @@ export class Search {
   async #runOne(testCase: TestCase, seed: string, finish: AbortSignal): Promise<boolean> {
     const first = await this.#runner.run(testCase, seed, {keep: result => this.#keeps(result), finish})
     for (const warning of first.report.cluster?.warnings ?? []) {
-      if (!this.#warnings.has(warning)) this.#o.warn(`WARN  ${oneLine(warning)}`)
+      if (!this.#warnings.has(warning)) this.#o.warn(`${WORD.warning}  ${oneLine(warning)}`)
       this.#warnings.add(warning)
     }
     // The step of one schedule may miss its moment. The counts of the triggers show what all of them have hit.

@@ -145,7 +145,7 @@ describe('wal dump', () => {
     bytes[946] ^= 1
     writeFileSync(path, bytes)
     const {stdout} = await home.ok('wal', 'dump', dir)
-    expect(stdout).toMatch(/DAMAGED wal_0_0\.log@512: /)
+    expect(stdout).toMatch(/CORRUPT wal_0_0\.log@512: /)
     expect(stdout).toMatch(/ {2}902 {5}61 {2}BAD {2}Entry /)
   })
 
@@ -233,7 +233,7 @@ describe('hardstate', () => {
     writeFileSync(join(dir, 'wal_0_0.log'), bytes)
     const {code, stdout} = await home.run(['hardstate', dir])
     expect(code).toBe(1)
-    expect(stdout).toMatch(/DAMAGED wal_0_0\.log@512: /)
+    expect(stdout).toMatch(/CORRUPT wal_0_0\.log@512: /)
   })
 
   it('--json gives one object a node', async () => {

@@ -125,7 +125,7 @@ describe('wal verify', () => {
     bytes[bytes.length - 300] ^= 1
     bytes[700] ^= 1
     const {code, stdout} = await home.run(['hardstate', join(file('damaged-alone', bytes), 'wal_0_0.log')])
-    expect([code, stdout]).toEqual([1, expect.stringMatching(/DAMAGED wal_0_0\.log@512: /)])
+    expect([code, stdout]).toEqual([1, expect.stringMatching(/CORRUPT wal_0_0\.log@512: /)])
   })
 
   it('what no single file shows is found: a lost segment, a snapshot that is missing', async () => {
@@ -235,7 +235,7 @@ describe('wal diff', () => {
     bytes[700] ^= 1
     const {code, stdout} = await home.run(['wal', 'diff', a, file('bad', bytes)])
     expect(code).toBe(3)
-    expect(stdout).toMatch(/DAMAGED wal_0_0\.log@512/)
+    expect(stdout).toMatch(/not fully readable: wal_0_0\.log@512/)
   })
 
   it.each([

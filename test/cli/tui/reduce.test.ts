@@ -134,7 +134,7 @@ describe('verify pane', () => {
       '   ..       2 to 4',
       ' > FAIL     1.4   check 1.4   n2   term 1',
       '            see   chronik wal dump ~/runs/latest/nodes/n2/wal/wal_0_0.log --at 3496 --hex',
-      '   ????     1.3   check 1.3   nothing was seen',
+      '   UNKNOWN  1.3   check 1.3   nothing was seen',
       '   PASS     1.1   check 1.1',
       '   n/a      1.2   check 1.2   no such disk',
     ])
@@ -155,7 +155,7 @@ describe('verify pane', () => {
     const list = pressed(open, 'escape', 8).model
     expect(drawn(list, SMALL)).toContain('running  1')
     expect(pressed(list, 'escape', 8).model.focus).toBe('events')
-    expect(drawn(pressed(pressed(list, 'j', 8).model, 'enter', 8).model, SMALL)).toContain('????  1.3')
+    expect(drawn(pressed(pressed(list, 'j', 8).model, 'enter', 8).model, SMALL)).toContain('UNKNOWN  1.3')
   })
 
   it('done: its last line, and the header is free again', () => {

@@ -170,7 +170,7 @@ it.each<[string, () => void, number, string]>([
   ['a replica that lags', () => remove(items('Record')[37]), 0, 'B is 1 behind'],
   ['a missing record', () => remove(items('Record')[9]), 1, 'records identical from 1 to 9; DIVERGED at sequence 10'],
   ['a wrong subject length', () => flip(BLOCK, SUBJECT_LENGTH_AT), 1, 'DIVERGED at sequence 1'],
-  ['a corrupt record', () => flip(BLOCK, 100), 3, 'DAMAGED 1.blk@79'],
+  ['a corrupt record', () => flip(BLOCK, 100), 3, 'not fully readable: 1.blk@79'],
   ['a missing block', () => rmSync(join(copy, BLOCK)), 3, 'no records in common'],
 ])('wal diff with %s', async (_, damage, code, text) => {
   damage()

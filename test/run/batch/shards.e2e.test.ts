@@ -66,7 +66,7 @@ describe('verify --jobs and --shard', () => {
     expect(['one', 'two'].map(dir => readdirSync(join(home.dir, dir, 'runs')))).toEqual([['1-a', '3-c'], ['2-b']])
 
     const partial = await home.run(['report', 'merge', 'one', '--out', 'merged'])
-    expect(partial).toMatchObject({code: 3, stdout: expect.stringContaining('missing  2-b (shard 2/2)')})
+    expect(partial).toMatchObject({code: 3, stdout: expect.stringContaining('UNKNOWN  2-b (shard 2/2)')})
     const merged = await home.run(['report', 'merge', 'two', 'one', '--out', 'merged', '--json'])
     expect(merged.code).toBe(1)
     expect(JSON.parse(merged.stdout)).toEqual(summary('merged'))

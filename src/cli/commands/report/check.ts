@@ -12,7 +12,7 @@ import {lastLines} from '../../../report/last-line.ts'
 import {distinctLimits} from '../../../report/limits.ts'
 import {countsOf, type Report} from '../../../report/report.ts'
 import {type Concluded, circumstancesOf, concluded, workOfRun} from '../../../report/run-work.ts'
-import {resultParts, WORD} from '../../../report/text.ts'
+import {resultParts, toneOf, WORD} from '../../../report/text.ts'
 import {detailLines} from '../../../report/tty.ts'
 import {type Rechecked, recheck} from '../../../run/recheck.ts'
 import {findRun, type RunEntry} from '../../../run/runs.ts'
@@ -151,11 +151,11 @@ export function recheckedLines(run: RecheckedRun, colour: boolean): string[] {
 function linesOf(r: Rechecked, runPath: string, colour: boolean): string[] {
   const verdict = r.now ?? r.was
   const was = r.same ? '' : `   (it was ${WORD[outcomeOf(r.was)]}: ${oneLine(r.was.seen)})`
-  const tone = verdict.result === 'fail' ? 'bad' : verdict.result === 'pass' ? 'good' : 'warn'
+  const outcome = outcomeOf(verdict)
   const look = {runPath, columns: terminalColumns(), spell: withInvocation}
   return [
     ...hanging(
-      `${painted(WORD[outcomeOf(verdict)], tone, colour)}  ${r.was.number}  `,
+      `${painted(WORD[outcome], toneOf(outcome), colour)}  ${r.was.number}  `,
       `${oneLine(verdict.title)}   ${oneLine(verdict.seen || verdict.because)}${was}`,
       look.columns,
     ),

@@ -2,7 +2,7 @@ import {ChronikError, EXIT, type ExitCode, UsageError} from '../../../base/error
 import {oneLine} from '../../../base/one-line.ts'
 import {compare} from '../../../report/compare.ts'
 import type {Report} from '../../../report/report.ts'
-import {countsLine, runOutcome, seconds, TIME_WORDS, waitedRow} from '../../../report/text.ts'
+import {countsLine, runWord, seconds, TIME_WORDS, WORD, waitedRow} from '../../../report/text.ts'
 import {findRun, type RunEntry} from '../../../run/runs.ts'
 import {BaseCommand} from '../../base.ts'
 import {tildePath} from '../../status-table.ts'
@@ -27,7 +27,7 @@ export default class ReportCompare extends BaseCommand {
       columns([
         ['', 'A', 'B'],
         ['run', oneLine(a.id), oneLine(b.id)],
-        ['result', runOutcome(a.report), runOutcome(b.report)],
+        ['result', runWord(a.report), runWord(b.report)],
         ['checks', countsLine(a.report.counts), countsLine(b.report.counts)],
         ['took', seconds(a.report.tookMs), seconds(b.report.tookMs)],
       ]),
@@ -38,7 +38,11 @@ export default class ReportCompare extends BaseCommand {
       this.out(
         columns([
           ['CHECK', 'A', 'B', 'WHAT'],
-          ...found.checks.map(c => [c.check, c.a ?? '-', c.b ?? '-', oneLine(`${c.step}: ${c.title}`)]),
+          ...found.checks.map(c => [
+            c.check,
+            ...[c.a, c.b].map(one => (one ? WORD[one] : '-')),
+            oneLine(`${c.step}: ${c.title}`),
+          ]),
         ]),
       )
     const waited = waitedRow([a.report, b.report])

@@ -1,7 +1,7 @@
 import {EXIT, type ExitCode} from '../../../base/errors.ts'
 import {oneLine} from '../../../base/one-line.ts'
 import {outcomeOf} from '../../../checks/verdict.ts'
-import {resultLine, runOutcome, seconds} from '../../../report/text.ts'
+import {resultLine, runWord, seconds, WORD} from '../../../report/text.ts'
 import {listRuns, readSummary} from '../../../run/runs.ts'
 import {BaseCommand} from '../../base.ts'
 import {columns} from '../../terminal.ts'
@@ -38,7 +38,7 @@ export default class ReportLs extends BaseCommand {
               id,
               report.suite,
               report.cluster?.engine ?? '-',
-              runOutcome(report),
+              runWord(report),
               resultLine({...report, loss: undefined}),
               seconds(report.tookMs),
               report.seed,
@@ -60,5 +60,5 @@ export default class ReportLs extends BaseCommand {
 /** The row for a summary of several runs, or for a run that never ended. */
 function withoutReport(id: string, dir: string): string[] {
   const sum = readSummary(dir)
-  return [id, '-', '-', ...(sum ? [outcomeOf(sum), `${sum.runs.length} runs`] : ['no report', '']), '', '', '']
+  return [id, '-', '-', ...(sum ? [WORD[outcomeOf(sum)], `${sum.runs.length} runs`] : ['no report', '']), '', '', '']
 }

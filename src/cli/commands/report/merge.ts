@@ -4,7 +4,7 @@ import {type ExitCode, UsageError} from '../../../base/errors.ts'
 import {oneLine} from '../../../base/one-line.ts'
 import {outcomeOf} from '../../../checks/verdict.ts'
 import {goneLines} from '../../../report/accepted-findings.ts'
-import {resultLine} from '../../../report/text.ts'
+import {resultLine, WORD} from '../../../report/text.ts'
 import {openWorkLines} from '../../../report/tty.ts'
 import {addAccepted} from '../../../run/accepted-file.ts'
 import {mergeShards} from '../../../run/batch/merge.ts'
@@ -50,8 +50,8 @@ export default class ReportMerge extends BaseCommand {
     if (this.asJson) this.json(summary)
     else {
       const rows = [
-        ...summary.runs.map(run => [outcomeOf(run), basename(run.dir), resultLine(run)].map(oneLine)),
-        ...(summary.missing ?? []).map(run => ['missing', run, 'no valid report']),
+        ...summary.runs.map(run => [WORD[outcomeOf(run)], basename(run.dir), resultLine(run)].map(oneLine)),
+        ...(summary.missing ?? []).map(run => [WORD.unknown, run, 'no valid report']),
       ]
       this.out(columns([['RESULT', 'RUN', 'CHECKS'], ...rows]))
       for (const gap of summary.coverage ? gapsOf(summary.coverage) : []) this.out(oneLine(gap))

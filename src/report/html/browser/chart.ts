@@ -392,8 +392,9 @@ export class Chart {
       .filter(m => inView(m.at))
       .flatMap(m => {
         const x = this.#x(m.at)
-        const words = `${m.result === 'fail' ? 'FAIL' : '????'} ${m.number}`
-        const label = x - lastX > 60 ? [svg('text', {x: x - 3, y: bottom - 3, 'text-anchor': 'end'}, words)] : []
+        const words = `${m.result.toUpperCase()} ${m.number}`
+        const label =
+          x - lastX > 7 * words.length ? [svg('text', {x: x - 3, y: bottom - 3, 'text-anchor': 'end'}, words)] : []
         if (label.length > 0) lastX = x
         return [
           svg(
