@@ -39,7 +39,7 @@ export function checksPage(): string {
       Object.values(BUILT_IN_WORKLOADS).map(one => [code(checkNameOf(one.name)), prose(one.title), one.description]),
     ),
     '### Simulator only',
-    'The simulator also runs [efficiency tests](internals/simulator.md#efficiency-tests) (`within-budgets`).',
+    'The simulator also runs [efficiency tests](internals/contributing.md#the-simulator) (`within-budgets`).',
     table(
       ['Name', 'Passes if'],
       SIM_CHECKS.filter(({id}) => !CHECKS.has(id)).map(({id, holds}) => [code(id), prose(holds)]),

@@ -3,7 +3,7 @@ import type {Need} from './capabilities.ts'
 /** What a cluster needs for rapid faults. */
 export const RAPID_FAULTS_NEED: readonly Need[] = ['links', 'failover', 'acks-all']
 
-/** The series of steps that rapid faults consist of. docs/internals/rapid-faults.md describes them. */
+/** The series of steps that rapid faults consist of. docs/internals/suites.md describes them. */
 export const RAPID_PATTERNS = [
   'isolations',
   'uncommitted-entries',

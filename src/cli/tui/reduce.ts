@@ -55,6 +55,7 @@ const ROWS_KEPT = 2_000
 /** A `load` process that reports nothing for this long is presumed dead. */
 const LOAD_SILENT_MS = 4_000
 
+/** It is pure, like `keys` and `frame`. Only the session owns the terminal, so the rest can be tested without one. */
 export function reduce(model: Model, h: Input): Model {
   switch (h.what) {
     case 'tick':

@@ -1,4 +1,4 @@
-// Turns a recorded stack into source lines. docs/internals/source-lines.md has the rules.
+// Turns a recorded stack into source lines. docs/internals/interception.md has the limits.
 import {statSync} from 'node:fs'
 import {basename} from 'node:path'
 import type {CallStack, CodeAddress, SourceFrame, SourceLines} from '../../base/contracts/source-lines.ts'

@@ -1,4 +1,5 @@
-// Shrinks a sequence. Its smaller variants share a server, so one restart tests many of them.
+// Shrinks a sequence. Its smaller variants share a server, so one restart tests many of them. That rules out
+// the shrinker of fast-check, which tries one variant at a time.
 import type {CallStep} from '../../base/contracts/restart-case.ts'
 import {type Simplification, simplified} from '../../workloads/generated/arguments.ts'
 import type {Catalogue} from '../../workloads/generated/catalogue.ts'

@@ -70,7 +70,7 @@ export interface GroupHost {
   timeoutFactor(): number
   /** When this process began (monotonic ms). */
   startedMs: number
-  /** True for the group whose log lines people search for (docs/internals/formats.md). */
+  /** True for the group whose log lines people search for. */
   logsVerbosely(group: GroupName): boolean
 }
 

@@ -10,7 +10,7 @@ export const METADATA_SNAPSHOT_DIR = `wal/__meta/${METADATA_TOPIC}/snapshots`
 
 /**
  * Opens the metadata group from its log, or creates it, and logs what recovery found in the phrases that people search
- * for (docs/internals/formats.md). Undefined when its log is damaged.
+ * for. Undefined when its log is damaged.
  */
 export async function openMetadata(
   io: Pick<Io, 'disk' | 'log'>,

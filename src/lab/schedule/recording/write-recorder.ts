@@ -1,4 +1,4 @@
-// Records what each write changes on the disks of a Raft group. docs/internals/rapid-faults.md has the method.
+// Records what each write changes on the disks of a Raft group. docs/internals/suites.md has the method.
 import {rmSync} from 'node:fs'
 import {join} from 'node:path'
 import {setImmediate} from 'node:timers/promises'

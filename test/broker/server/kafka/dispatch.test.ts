@@ -145,8 +145,8 @@ describe('Kafka APIs', () => {
     expect((await client.ask('ApiVersions', full('ApiVersions'), 3)).supportedFeatures).toEqual([])
   })
 
-  it('docs/internals/kafka-protocol.md: names each API with its versions', () => {
-    const page = readFileSync(join(projectRoot, 'docs/internals/kafka-protocol.md'), 'utf8')
+  it('docs/internals/engines.md: names each API with its versions', () => {
+    const page = readFileSync(join(projectRoot, 'docs/internals/engines.md'), 'utf8')
     const listed = page.match(/\b[A-Z]\w+ \d+-\d+\b/g)
     expect(listed?.sort()).toEqual(NAMES.map(n => `${n} ${APIS[n].versions.first}-${APIS[n].versions.last}`).sort())
   })
