@@ -3,13 +3,14 @@ import {EXIT, type ExitCode, UsageError} from '../../base/errors.ts'
 import {distinct, groupedBy} from '../../base/lists.ts'
 import {countWithCommas} from '../../base/plural.ts'
 import {formatCount} from '../../base/units.ts'
+import {wrapWords} from '../../base/wrap.ts'
 import {NOT_FULLY_READABLE} from '../../cluster/replica-logs/compare.ts'
 import type {Replica} from '../../engines/disk/reader.ts'
 import {readSettled} from '../../engines/disk/reread.ts'
 import type {Absent, Comparison, Side} from '../../engines/disk/results.ts'
 import {distinctNames} from '../../engines/disk/text.ts'
 import {sanitise} from '../render/sanitise.ts'
-import {wrap} from '../terminal.ts'
+import {terminalColumns, wrap} from '../terminal.ts'
 import {compareLogs} from './compare-logs.ts'
 import {DiffDiagrams} from './diff-diagram.ts'
 import {differingLines} from './differing.ts'
@@ -17,9 +18,13 @@ import {type Inspection, logName, pathOf, reopened, replicasOf} from './inspecti
 import {exitOfComparisons, isIncomplete} from './verdicts.ts'
 
 const NAMED_MAX = 5
+const CONTINUATION = '    '
 
-export async function diff(inspection: Inspection): Promise<ExitCode> {
+export async function diff(inspection: Inspection, width = terminalColumns()): Promise<ExitCode> {
   const {reader} = inspection
+  const print = (line: string): void => {
+    for (const part of wrapped(line, width)) inspection.out(part)
+  }
   const all: Comparison[] = []
   const diagrams = new DiffDiagrams(inspection.colour ?? false)
   const found = replicasOf(inspection, 'all')
@@ -37,11 +42,11 @@ export async function diff(inspection: Inspection): Promise<ExitCode> {
       version: versionOf,
     })
     if (inspection.asJson) for (const comparison of comparisons) inspection.json(jsonOf(comparison))
-    else if (sets.length > 1 && areIdentical(comparisons)) inspection.out(sanitise(identicalLine(comparisons)))
+    else if (sets.length > 1 && areIdentical(comparisons)) print(identicalLine(comparisons))
     else {
       const detailsOf = (comparison: Comparison): Promise<string[]> =>
         differingLines(comparison, replicas.flatMap(fresh))
-      for (const line of await linesOf(comparisons, diagrams, detailsOf)) inspection.out(line)
+      for (const line of await linesOf(comparisons, diagrams, detailsOf, width)) inspection.out(line)
     }
     all.push(...comparisons)
   }
@@ -51,9 +56,9 @@ export async function diff(inspection: Inspection): Promise<ExitCode> {
   for (const line of diagrams.legend()) inspection.out(line)
   for (const one of absent)
     if (inspection.asJson) inspection.json(absentJson(one, all.at(0)))
-    else inspection.out(sanitise(`${one.name} ${one.why}, and was not compared.`))
+    else print(`${one.name} ${one.why}, and was not compared.`)
   if (inspection.asJson) for (const group of single) inspection.json({group, verdict: 'single'})
-  else if (single.length > 0) inspection.out(sanitise(singleText(single)))
+  else if (single.length > 0) print(singleText(single))
   if (!inspection.asJson) inspection.out(wrap(sanitise(conclusion(all, absent)), 0))
   const exit = exitOfComparisons(all)
   return exit === EXIT.ok && absent.length > 0 ? EXIT.unknown : exit
@@ -164,12 +169,22 @@ async function linesOf(
   comparisons: readonly Comparison[],
   diagrams: DiffDiagrams,
   detailsOf: (comparison: Comparison) => Promise<string[]>,
+  width: number | undefined,
 ): Promise<string[]> {
   if (comparisons.length === 0) return []
   const results = [...new Set(comparisons.flatMap(({unit, sides}) => sides.map(side => replicaLine(unit, side))))]
   for (const comparison of comparisons)
     results.push(pairLine(comparison), ...(comparison.at === undefined ? [] : await detailsOf(comparison)))
-  return [sanitise(comparisons[0].log), ...diagrams.draw(comparisons), ...results.map(line => sanitise(line))]
+  return [sanitise(comparisons[0].log), ...diagrams.draw(comparisons), ...results.flatMap(line => wrapped(line, width))]
+}
+
+/** Sanitises a line, and indents its continuation further than its beginning. */
+function wrapped(line: string, width: number | undefined): string[] {
+  const text = sanitise(line)
+  if (text.length <= (width ?? Infinity)) return [text]
+  const indent = ' '.repeat(text.length - text.trimStart().length)
+  const parts = wrapWords(text.trimStart(), width && width - indent.length - CONTINUATION.length)
+  return parts.map((part, at) => `${indent}${at > 0 ? CONTINUATION : ''}${part}`)
 }
 
 function replicaLine(unit: string, {label, first, last, commit, damage}: Side): string {

@@ -7,7 +7,7 @@ import {sanitise} from '../render/sanitise.ts'
 import type {Target} from './targets.ts'
 
 const SUPPORTED =
-  'chronik reads the files of Apache Kafka, NATS JetStream, etcd, RabbitMQ, ' +
+  'chronik reads the files of Apache Kafka, NATS JetStream, etcd, RabbitMQ, hashicorp/raft, ' +
   'its embedded broker and chronik-server. ' +
   'For other formats, pass an engine file with a `disk` function to --engine.'
 

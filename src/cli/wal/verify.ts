@@ -33,12 +33,15 @@ export interface VerifyOptions {
   strict?: boolean
   /** Also list the files without a finding. */
   all?: boolean
+  /** Print only this one of the next steps, with its commands. */
+  step?: number
+  /** Undefined for a pipe or a file. */
   width?: number
 }
 
 export async function verify(
   inspection: Inspection,
-  {strict = false, all = false, width = terminalColumns()}: VerifyOptions = {},
+  {strict = false, all = false, step, width = terminalColumns()}: VerifyOptions = {},
 ): Promise<ExitCode> {
   const files = await filesOf(inspection)
   const nodes = [...diagnose(files).values()]
@@ -50,7 +53,7 @@ export async function verify(
       ),
       ...nodes.flatMap(node => answerOf(node, width)),
       ...fileLines(files, all, width),
-      ...stepLines(nodes),
+      ...stepLines(nodes, {step, isTerminal: width !== undefined}),
       ...uncheckedLines(files, width),
     ]
     for (const line of lines) inspection.out(sanitise(line))

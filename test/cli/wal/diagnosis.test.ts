@@ -1,6 +1,6 @@
 import {describe, expect, it} from 'vitest'
 import {groupName} from '../../../src/base/ids.ts'
-import {verify} from '../../../src/cli/wal/verify.ts'
+import {type VerifyOptions, verify} from '../../../src/cli/wal/verify.ts'
 import type {NextStart} from '../../../src/engines/api.ts'
 import type {DecodedFile, DecodedLog} from '../../../src/engines/disk/reader.ts'
 import {inspectionOf} from '../../helpers/inspection.ts'
@@ -8,11 +8,11 @@ import {inspectionOf} from '../../helpers/inspection.ts'
 const STEP = {text: 'Replace the node. '.repeat(9), commands: ['broker remove n1'], loses: 'nothing'}
 const FILE: DecodedFile = {kind: 'File', file: 'users', at: 0, bytes: 4, summary: 'the users', checked: false}
 
-async function verified(log: Partial<DecodedLog>, asJson = true, strict = false) {
+async function verified(log: Partial<DecodedLog>, asJson = true, options: VerifyOptions = {}) {
   const read = () => [{group: groupName('m', 0), items: [], files: [FILE], ...log}]
   const reader = {metadataGroup: 'm/0', recognises: () => true, logsAt: read, logsOfNode: read}
   const inspection = await inspectionOf([], {reader, targets: [{name: 'copy', path: '/copy'}], asJson})
-  return {exit: await verify(inspection, {strict}), lines: inspection.lines, rows: inspection.rows}
+  return {exit: await verify(inspection, options), lines: inspection.lines, rows: inspection.rows}
 }
 
 describe('the diagnosis of a node', () => {
@@ -54,6 +54,30 @@ describe('the diagnosis of a node', () => {
   })
 })
 
+describe('the script of a step', () => {
+  const nextSteps = ['one', 'two'].map(name => ({text: `Do ${name}.`, commands: ['(', name, ')'], loses: name}))
+  const printed = async (options: VerifyOptions): Promise<string> =>
+    (await verified({nextSteps}, false, options)).lines.join('\n')
+
+  it('is left out on a terminal, where the step keeps its loss and names the flag that prints it', async () => {
+    const text = await printed({width: 80})
+    expect(text).toMatch(/Do one\.\n.*--step 1\.\n.*loses one\.\n- Do two\.\n.*--step 2\./)
+    expect(text).not.toMatch(/^ +\($/m)
+  })
+
+  it.each([80, undefined])('is printed alone with --step (width %s)', async width => {
+    const text = await printed({width, step: 2})
+    expect(text).toMatch(/Paste all.*\n- Do two\.\n +\(\n +two\n +\)\n +This loses two/s)
+    expect(text).not.toContain('Do one')
+  })
+
+  it('is printed for every step in a pipe', async () => {
+    expect((await printed({})).match(/^ +\($/gm)).toHaveLength(2)
+  })
+
+  it('is refused for a step that does not exist', () => expect(printed({step: 3})).rejects.toThrow('no step 3'))
+})
+
 describe('a file that is not checked', () => {
   const vote: DecodedFile = {...FILE, file: 'vote', holdsData: false}
   const damage: DecodedFile = {kind: 'Problem', file: 'log', at: 0, bytes: 1, problem: 'corrupt', why: 'checksum'}
@@ -63,7 +87,7 @@ describe('a file that is not checked', () => {
     ['holds no data', [vote], 0, 0],
     ['lies beside a damaged one', [FILE, damage], 1, 1],
   ])('and %s', async (_, files, usual, strict) => {
-    const exits = [await verified({files}), await verified({files}, true, true)].map(({exit}) => exit)
+    const exits = [await verified({files}), await verified({files}, true, {strict: true})].map(({exit}) => exit)
     expect(exits).toEqual([usual, strict])
   })
 

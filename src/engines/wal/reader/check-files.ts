@@ -97,7 +97,7 @@ function fileOf(source: Source, check: CheckedSegment | SidecarCheck | SnapshotC
   return {
     label: source.label,
     root: source.root,
-    whyUndecided: 'chronik predicts that only for Kafka, NATS, etcd and RabbitMQ',
+    whyUndecided: 'chronik does not predict that for the embedded broker or chronik-server',
     log,
     name: basename(path),
     bytes,
