@@ -1,4 +1,4 @@
-// The reference of the package's three entry points and of report.json, from their types and comments.
+// The reference of the package's three entry points, from their types and comments.
 
 import {ACTIONS} from '../../src/cluster/faults/catalogue.ts'
 import {type Declaration, type Documented, declarationOf, exportsOf} from './declarations.ts'
@@ -53,7 +53,8 @@ function scheduleSteps(): string[] {
 }
 
 export function enginePage(): string {
-  const intro = 'The exports of `chronik/engine`. The guide is [Test your own program](your-program.md).'
+  const intro =
+    'The exports of `chronik/engine`. The guide is [Test and debug a Raft program](raft-program.md#write-the-engine-file).'
   const first = ['EngineDefinition', 'EngineNode', 'Member', 'Durability', 'BrokerRules', 'RaftState']
   return apiPage('Engine API', intro, ENTRY_POINTS['chronik/engine'], [
     ...first,
@@ -61,16 +62,6 @@ export function enginePage(): string {
     'KvClient',
     'QueueClient',
   ])
-}
-
-export function reportReference(): string[] {
-  const types = {
-    'src/report/report.ts': ['Report', 'SummaryReport', 'StepReport', 'RecordCounts', 'CrashCoverage'],
-    'src/lab/results.ts': ['Verdict', 'ClusterReport'],
-  }
-  return Object.entries(types).flatMap(([path, names]) =>
-    names.flatMap(name => objectSection(declarationOf(path, name), '###')),
-  )
 }
 
 /** `first` names the interfaces that a reader needs most. */

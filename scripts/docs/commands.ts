@@ -3,6 +3,7 @@ import type {Command, Interfaces} from '@oclif/core'
 import {BaseCommand} from '../../src/cli/base.ts'
 import {HELP_PAGES} from '../../src/cli/help/pages.ts'
 import {nodeFlags} from '../../src/cli/nodes.ts'
+import {jsonOutputs} from './json-output.ts'
 import {anchor, code, codeBlock, generatedPage, prose, table} from './markdown.ts'
 
 type Flag = Command.Flag.Cached
@@ -17,15 +18,19 @@ export function commandsPage(): string {
     .map(id => manifest.commands[id])
     .filter(command => !command.hidden)
   const common = commands.flatMap(command => Object.values(command.flags)).filter(isCommon)
+  const json = jsonOutputs(commands.map(({id}) => spaced(id)))
   return generatedPage('Commands', [
-    '`chronik COMMAND -h` prints the same information. Durations (DUR) need a unit, as in `200ms`, `5s` or `1m`.',
+    '`chronik COMMAND --help` prints the same usage and flags. Durations (DUR) need a unit, as in `200ms`, `5s` or `1m`.',
     table(
       ['Command', 'Description'],
       commands.map(({id, summary = ''}) => [`[${spaced(id)}](#${anchor(spaced(id))})`, prose(summary)]),
     ),
     '## Common flags',
     flagTable([...new Map(common.map(flag => [flag.name, flag])).values()]),
-    ...commands.flatMap(commandSection),
+    '## JSON output',
+    'With `--json`, a command prints one object, or one per line for lists and streams. Its section below lists the fields. Nodes are numbers. An unknown value is `null`, or is absent if its field is marked with `?`.',
+    'If a command fails, its standard output has only complete lines, and its standard error has `{error: {code, message, next?, reason?, exitCode}}`. For the code `CHRONIK_MEMBERS`, `reason` is `refused` or `not committed`.',
+    ...commands.flatMap(command => [...commandSection(command), json.get(spaced(command.id)) ?? '']),
     ...Object.entries(HELP_PAGES).flatMap(([name, render]) => [`## help ${name}`, codeBlock(render())]),
   ])
 }

@@ -1,9 +1,10 @@
 import {readFileSync} from 'node:fs'
-import {enginePage, labPage, libraryPage, reportReference} from './api.ts'
+import {enginePage, labPage, libraryPage} from './api.ts'
 import {checksPage} from './checks.ts'
 import {commandsPage} from './commands.ts'
 import {findingLabs, findingsReference} from './findings.ts'
 import {codeBlock, withGeneratedPart} from './markdown.ts'
+import {SCHEMA_FILES} from './schemas.ts'
 
 const read = (path: string): string => readFileSync(new URL(`../../${path}`, import.meta.url), 'utf8')
 
@@ -21,8 +22,7 @@ export const GENERATED_PAGES: Record<string, () => string> = {
   'docs/lab-api.md': labPage,
   'docs/library-api.md': libraryPage,
   ...partly('docs/findings.md', findingsReference),
-  ...partly('docs/report.md', reportReference),
   ...partly('docs/your-program.md', () => [codeBlock(read(SERVER_ENGINE), `ts ${SERVER_ENGINE}`)]),
 }
 
-export const GENERATED_FILES = {...GENERATED_PAGES, ...findingLabs(read)}
+export const GENERATED_FILES = {...GENERATED_PAGES, ...SCHEMA_FILES, ...findingLabs(read)}

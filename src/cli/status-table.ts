@@ -195,7 +195,7 @@ function text(n: number | undefined): string {
   return n === undefined ? '-' : String(n)
 }
 
-/** `cluster status --json`, as docs/commands-json.md describes it. */
+/** `cluster status --json`, as docs/commands.md describes it. */
 export function statusJson(s: ClusterSnapshot): Record<string, unknown> {
   return {
     cluster: s.cluster,

@@ -3,6 +3,7 @@ import {dirname, join, relative} from 'node:path'
 import {describe, expect, it} from 'vitest'
 import {anchor, handwrittenPart} from '../../scripts/docs/markdown.ts'
 import {GENERATED_PAGES} from '../../scripts/docs/pages.ts'
+import {SCHEMA_FILES} from '../../scripts/docs/schemas.ts'
 import {CHECKS} from '../../src/checks/definitions/index.ts'
 import {projectRoot} from '../helpers/chronik.ts'
 import {commandsIn, problemOf} from '../helpers/documented-commands.ts'
@@ -83,7 +84,9 @@ describe('docs', () => {
     expect(missing).toEqual([])
   })
 
-  it.each(Object.entries(GENERATED_PAGES))('%s is current (`npm run docs` regenerates it)', (page, render) => {
+  it.each(
+    Object.entries({...GENERATED_PAGES, ...SCHEMA_FILES}),
+  )('`npm run docs` would not change %s', (page, render) => {
     expect(read(page)).toBe(render())
   })
 
@@ -108,14 +111,14 @@ describe('docs', () => {
 
   it('the glossary defines the main terms of the output', () => {
     const defined = [...read('docs/glossary.md').matchAll(/^\| (.+?) \|/gm)].flatMap(([, terms]) => terms.split(', '))
-    const ofRuns = ['node', 'lab', 'suite', 'step', 'check', 'promise', 'required work', 'shard', 'incident']
-    const ofSearch = ['trace', 'site', 'stack', 'covered', 'screened', 'lone node', 'Raft event', 'finding']
+    const ofRuns = ['node', 'lab', 'suite', 'step', 'check', 'promise', 'required work', 'incident']
+    const ofSearch = ['trace', 'site', 'covered', 'screened', 'lone node', 'Raft event', 'finding']
     const ofCounts = ['crash state', 'cluster state', 'every crash', 'each kind of crash']
     expect([...ofRuns, ...ofSearch, ...ofCounts].filter(term => !defined.includes(term))).toEqual([])
   })
 
-  it('the guide to readers has the reader that the tests run, and the reference defines each of its fields', () => {
-    expect(read('docs/disk-reader.md')).toContain(read('test/servers/raft-server/disk.ts'))
+  it('the guide to Raft programs has the reader that the tests run, and the reference defines each of its fields', () => {
+    expect(read('docs/raft-program.md')).toContain(read('test/servers/raft-server/disk.ts'))
     const sections = read('docs/engine-api.md').split(/^## /m)
     const ofReaders = sections.filter(section => /^(Disk|Next|FilePosition)/.test(section))
     expect(ofReaders.length).toBeGreaterThan(8)

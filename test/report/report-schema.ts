@@ -6,8 +6,8 @@ import {RESTARTS} from '../../src/base/contracts/restart-case.ts'
 import {OPEN_REASONS} from '../../src/base/contracts/work.ts'
 import {crashSignatureSchema} from '../../src/search/crash/finding/signature-schema.ts'
 
-// `report.json`, schema 1, field by field. docs/report.schema.json is made from this; strict, so that a field that is
-// not described fails.
+// `report.json`, schema 1, field by field. `npm run docs` makes the schemas in docs from this. It is strict, so that a
+// field that is not described fails.
 const count = z.number().int().nonnegative()
 const ms = z.number()
 const result = z.enum(['pass', 'fail', 'unknown', 'not applicable'])
@@ -143,9 +143,11 @@ const coverage = z.strictObject({
     .optional(),
   stacks: z.strictObject({pairs: count, tried: count}).optional(),
   hasUntriedOperations: z.literal(true).optional(),
+  usesAio: z.literal(true).optional(),
   neededMs: ms.optional(),
   shard: z.strictObject({index: count, count}).optional(),
   leftToOthers: z.array(z.strictObject({call: z.string(), file: z.string()})).optional(),
+  missingShards: z.array(count).optional(),
   earlier: z.strictObject({runs: count, states: count, screened: count}).optional(),
 })
 
@@ -412,8 +414,18 @@ export const reportSchema = z.strictObject({
       searchOnly: z.array(z.string()).optional(),
       warnings: z.array(z.string()).optional(),
       notes: z.array(z.string()).optional(),
-      program: z.strictObject({command: z.string(), instances: count}).optional(),
-      command: z.strictObject({setup: z.string().optional(), run: z.string(), check: z.string()}).optional(),
+      program: z
+        .strictObject({
+          command: z.string(),
+          instances: count,
+          inputs: z.array(z.string()).optional(),
+          outputs: z.array(z.string()).optional(),
+        })
+        .optional(),
+      command: z
+        .strictObject({setup: z.string(), run: z.string(), check: z.string(), adapter: z.string()})
+        .partial()
+        .optional(),
       directories: z.strictObject({before: z.string(), after: z.string()}).optional(),
     })
     .optional(),
@@ -462,4 +474,70 @@ export const reportSchema = z.strictObject({
   request: z.looseObject({suite: z.string(), seed: z.string()}).optional(),
   again: z.string(),
   stopped: count.optional(),
+})
+
+const {shape} = reportSchema
+
+/** `report.json` of several runs. */
+export const summarySchema = z.strictObject({
+  schema: z.literal(1),
+  chronik: z.string(),
+  result,
+  partial,
+  exitCode,
+  required: count,
+  closed: count,
+  open: z.array(openItem),
+  loss,
+  runs: z.array(
+    z.strictObject({
+      dir: z.string(),
+      suite: z.string(),
+      brief: z.literal(true).optional(),
+      optional: z.literal(true).optional(),
+      seed: z.string(),
+      result,
+      partial,
+      exitCode,
+      open: shape.open,
+      loss,
+      counts: shape.counts,
+      coverage: shape.coverage,
+      limits: shape.limits,
+      tookMs: ms,
+      engine: z.string().optional(),
+    }),
+  ),
+  limits: shape.limits,
+  settingWarnings: z.array(z.string()).optional(),
+  coverage: shape.coverage,
+  acceptedFindings: shape.acceptedFindings,
+  failures: z
+    .array(
+      z.strictObject({
+        title: z.string(),
+        seen: z.string(),
+        also: z.array(z.string()).optional(),
+        runs: z.array(z.string()),
+        needs: z.array(z.string()).optional(),
+        again: z.string(),
+      }),
+    )
+    .optional(),
+  reach: z
+    .array(
+      z.strictObject({
+        of: z.enum(['events', 'faults', 'leaders', 'explore', 'sites', 'steps', 'suites']),
+        isReached: z.boolean(),
+        what: z.array(z.string()),
+        why: z.string().optional(),
+      }),
+    )
+    .optional(),
+  explored: z
+    .strictObject({passed: count, failed: count, unknown: count, accepted: count, permittedLoss: count})
+    .optional(),
+  requiredDoneMs: ms.optional(),
+  missing: z.array(z.string()).optional(),
+  engines: z.array(z.strictObject({columns: z.array(z.string()), rows: z.array(z.array(z.string()))})).optional(),
 })

@@ -45,6 +45,19 @@ consume, exits 0 at that point.
 Commands that only read files, such as wal and report, ignore it.
 A command that reaches its limit exits 3, or 5 if the brokers do not respond.
 After ten seconds, a command says on stderr what it is waiting for.
+
+What --for DUR limits
+
+  crash, verify crash-points,   the search; time that its required work leaves
+  verify restart, a regression  goes to optional work
+  test
+  verify all                    the whole command; with --shard, --runs, -c or
+                                several engines, only each search, and every
+                                other suite runs to its end
+  explore                       the time in which new incidents start;
+                                --shrink-for limits the shrinking
+  verify app, nemesis           how long random faults are injected
+  a fault, such as partition    the time after which the fault heals itself
 `,
   environment: () => `Environment
 

@@ -11,6 +11,7 @@ import {makeRunDir, readReport} from '../../../src/run/runs.ts'
 import {SUITES} from '../../../src/run/suites.ts'
 import {writeProgress} from '../../../src/search/crash/continuation/progress-file.ts'
 import {tempDir} from '../../helpers/temp-dir.ts'
+import {summarySchema} from '../../report/report-schema.ts'
 import {sample} from '../../report/sample-report.ts'
 import {partialSearch, RECOVERED, searchReport} from '../../report/sample-search.ts'
 
@@ -178,6 +179,7 @@ describe('merging shards', () => {
     const loss = {permitted: true, summary: 'LOST 5 of 9'}
     const summary = mergeShards([shard(1), shard(2, {...sample('pass'), loss})], out)
     expect(summary).toMatchObject({exitCode: 0, loss})
+    expect(summarySchema.safeParse(JSON.parse(readFileSync(join(out, 'report.json'), 'utf8'))).error).toBeUndefined()
     expect(totalsLine(summary)).toBe('LOST: 3 runs: 1 LOST data (permitted), 2 passed, 0 failed, 0 unknown')
     expect(readFileSync(join(out, 'report.md'), 'utf8')).toContain(loss.summary)
   })

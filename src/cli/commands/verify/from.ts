@@ -8,6 +8,10 @@ const EXAMPLE = 'chronik verify from BEFORE AFTER --node-log 1=node1.log'
 
 export default class VerifyFrom extends RunCommand {
   static override summary = "Check copies of an external cluster's data directories, taken before and after a restart."
+  static override description = [
+    'BEFORE holds the data directories (node1, node2, …) as they were after a crash, and AFTER holds them as they were after the restart. The command checks that the files are intact, and that nothing committed has disappeared. With --node-log, it also checks that the node has recovered what its disk held.',
+    'It reads the files of the embedded broker, Apache Kafka and chronik-server. To examine a single copy of a directory, use wal verify.',
+  ].join('\n\n')
   static override usage = 'BEFORE AFTER [--node-log N=PATH]... [--keep failed|always] [--out DIR]'
   static override examples = [EXAMPLE]
   static override strict = false

@@ -98,7 +98,7 @@ class RecordDetail implements ItemDetail {
     return this.#content?.ambiguous && 'AMBIGUOUS (untyped records, identified by their base offset)'
   }
 
-  /** See docs/commands-json.md. Numbers beyond 2^53 are decimal strings. */
+  /** See `wal dump` in docs/commands.md. Numbers beyond 2^53 are decimal strings. */
   json({node, group}: {node?: NodeId; group: GroupName}): Record<string, unknown> {
     const seen = this.#seen
     const head = {node, group, file: this.#segment.path, at: seen.at, bytes: seen.bytes, crc32: this.checksum}

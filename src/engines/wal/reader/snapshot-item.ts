@@ -42,7 +42,7 @@ function fieldLines(seen: SnapshotSeen): Array<[string, string]> {
 
 const list = (all: readonly unknown[]): string => (all.length === 0 ? 'none' : all.map(String).join(' '))
 
-/** One snapshot file for `--json` (docs/commands-json.md). */
+/** One snapshot file for `--json` (`wal dump` in docs/commands.md). */
 export function snapshotJson({bytes, path, why, ...fields}: SnapshotSeen): Record<string, unknown> {
   return {
     file: path,
