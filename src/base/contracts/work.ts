@@ -1,4 +1,4 @@
-// The list of work that a pass requires. docs/required-work.md says what each command enters.
+// The list of work that a pass requires. docs/internals/required-work.md says what each command enters.
 
 /**
  * `state`: a crash state. `error`: an injected error. `trace`: a traced run. `event`: one of Raft's events. `fault`: a
