@@ -21,8 +21,10 @@ describe('guides', {timeout: 900_000}, () => {
   beforeEach(({skip}) => skip(!hasPseudoTerminal, 'needs script or Python 3 for a pseudo-terminal'))
   it('README.md: Git', async ({skip}) => {
     skip(!isLinux || !hasGitWithFsync(), 'needs Linux and Git 2.36')
-    await follow('README.md', {heading: 'Test a library'})
+    await follow('README.md', {headings: ['Test a library or a script']})
   })
   it('break-a-cluster.md', () => follow('docs/break-a-cluster.md'))
-  it.runIf(isLinux)('your-program.md: a script', () => follow('docs/your-program.md', {heading: 'A script or a tool'}))
+  it.runIf(isLinux)('your-program.md: a script', () =>
+    follow('docs/your-program.md', {headings: ['A script or a tool', 'Fix the bug and keep the test']}),
+  )
 })

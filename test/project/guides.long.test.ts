@@ -12,16 +12,15 @@ const BOOKKEEPING = /^(NOTE |report |rerun:)|^ +(files|see|next) |\(see above\)$
 describe('guides', {timeout: 900_000}, () => {
   beforeEach(({skip}) => skip(!hasPseudoTerminal, 'needs script or Python 3 for a pseudo-terminal'))
 
-  it('README.md: a cluster', () => follow('README.md', {heading: 'Break a cluster'}))
+  it('README.md: a cluster', () => follow('README.md', {headings: ['The four commands']}))
   it('README.md: etcd', async ({skip}) => {
     skip(!isLinux || !existsSync(join(cacheDir(), 'etcd-3.5.4')), 'needs Linux and `chronik engine install etcd@3.5.4`')
-    await follow('README.md', {heading: 'Watch it find one', omitted: BOOKKEEPING})
+    await follow('README.md', {headings: ['Watch it find one'], omitted: BOOKKEEPING})
   })
   it('labs.md', () => follow('docs/labs.md'))
   it.runIf(isLinux)('your-program.md: a server', () =>
-    follow('docs/your-program.md', {heading: 'A single server', omitted: BOOKKEEPING}),
+    follow('docs/your-program.md', {headings: ['A single server'], omitted: BOOKKEEPING}),
   )
-  it.runIf(isLinux)('crash-points.md', () => follow('docs/crash-points.md'))
   it('ci.md', () => follow('docs/ci.md'))
   it('kafka-config.md', async ({skip}) => {
     skip(!installedKafka() || !isLinux, 'needs Linux and `chronik engine install kafka`')

@@ -98,21 +98,25 @@ function stablePart(command: string, output: string): string | string[] {
 }
 
 interface Part {
-  /** Only the section with this heading is followed, without its subsections. */
-  heading?: string
+  /** Only the sections with these headings are followed, in this order and without their subsections. */
+  headings?: string[]
   /** The transcripts leave out the lines that this matches. */
   omitted?: RegExp
 }
 
-export async function follow(page: string, {heading, omitted}: Part = {}): Promise<void> {
+export async function follow(page: string, {headings, omitted}: Part = {}): Promise<void> {
   const shell = new Shell()
   onTestFinished(() => shell.home.remove())
   cpSync(join(projectRoot, 'examples'), join(shell.home.dir, 'examples'), {recursive: true})
   const path = join(projectRoot, page)
   let text = readFileSync(path, 'utf8')
-  const section = heading ? text.split(/^#{2,} /m).find(one => one.startsWith(`${heading}\n`)) : text
-  const blocks = [...(section ?? '').matchAll(/^```(\w+) ?(\S*)\n(.*?)^```$/gms)]
-  expect(blocks).not.toEqual([])
+  const sections = text.split(/^#{2,} /m)
+  const parts = headings?.map(heading => sections.find(one => one.startsWith(`${heading}\n`)) ?? '') ?? [text]
+  const blocks = parts.flatMap(part => {
+    const found = [...part.matchAll(/^```(\w+) ?(\S*)\n(.*?)^```$/gms)]
+    expect(found).not.toEqual([])
+    return found
+  })
   for (const [, language, file, body] of blocks) {
     if (file) writeFileSync(join(shell.home.dir, file), body, {mode: 0o700})
     else if (language === 'sh') for (const command of body.trim().split(/(?<!\\)\n/)) await shell.run(command)
