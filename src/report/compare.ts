@@ -7,7 +7,7 @@ export interface Comparison {
   times: Array<{name: string; a?: number; b?: number}>
   load: Array<{name: string; a?: number; b?: number}>
   /** Checks that ended differently, or that only one of them made. */
-  checks: Array<{check: string; title: string; step: string; a?: string; b?: string; seenA?: string; seenB?: string}>
+  checks: Array<{check: string; title: string; step: string; a?: Result; b?: Result; seenA?: string; seenB?: string}>
   /** Differences in how they were run, which make their figures hard to compare. */
   unlike: string[]
 }
