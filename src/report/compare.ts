@@ -1,5 +1,5 @@
 import {describeSize} from '../base/contracts/layout.ts'
-import {type Result, worstOfStep} from '../checks/verdict.ts'
+import {type Outcome, outcomeOf, type Result} from '../checks/verdict.ts'
 import {type Report, verdictsOf} from './report.ts'
 
 export interface Comparison {
@@ -7,10 +7,41 @@ export interface Comparison {
   times: Array<{name: string; a?: number; b?: number}>
   load: Array<{name: string; a?: number; b?: number}>
   /** Checks that ended differently, or that only one of them made. */
-  checks: Array<{check: string; title: string; step: string; a?: Result; b?: Result; seenA?: string; seenB?: string}>
+  checks: ComparedCheck[]
   /** Differences in how they were run, which make their figures hard to compare. */
   unlike: string[]
 }
+
+interface ComparedCheck {
+  check: string
+  title: string
+  step: string
+  a?: Result
+  b?: Result
+  /** The result as it is shown. It tells a permitted loss, a warning and an accepted finding from a pass. */
+  outcomeA?: Outcome
+  outcomeB?: Outcome
+  seenA?: string
+  seenB?: string
+}
+
+interface CheckOfRun extends Pick<ComparedCheck, 'check' | 'title' | 'step'> {
+  result: Result
+  outcome: Outcome
+  seen: string
+}
+
+const WORST_FIRST: readonly Outcome[] = [
+  'fail',
+  'unknown',
+  'partial',
+  'lost',
+  'accepted',
+  'warning',
+  'missed',
+  'pass',
+  'not applicable',
+]
 
 /** Compares two runs. Checks are matched by step title and id, not by number, because a step may have been skipped. */
 export function compare(a: Report, b: Report): Comparison {
@@ -35,7 +66,7 @@ function checksOf(a: Report, b: Report): Comparison['checks'] {
   const [ofA, ofB] = [keyed(a), keyed(b)]
   return [...new Set([...ofA.keys(), ...ofB.keys()])].flatMap(key => {
     const [x, y] = [ofA.get(key), ofB.get(key)]
-    if (x?.result === y?.result) return []
+    if (x?.outcome === y?.outcome) return []
     const either = x ?? y
     if (!either) return []
     return [
@@ -45,6 +76,8 @@ function checksOf(a: Report, b: Report): Comparison['checks'] {
         step: either.step,
         a: x?.result,
         b: y?.result,
+        outcomeA: x?.outcome,
+        outcomeB: y?.outcome,
         seenA: x?.seen,
         seenB: y?.seen,
       },
@@ -52,16 +85,18 @@ function checksOf(a: Report, b: Report): Comparison['checks'] {
   })
 }
 
-function keyed(report: Report) {
-  const found = new Map<string, {check: string; title: string; step: string; result: Result; seen: string}>()
+function keyed(report: Report): Map<string, CheckOfRun> {
+  const found = new Map<string, CheckOfRun>()
   for (const step of report.steps)
     for (const v of step.checks) {
       // Built-in checks are identified by id, because their titles can change between releases.
       const key = `${step.title}\0${v.check}\0${v.check === 'lab-assertion' || v.check === 'history' ? v.title : ''}`
       // If a check runs twice in a step, the worse verdict counts.
       const earlier = found.get(key)
-      if (earlier && worstOfStep([earlier, {result: v.result}]) !== v.result) continue
-      found.set(key, {check: v.check, title: v.title, step: step.title, result: v.result, seen: v.seen || v.because})
+      const outcome = outcomeOf(v)
+      if (earlier && WORST_FIRST.indexOf(earlier.outcome) < WORST_FIRST.indexOf(outcome)) continue
+      const {check, title, result} = v
+      found.set(key, {check, title, step: step.title, result, outcome, seen: v.seen || v.because})
     }
   return found
 }

@@ -109,3 +109,10 @@ it('unknown outranks pass where runs are compared', () => {
   const repeated = {...mixed, steps: [...passed.steps, ...mixed.steps]}
   expect(sideBySide([passed, repeated]).rows).toContainEqual(['crash states', 'pass', 'unknown'])
 })
+
+it('tells a warning from a pass and from a permitted loss where runs are compared', () => {
+  const warned = searchReport([WARNING, RECOVERED])
+  expect(compare(searchReport([RECOVERED]), warned).checks).toMatchObject([{outcomeA: 'pass', outcomeB: 'warning'}])
+  const lost = searchReport([{...WARNING, warning: undefined}])
+  expect(compare(lost, warned).checks).toMatchObject([{outcomeA: 'lost', outcomeB: 'warning'}])
+})

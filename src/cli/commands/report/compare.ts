@@ -40,7 +40,7 @@ export default class ReportCompare extends BaseCommand {
           ['CHECK', 'A', 'B', 'WHAT'],
           ...found.checks.map(c => [
             c.check,
-            ...[c.a, c.b].map(one => (one ? WORD[one] : '-')),
+            ...[c.outcomeA, c.outcomeB].map(one => (one ? WORD[one] : '-')),
             oneLine(`${c.step}: ${c.title}`),
           ]),
         ]),
