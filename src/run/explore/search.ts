@@ -20,6 +20,7 @@ import type {ScheduleFinding} from './finding.ts'
 import {Findings, type FindingsOptions} from './findings.ts'
 import {drawRapidTestCase, drawSize, drawTestCase, leaderChangesTestCase} from './generate.ts'
 import {withoutTriggers} from './known-triggers.ts'
+import {RareFaults} from './rare-faults.ts'
 import {type RunKind, RunKinds} from './run-kinds.ts'
 import type {Runner, RunResult} from './runner.ts'
 import {enabledFaults, RAPID, type SearchSpace} from './space.ts'
@@ -67,6 +68,7 @@ export class Search {
   readonly #running = new Set<AbortController>()
   #space: SearchSpace
   readonly #kinds = new RunKinds()
+  readonly #rareFaults = new RareFaults()
   /** What the runs have shown as WARNING about the settings. */
   readonly #warnings = new Set<string>()
   #limits: Limit[] | undefined
@@ -201,7 +203,9 @@ export class Search {
       const number = index + count * earlier
       const random = new SeededRandom(`${this.#o.seed} ${kind === 'rapid' ? RAPID : 'run'} ${number}`)
       const seed = random.u32().toString(16)
-      return this.#runOne(this.#draw(kind, number, random), seed, finish.signal)
+      const draw = (): TestCase => this.#draw(kind, number, random)
+      const testCase = kind === 'rapid' ? draw() : this.#rareFaults.draw(this.#space.faults, draw)
+      return this.#runOne(testCase, seed, finish.signal)
     }
     const running = this.#lacksLeaderChanges(this.#plannedChanges)
       ? this.#kinds.count('rapid', earlier => this.#runForLeaderChanges(earlier, finish.signal))

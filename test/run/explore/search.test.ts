@@ -48,6 +48,15 @@ async function searched(
 const ONLY_PAUSES = searchSpace({who: WHO, options: {nodes: 3}}, 'pause')
 const pauses = ({incidents}: TestCase): number => incidents.flat().filter(step => step.do === 'pause').length
 
+it.each(['embedded', 'etcd', 'nats'])('draws every type of fault on %s within 24 runs', async engine => {
+  const space = {...searchSpace({who: WHO, engine, options: {}}, 'default'), hasRapidRuns: false}
+  for (const seed of ['1', '2', '3', '4', '5']) {
+    const {missingFaults} = await searched(new FakeRunner(() => reportWith([])), {space, seed, runsMax: 24})
+    // The fake runner reports one node for each step.
+    expect(missingFaults.filter(name => name !== 'power-loss-many')).toEqual([])
+  }
+})
+
 describe('runs with rapid faults', () => {
   const spaceOf = (faults: string, nodes = 3) => searchSpace({who: WHO, options: {nodes}}, faults)
   const isRapid = ({incidents}: TestCase): boolean => incidents[0][0].do === 'rapid'
