@@ -4,6 +4,7 @@ import type {EngineRules} from '../../base/contracts/engine.ts'
 import type {GroupName, NodeId} from '../../base/ids.ts'
 import {realMs} from '../../base/io/node/real-time.ts'
 import type {CheckName} from '../../checks/definitions/index.ts'
+import {isUnexpectedExit} from '../../checks/definitions/process.ts'
 import type {Evidence} from '../../checks/evidence.ts'
 import type {Verdict} from '../../checks/verdict.ts'
 import type {Throttle} from '../../workloads/throttle.ts'
@@ -85,12 +86,15 @@ export class Incidents {
 
   /** A generator may draw each step once the previous one is in force. */
   async run(steps: Incident | AsyncIterable<ScheduleStep>, options: IncidentOptions = {}): Promise<IncidentResult> {
-    const {cluster, load, run, throttle} = this.#context
+    const {cluster, evidence, load, run, throttle} = this.#context
+    const earlierExits = evidence.exits.length
     const monitor = new ScheduleMonitor(run, options.state)
     const injector = new Injector(run, monitor, this.timeline, {
       ...options,
       number: this.#begun++,
       beforeDiskChange: () => this.#discardRecorder(),
+      // Without that node, most of the further steps would only wait for their time limits.
+      hasFailed: () => evidence.exits.slice(earlierExits).some(isUnexpectedExit),
     })
     await this.beginRecording()
     try {

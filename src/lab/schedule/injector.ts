@@ -37,6 +37,8 @@ interface InjectorOptions extends IncidentListener {
   number: number
   /** The members are about to change, or something other than a node's own writes is about to change its disk. */
   beforeDiskChange(): void
+  /** The incident has already failed, so its further steps are left out. */
+  hasFailed(): boolean
 }
 
 /** Carries out the steps of one incident. */
@@ -90,7 +92,8 @@ export class Injector {
       if (step.isConcurrent) this.#leaveRunning(performed)
       else await performed
     }
-    for await (const _ of runSteps(steps, this.#driver, perform)) if (this.#quick.isRestartSlow) break
+    for await (const _ of runSteps(steps, this.#driver, perform))
+      if (this.#quick.isRestartSlow || this.#options.hasFailed()) break
     this.#context.signal.throwIfAborted()
   }
 

@@ -21,12 +21,12 @@ export interface ShrinkOptions {
 /** Lists up to this length rarely survive the loss of a half, and every attempt costs a run. */
 const SHORT = 8
 
-/** What a run really did: without the incidents after its failure, and with a delay for each trigger that timed out. */
+/** What a run really did: without the steps after its failure, and with a delay for each trigger that timed out. */
 export function asExecuted(testCase: TestCase, results: readonly StepResult[], failedIn?: number): TestCase {
   const incidents = testCase.incidents
     .slice(0, (failedIn ?? results.at(-1)?.incident ?? -1) + 1)
     .map((steps, incident) =>
-      steps.map((step, at): ScheduleStep => {
+      begunOf(steps, incident, results).map((step, at): ScheduleStep => {
         const waitedMs = results.find(r => r.incident === incident && r.step === at)?.timedOutMs
         if (waitedMs === undefined) return step
         const {afterMs = 0, on: _on, operation: _operation, call: _call, ...rest} = step
@@ -38,6 +38,12 @@ export function asExecuted(testCase: TestCase, results: readonly StepResult[], f
       }),
     )
   return {...testCase, incidents}
+}
+
+/** A step that was in progress at the end of the run has no result, so the first one without a result stays too. */
+function begunOf(steps: Incident, incident: number, results: readonly StepResult[]): Incident {
+  const last = Math.max(-1, ...results.filter(result => result.incident === incident).map(({step}) => step))
+  return last + 2 < steps.length ? normalized(steps.slice(0, last + 2)) : steps
 }
 
 /**

@@ -80,6 +80,12 @@ describe('shrinking on real processes', () => {
     expect([runs, hasBug(best)]).toEqual([5, true])
   })
 
+  it('drops the steps after the one at which an incident has ended', () => {
+    const kills = {...ORIGINAL, incidents: [[1, 2, 3, 4].map(afterMs => ({do: 'kill', who: 'leader', afterMs}))]}
+    const {incidents} = asExecuted(kills, [{incident: 0, step: 0, nodes: [1]}])
+    expect(incidents[0].map(({afterMs}) => afterMs)).toEqual([1, 2])
+  })
+
   it('drops incidents that did not run, and claims no trigger that did not fire', () => {
     const {incidents} = asExecuted(ORIGINAL, [{incident: 0, step: 0, nodes: [1], timedOutMs: 2_000}])
     expect(incidents).toEqual([[{afterMs: 2_000, do: 'stop', who: 'leader'}]])
