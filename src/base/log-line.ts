@@ -8,10 +8,13 @@ const LEVEL = /^(?:\[?(?:FATAL|FTL|PANIC|CRITICAL|ERROR|ERR|SEVERE)\b\]?[\s:|-]*
 
 /** The message without its time and level. */
 export function loggedMessage(line: string): string {
-  const message = fieldOf(line, 'msg|message')
-  if (message === undefined || fieldOf(line, 'level|severity|time|ts') === undefined)
-    return line.replace(TIME, '').replace(LEVEL, '') || line
-  return [message, fieldOf(line, 'error|err')].filter(Boolean).join(': ')
+  if (!isStructured(line)) return line.replace(TIME, '').replace(LEVEL, '') || line
+  return [fieldOf(line, 'msg|message'), fieldOf(line, 'error|err')].filter(Boolean).join(': ')
+}
+
+/** Has a logger written the line as JSON or as logfmt? */
+export function isStructured(line: string): boolean {
+  return fieldOf(line, 'msg|message') !== undefined && fieldOf(line, 'level|severity|time|ts') !== undefined
 }
 
 /** The lines of the stack that a structured logger has added. */

@@ -1,6 +1,6 @@
 // Finds a program's own error message and traceback in the program's output.
 import {stripVTControlCharacters} from 'node:util'
-import {loggedMessage, loggedStack} from './log-line.ts'
+import {isStructured, loggedMessage, loggedStack} from './log-line.ts'
 import {oneLine} from './one-line.ts'
 import {redactText} from './secrets.ts'
 import {areFrames, GOROUTINE} from './stack-frames.ts'
@@ -129,6 +129,16 @@ export function tracebackFrom(lines: readonly string[]): string[] | undefined {
   return found && tracebackOf(output, found)
 }
 
+/**
+ * The first line of a panic. Go prints `panic: ` and its message in two writes, so the log lines of other goroutines
+ * can come between them.
+ */
+export function goPanicLine([first, ...rest]: readonly string[]): string {
+  const [, prefix, text = ''] = /^(panic: |fatal error: )(.*)/.exec(first) ?? []
+  const next = isStructured(text) ? rest.find(line => !isStructured(line)) : undefined
+  return next && !GOROUTINE.test(next) ? `${prefix}${next}` : first
+}
+
 /** A sentence about a command, followed by the last two lines of its `output`. */
 export function withLastLines(sentence: string, output: readonly string[]): string {
   return [sentence, ...output.slice(-2)].reduce((text, line) => `${text.replace(/:$/, '')}: ${line}`)
@@ -214,7 +224,7 @@ function goPanic(output: Output, from: number): Found {
   const {lines, isFrame} = output
   let goroutines = 0
   const to = endOf(output, framesAfter(output, from), at => isFrame[at] && !(GOROUTINE.test(lines[at]) && goroutines++))
-  return {quoted: [from], message: lines[from].replace(/ \[recovered.*\]$/, ''), from, to}
+  return {quoted: [from], message: goPanicLine(lines.slice(from)).replace(/ \[recovered.*\]$/, ''), from, to}
 }
 
 /** Since 1.73, the message follows the location. */

@@ -68,6 +68,13 @@ describe.each([
   })
 })
 
+it("finds the message of a Go panic behind another goroutine's log lines", () => {
+  const logged = '{"level":"info","ts":"2026-01-01T10:00:00Z","msg":"added remote peer"}'
+  const errorOf = (text: string) => explainServer(linesOf(text)).error
+  expect(errorOf(`panic: ${logged}\n${logged}\nnil map\n\n${goroutine(1)}`)).toBe('panic: nil map')
+  expect(errorOf(`panic: ${logged}\n\n${goroutine(1)}`)).toBe(`panic: ${logged}`)
+})
+
 it.each([
   ["store: s.c:4: load: Assertion `n > 0' failed.\nAborted", "store: s.c:4: load: Assertion `n > 0' failed."],
   ['error: object file is empty\nfatal: loose object is corrupt\nhint: fsck', 'fatal: loose object is corrupt'],

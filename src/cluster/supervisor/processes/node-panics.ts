@@ -1,6 +1,6 @@
 // Finds a panic, a fatal error or an unexpected exception in the output of a node, which may still be running.
 import {oneLine} from '../../../base/one-line.ts'
-import {EXCEPTION, type Explanation, FATAL_LEVEL, tracebackFrom} from '../../../base/program-output.ts'
+import {EXCEPTION, type Explanation, FATAL_LEVEL, goPanicLine, tracebackFrom} from '../../../base/program-output.ts'
 import {redactText} from '../../../base/secrets.ts'
 import {linesWithFrames, textsOf} from './node-output.ts'
 
@@ -81,14 +81,15 @@ export function quoted(text: string): string {
 }
 
 /** Each frame is a function, and its file on the next line. Those above the last `panic(` handle the panic. */
-function goPanic([message, ...rest]: string[]): Found {
+function goPanic(lines: string[]): Found {
+  const rest = lines.slice(1)
   const frames = rest.flatMap((text, at) => {
     const location = /^\t(\S+\.go:\d+)/.exec(text)?.[1]
     return location ? {name: rest[at - 1] ?? '', location} : []
   })
   const below = frames.slice(frames.findIndex(({name}) => name.startsWith('panic(')) + 1)
   const isOwn = ({name}: {name: string}): boolean => !/^(runtime[./]|internal\/|log\.|go\.uber\.org\/zap)/.test(name)
-  return {message, location: below.find(isOwn)?.location}
+  return {message: goPanicLine(lines), location: below.find(isOwn)?.location}
 }
 
 function pythonException([, ...rest]: string[]): Found | undefined {

@@ -45,6 +45,10 @@ it.each([
     'http: panic serving 127.0.0.1:5: nil map\ngoroutine 7 [running]:\nnet/http.(*conn).serve.func1()\n\t/go/server.go:18 +0xb\npanic({0x6})\n\t/go/panic.go:7 +0x1\nmain.put()\n\t/src/kv.go:12 +0x2',
     'http: panic serving 127.0.0.1:5: nil map (/src/kv.go:12)',
   ],
+  [
+    'panic: {"level":"info","msg":"added peer"}\nnil map\n\ngoroutine 7 [running]:\nmain.apply()\n\t/src/raft.go:937 +0x1d',
+    'panic: nil map (/src/raft.go:937)',
+  ],
   ["thread 'raft' panicked at src/node.rs:455:17:\nbad role", "thread 'raft' panicked at src/node.rs:455:17: bad role"],
   ["kv: log.c:31: append: Assertion `n > 0' failed.", "kv: log.c:31: append: Assertion `n > 0' failed."],
   [
