@@ -50,6 +50,14 @@ export const ETCD: readonly Finding[] = [
     },
   },
   {
+    id: 'etcd-closed-auth-store',
+    program: 'etcd 3.7.5',
+    kind: 'new',
+    text: 'With authentication, a member panics if a watch is created while it installs a snapshot.',
+    upstream: 'Like etcd 17223 (ahrtr), for a closed database during a shutdown',
+    search: 'explore -e etcd@3.7.5 --workloads watch --faults kill,pause --for 30m',
+  },
+  {
     id: 'etcd-early-response',
     program: 'etcd 3.5.4',
     kind: 'known',
