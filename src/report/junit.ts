@@ -43,11 +43,13 @@ export function junitReport(report: Report): string {
   )
 }
 
-/** Each run has its own file, so that of several runs has only the test case of their required work. */
+/** Each run has its own file, except those of `explore`. So this one has only the required work and their failures. */
 export function junitSummary(summary: SummaryReport): string {
   const why = whyOnlySummaryFails(summary)
-  const endings: Ending[] = why ? [endingOfWork(summary), 'failure'] : [endingOfWork(summary)]
-  const suites = [...workSuite('verify', summary), ...(why ? resultSuite('verify', [why]) : [])]
+  const failures = (summary.failures ?? []).map(({title, seen}) => `${title}: ${seen}`)
+  const reasons = summary.explored?.failed ? failures : why && [why]
+  const endings: Ending[] = reasons ? [endingOfWork(summary), 'failure'] : [endingOfWork(summary)]
+  const suites = [...workSuite('verify', summary), ...(reasons ? resultSuite('verify', reasons) : [])]
   return document(`name="chronik" ${totals(endings)}`, suites)
 }
 

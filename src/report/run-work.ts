@@ -16,8 +16,8 @@ type Run = Partial<
 export const STRICT_WORDS = '--strict fails on a warning'
 
 /** Undefined unless several runs have failed although none of their checks has. */
-export function whyOnlySummaryFails({result, runs, acceptedFindings}: SummaryReport): string | undefined {
-  if (result !== 'fail' || runs.some(({counts}) => counts.failed > 0)) return undefined
+export function whyOnlySummaryFails({result, runs, explored, acceptedFindings}: SummaryReport): string | undefined {
+  if (result !== 'fail' || explored?.failed || runs.some(({counts}) => counts.failed > 0)) return undefined
   return acceptedFindings?.gone.length ? GONE_TITLE : STRICT_WORDS
 }
 

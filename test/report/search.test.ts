@@ -2,9 +2,10 @@ import {describe, expect, it} from 'vitest'
 import {unknown} from '../../src/checks/verdict.ts'
 import {compare} from '../../src/report/compare.ts'
 import {htmlReport} from '../../src/report/html/page.ts'
-import {junitReport} from '../../src/report/junit.ts'
+import {junitReport, junitSummary} from '../../src/report/junit.ts'
 import {markdownReport} from '../../src/report/markdown.ts'
 import type {Report} from '../../src/report/report.ts'
+import {STRICT_WORDS} from '../../src/report/run-work.ts'
 import {sideBySide} from '../../src/report/side-by-side.ts'
 import {reportLines} from '../../src/report/tty.ts'
 import {summaryOf, totalsLine, workOfFinished} from '../../src/run/batch/summary.ts'
@@ -115,4 +116,15 @@ it('tells a warning from a pass and from a permitted loss where runs are compare
   expect(compare(searchReport([RECOVERED]), warned).checks).toMatchObject([{outcomeA: 'pass', outcomeB: 'warning'}])
   const lost = searchReport([{...WARNING, warning: undefined}])
   expect(compare(lost, warned).checks).toMatchObject([{outcomeA: 'lost', outcomeB: 'warning'}])
+})
+
+it('names a failure that only explore has found in the JUnit file of the summary, and does not blame --strict', () => {
+  const passed = [{dir: 'top/run', report: searchReport([RECOVERED])}]
+  const summary = {
+    ...summaryOf('top', passed, [{kind: 'run', name: 'explore: failed', result: 'fail'}]),
+    explored: {passed: 0, failed: 1, unknown: 0, accepted: 0, permittedLoss: 0},
+    failures: [{title: 'exits', seen: 'n5 CRASHED', runs: ['explore'], again: ''}],
+  }
+  expect(junitSummary(summary)).toContain('<failure message="exits: n5 CRASHED"/>')
+  expect(totalsLine(summary)).not.toContain(STRICT_WORDS)
 })
