@@ -62,3 +62,15 @@ it('no write is named if either of two concurrent ones may be the later', () => 
   expect(kind).toBe('nonlinearizable')
   expect(text).not.toContain('acknowledged')
 })
+
+it.each([
+  {f: 'put', result: 'fail'},
+  {f: 'compareAndSet', result: 'ok', value: false},
+])('a value that only a refused $f has sent is shown with that call', refused => {
+  const calls = [
+    {number: 1, request: {key: 'b.p.k', expected: 'old', value: 'new'}, invokedAtMs: 0, endedAtMs: 10, ...refused},
+    {number: 2, f: 'get', request: {key: 'b.p.k'}, result: 'ok', value: 'new', invokedAtMs: 20, endedAtMs: 21},
+  ]
+  const {anomalies} = checkKeys(calls as never, undefined, {lossPeriods: () => []} as never)
+  expect(anomalies).toMatchObject([{kind: 'unexpected', calls: [{number: 1}, {number: 2}]}])
+})

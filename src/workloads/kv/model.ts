@@ -19,11 +19,11 @@ export function checkKeys(calls: readonly KvCall[], _about: unknown, faults: Fau
   const budget = {states: BUDGET_STATES}
   const verdicts = keys.map(key => isLinearizable(key.all, budget))
   const anomalies = keys.flatMap((key, at) => {
-    if (key.nodesDiffer) return anomalyOf(key, budget)
+    if (key.nodesDiffer) return anomalyOf(key, calls, budget)
     if (verdicts[at] !== false) return []
     const {rollbacks, lost} = rollbacksOf(key.all, faults)
     verdicts[at] = rollbacks.length > 0 && isLinearizable([...key.all, ...rollbacks], budget)
-    return verdicts[at] === undefined ? [] : {...anomalyOf(key, budget), lost: verdicts[at] ? lost : []}
+    return verdicts[at] === undefined ? [] : {...anomalyOf(key, calls, budget), lost: verdicts[at] ? lost : []}
   })
   const undecided = verdicts.filter(verdict => verdict === undefined).length
   const required = calls.filter(call => !lagging.has(call))
@@ -88,21 +88,30 @@ function summary(keys: readonly KeyHistory[], calls: readonly KvCall[]): string 
   ].join(', ')
 }
 
-function anomalyOf(history: KeyHistory, budget: SearchBudget): Anomaly {
+function anomalyOf(history: KeyHistory, calls: readonly KvCall[], budget: SearchBudget): Anomaly {
   const operations = history.operations.filter(({call, writes}) => !call.final || writes !== undefined)
   const failsEarlier = isLinearizable(operations, budget) === false
   return (
-    unexpected(history) ??
+    unexpected(history, calls) ??
     (failsEarlier ? nonlinearizable(history.key, operations, budget) : wrongFinalValue(history, operations, budget))
   )
 }
 
-function unexpected({key, all}: KeyHistory): Anomaly | undefined {
+function unexpected({key, all}: KeyHistory, calls: readonly KvCall[]): Anomaly | undefined {
   const written = new Set([null, undefined, ...all.map(({writes}) => writes)])
   const reads = all.filter(one => one.writes === undefined && !written.has(one.reads))
   if (reads.length === 0) return undefined
-  const text = `${key} ${states(reads)}, which no accepted call wrote`
-  return {kind: 'unexpected', text, calls: callsOf(reads), nodes: nodesOf(reads)}
+  const refused = calls.filter(
+    ({request}) => 'value' in request && request.key === key && reads.some(read => read.reads === request.value),
+  )
+  const sent = refused.length > 0 ? `only a refused ${refused[0].f} has sent` : 'no accepted call wrote'
+  const text = `${key} ${states(reads)}, which ${sent}`
+  return {kind: 'unexpected', text, calls: [...refused.map(describeRefused), ...callsOf(reads)], nodes: nodesOf(reads)}
+}
+
+function describeRefused({number, f, node, request}: KvCall): {number: number; text: string} {
+  const value = 'value' in request ? ` ${show(request.value)}` : ''
+  return {number, text: `${f}${value}${node === undefined ? '' : ` on n${node}`} -> refused`}
 }
 
 function nonlinearizable(key: string, operations: readonly KeyOperation[], budget: SearchBudget): Anomaly {
