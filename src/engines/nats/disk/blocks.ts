@@ -3,10 +3,10 @@ import {basename, join} from 'node:path'
 import {contentOf, filesIn} from '../../../base/io/node/live-files.ts'
 import type {DiskProblem, FilePosition} from '../../api.ts'
 import {checksumKey} from './checksum.ts'
+import {decompressBlock, isCompressed} from './compressed-block.ts'
 import {type BlockBytes, HAS_HEADERS, Message, RECORD_BYTES_MIN} from './message.ts'
 
 const RECORD_BYTES_MAX = 32 * 1024 * 1024
-const COMPRESSED = Buffer.from('cmp\x01', 'latin1')
 /** Limits the bytes that are hashed in search of valid records after damage, per block. */
 const SEARCH_BYTES_MAX = 64 * 1024 * 1024
 /** A block of 8 MB can hold over 200,000 messages, so its end is read in parts of about this size. */
@@ -61,13 +61,17 @@ function blockFilesOf(store: string, isWanted: FileFilter): BlockFile[] {
   return numbers.flatMap(number => {
     const file = join(store, 'msgs', `${number}.blk`)
     const open = (): Block | DiskProblem | undefined => {
-      const bytes = contentOf(file)
-      if (!bytes) return undefined
-      const whole = {file, at: 0, bytes: bytes.length, problem: 'undecoded'} as const
+      const stored = contentOf(file)
+      if (!stored) return undefined
+      const whole = {file, at: 0, bytes: stored.length, problem: 'undecoded'} as const
       if (names.has(`${number}.key`)) return {...whole, why: 'the block is encrypted'}
-      if (bytes.subarray(0, COMPRESSED.length).equals(COMPRESSED)) return {...whole, why: 'the block is compressed'}
+      const wasCompressed = isCompressed(stored)
+      const bytes = wasCompressed ? decompressBlock(stored) : stored
+      if (typeof bytes === 'string') return {...whole, why: `the block cannot be decompressed: ${bytes}`}
       const view = new DataView(bytes.buffer, bytes.byteOffset, bytes.length)
-      return new Block({file, bytes, view, key: checksumKey(`${basename(store)}-${number}`)}, number === numbers.at(-1))
+      const key = checksumKey(`${basename(store)}-${number}`)
+      // A block is compressed as a whole, so it has no torn tail.
+      return new Block({file, bytes, view, key, wasCompressed}, number === numbers.at(-1) && !wasCompressed)
     }
     return isWanted(file) ? {file, open} : []
   })

@@ -1,7 +1,7 @@
 // Tells the messages that a stream has lost from those that its clients or limits have removed.
 import {basename, join} from 'node:path'
-import {linkedFiles} from '../../../base/io/node/linked-files.ts'
 import type {DiskProblem} from '../../api.ts'
+import {originalSizeOf} from './compressed-block.ts'
 import type {StoreIndex} from './index-file.ts'
 import {natsWill} from './side-files.ts'
 import {blockNames, type Gap, type StoreScan, type StoreSummary} from './store-scan.ts'
@@ -25,7 +25,7 @@ export function shrunkenBlock({dir, summary}: StoreScan, index: StoreIndex | und
   const {retention = 'limits', max_age = 0, allow_msg_ttl} = configOf(dir)
   for (const {number, bytes, messages, first, last, lastTimeNs} of index.blocks) {
     const file = join(dir, 'msgs', `${number}.blk`)
-    const size = linkedFiles.stat(file)?.size
+    const size = originalSizeOf(file)
     if (messages === 0 || (size ?? 0) >= bytes) continue
     // These removals append nothing, so the index still looks current. The last message of a block gets no tombstone.
     const hasExpired = max_age > 0 && (lastTimeNs + max_age) / 1e6 <= Date.now()
@@ -61,7 +61,7 @@ export function gapProblem({dir, summary}: StoreScan, index: StoreIndex | undefi
 
 function blocksOf(dir: string, {max_bytes = 0, max_msgs = 0}: StreamConfig, {largest}: StoreSummary): Block[] {
   const files = blockNames(dir).map(name => join(dir, 'msgs', name))
-  const sizes = files.map(file => linkedFiles.stat(file)?.size ?? 0)
+  const sizes = files.map(file => originalSizeOf(file) ?? 0)
   const isSmall =
     max_bytes > 0 ? max_bytes < 4 * SMALL_BLOCK_BYTES : max_msgs > 0 && sizes.every(size => size <= SMALL_BLOCK_BYTES)
   const full = isSmall ? SMALL_BLOCK_BYTES : BLOCK_BYTES

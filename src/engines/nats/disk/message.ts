@@ -20,6 +20,8 @@ export interface BlockBytes {
   bytes: Buffer
   view: DataView
   key: Buffer
+  /** Positions in `bytes` are then no positions in the file. */
+  wasCompressed?: boolean
 }
 
 /** A record whose checksum is right. A store has millions, so their contents are decoded only on request. */
@@ -75,6 +77,10 @@ export class Message {
     this.#headersAt = layout.headersAt
     this.#payloadAt = layout.payloadAt
     this.#checksumAt = layout.checksumAt
+  }
+
+  get wasCompressed(): boolean {
+    return this.#block.wasCompressed === true
   }
 
   get subject(): string {

@@ -77,8 +77,8 @@ function sequenceBefore({dir, isWanted}: StoreScan, start: FilePosition): number
 /** Its contents are decoded on request, because `wal verify` needs none of them. */
 class StreamRecord implements DiskRecord {
   readonly file: string
-  readonly at: number
-  readonly bytes: number
+  readonly at: number | undefined
+  readonly bytes: number | undefined
   readonly offset: number
   readonly sequence: number
   readonly deleted: boolean
@@ -88,8 +88,8 @@ class StreamRecord implements DiskRecord {
 
   constructor(message: Message, config: StreamConfig, deletedFrom: number | undefined) {
     this.file = message.position.file
-    this.at = message.position.at
-    this.bytes = message.position.bytes
+    this.at = message.wasCompressed ? undefined : message.position.at
+    this.bytes = message.wasCompressed ? undefined : message.position.bytes
     this.offset = message.sequence - 1
     this.sequence = message.sequence
     this.deleted = message.deleted
