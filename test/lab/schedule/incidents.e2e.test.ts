@@ -1,6 +1,7 @@
 import {statSync, writeFileSync} from 'node:fs'
 import {join} from 'node:path'
 import {expect, it} from 'vitest'
+import {verdictsOf} from '../../../src/report/report.ts'
 import {folder, home} from '../labs.setup.ts'
 
 // The lab ends n1 by itself after the first step, so chronik takes that exit for a crash.
@@ -24,7 +25,7 @@ it('an unexpected exit ends the incident, and fails the run', {timeout: 180_000}
   const cwd = folder('exit')
   writeFileSync(join(cwd, 'exit.mjs'), LAB)
   const {code, stdout} = await home.run(['verify', './exit.mjs', '--no-shortcuts', '--json'], {cwd})
-  const failed = JSON.parse(stdout).steps.flatMap(step => step.checks.filter(({result}) => result === 'fail'))
+  const failed = verdictsOf(JSON.parse(stdout)).filter(({result}) => result === 'fail')
   expect({code, failed: failed.map(({check}) => check)}).toEqual({code: 1, failed: ['no-unexpected-exit']})
   expect(statSync(join(cwd, 'steps')).size).toBeLessThan(40)
 })

@@ -81,7 +81,7 @@ describe('shrinking on real processes', () => {
   })
 
   it('drops the steps after the one at which an incident has ended', () => {
-    const kills = {...ORIGINAL, incidents: [[1, 2, 3, 4].map(afterMs => ({do: 'kill', who: 'leader', afterMs}))]}
+    const kills: TestCase = {...ORIGINAL, incidents: [[1, 2, 3, 4].map(afterMs => ({do: 'kill', afterMs, who: 'all'}))]}
     const {incidents} = asExecuted(kills, [{incident: 0, step: 0, nodes: [1]}])
     expect(incidents[0].map(({afterMs}) => afterMs)).toEqual([1, 2])
   })
