@@ -23,11 +23,12 @@ export function formatDuration(ms: number): string {
   return `${Math.floor(ms / 3_600_000)} h ${Math.floor((ms % 3_600_000) / 60_000)} min`
 }
 
-/** Describes the share of the time in which runnable processes got a CPU; undefined if that was most of it. */
-export function describeCpuShare(tookMs: number, withheldMs: number): string | undefined {
+/** Describes the share of the time in which runnable processes got a CPU; undefined if that was enough. */
+export function describeCpuShare(tookMs: number, withheldMs: number, enoughPercent = 80): string | undefined {
   const percent = Math.max(0, Math.round((1 - withheldMs / tookMs) * 100))
+  if (percent >= enoughPercent) return undefined
   const share = percent < 1 ? 'less than 1 %' : `${percent} %`
-  return percent < 80 ? `this machine is busy: CPU was available for ${share} of ${formatDuration(tookMs)}` : undefined
+  return `this machine is busy: CPU was available for ${share} of ${formatDuration(tookMs)}`
 }
 
 /** 2m4s · 48s · 3h12m: the age of something, for a column. */

@@ -18,6 +18,8 @@ import type {RapidRequests} from './requests.ts'
 const POLLS = {perElection: 50, everyMsMin: 10}
 /** In failover timeouts: what a change of the members may take. */
 const CHANGE_FAILOVERS = 10
+/** A pattern falls short only after many attempts, so only less CPU time than this explains that all have failed. */
+const STARVED_PERCENT = 50
 
 export interface StepsContext extends Pick<IncidentContext, 'cluster' | 'evidence' | 'extendLimit' | 'run'> {
   watch: LeaderWatch
@@ -62,7 +64,8 @@ export class RapidSteps {
           yield* this.#stepsOf(next.value)
           if (isOver()) return
         }
-        if (next.value) this.#shortfall = {...next.value, busy: timeoutClock.describeBusySince(beganMs)}
+        if (next.value)
+          this.#shortfall = {...next.value, busy: timeoutClock.describeBusySince(beganMs, STARVED_PERCENT)}
       }
     } finally {
       stopRequests()

@@ -170,9 +170,9 @@ describe('changes of the members', () => {
 describe('a transfer on a healthy cluster', () => {
   it.each([
     {title: 'succeeds at once', attempts: 1, wasApplied: true, fallsShort: false},
-    {title: 'succeeds at the last attempt', attempts: 4, wasApplied: true, fallsShort: false},
-    {title: 'is accepted in vain', attempts: 5, wasApplied: true, fallsShort: true},
-    {title: 'is refused', attempts: 5, wasApplied: false, fallsShort: false},
+    {title: 'succeeds at the last attempt', attempts: 12, wasApplied: true, fallsShort: false},
+    {title: 'is accepted in vain', attempts: 13, wasApplied: true, fallsShort: true},
+    {title: 'is refused', attempts: 13, wasApplied: false, fallsShort: false},
   ])('that $title falls short: $fallsShort', ({attempts, fallsShort, wasApplied}) => {
     const situation = {...USUAL, wasApplied}
     const pattern = requiredTransfers(() => situation, new SeededRandom(1))[Symbol.iterator]()

@@ -190,9 +190,9 @@ export class TimeoutClock {
   }
 
   /** Says that the machine was busy, if the processes have waited for a CPU for much of the time since `sinceMs`. */
-  describeBusySince(sinceMs: number): string | undefined {
+  describeBusySince(sinceMs: number, enoughPercent?: number): string | undefined {
     const tookMs = this.#wallMs() - sinceMs
-    return describeCpuShare(tookMs, tookMs - this.countedSince(sinceMs))
+    return describeCpuShare(tookMs, tookMs - this.countedSince(sinceMs), enoughPercent)
   }
 
   /** Starts a measurement. The returned function describes the CPU starvation since then, if it affected a wait. */

@@ -15,7 +15,7 @@ import {
 
 const TRANSFERS = {whileIsolated: 2, required: 3}
 /** Raft lets a leader give up a transfer, so one that has failed is requested again. */
-const ATTEMPTS = 4
+const ATTEMPTS = 12
 const BEFORE_REQUEST: ElectionTimes = {min: 0, max: 0.6}
 const LEADERSHIP: ElectionTimes = {min: 0.3, max: 0.8}
 
