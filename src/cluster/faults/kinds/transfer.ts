@@ -29,6 +29,7 @@ export const transfer: ActionDefinition<TransferAction> & FaultType<TransferActi
   ],
   describe: ({to, group}, nodes) =>
     `transfer leadership${group ? ` of ${group}` : ''} from ${nodes}${to ? ` to n${to}` : ''}`,
+  presets: () => [{name: 'transfer', action: {do: 'transfer'}}],
   next: () => ['chronik status'],
   draw: () => ({do: 'transfer'}),
 }
