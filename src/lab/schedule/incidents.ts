@@ -93,8 +93,9 @@ export class Incidents {
       ...options,
       number: this.#begun++,
       beforeDiskChange: () => this.#discardRecorder(),
-      // Without that node, most of the further steps would only wait for their time limits.
-      hasFailed: () => evidence.exits.slice(earlierExits).some(isUnexpectedExit),
+      // Without that node, most of the further steps would only wait for their time limits. After damage, the
+      // checks of an incident leave out the exits.
+      hasFailed: () => this.#damaged.size === 0 && evidence.exits.slice(earlierExits).some(isUnexpectedExit),
     })
     await this.beginRecording()
     try {
