@@ -6,6 +6,7 @@ import {connect} from 'node:net'
 
 const {id, dir, shared, quorum, ports} = JSON.parse(fs.readFileSync(process.argv[2], 'utf8'))
 process.chdir(dir)
+const directory = fs.openSync('.', 'r')
 for (const name of ['terms', 'pids']) fs.mkdirSync(`${shared}/${name}`, {recursive: true})
 fs.appendFileSync(`${shared}/log`, '')
 fs.writeFileSync(`${shared}/pids/${process.pid}`, '')
@@ -22,6 +23,7 @@ function replace(file, text) {
   if (fs.existsSync(file) && fs.readFileSync(file, 'utf8') === text) return
   fs.writeFileSync(`${file}.new`, text, {flush: true})
   fs.renameSync(`${file}.new`, file)
+  fs.fsyncSync(directory)
 }
 
 function election() {
