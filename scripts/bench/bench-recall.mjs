@@ -13,13 +13,12 @@ export default async function recall({seconds = 600, keep: [keep] = []} = {}) {
   const releasesOf = new Map(ROWS.map(one => [one, []]))
   for (const patch of PATCHES) {
     const release = `3.5.${patch}`
-    const {summary, error} = await inScratch(dir => verifyAll(release, seconds, dir, resolve(keep ?? dir, release)))
+    const {summary, rows, error} = await inScratch(dir => verifyAll(patch, seconds, dir, resolve(keep ?? dir, release)))
     if (!summary) {
       row(`etcd ${release}`, `skipped: ${error}`)
       continue
     }
     const {explored, failures = []} = summary
-    const rows = failures.flatMap(failure => rowOf(failure, patch) ?? [])
     for (const one of new Set(rows)) releasesOf.get(one).push(release)
     const runs = explored.passed + explored.failed + explored.unknown
     row(`etcd ${release}`, `${runs} runs of explore; ${failures.length} findings, ${rows.length} of them in the list`)
@@ -29,11 +28,12 @@ export default async function recall({seconds = 600, keep: [keep] = []} = {}) {
   row('bugs found', `${found} of ${ROWS.length}`, '12')
 }
 
-async function verifyAll(release, seconds, stateDir, out) {
-  const words = ['verify', 'all', '--engine', `etcd@${release}`, '--for', `${seconds}s`, '--out', out]
+async function verifyAll(patch, seconds, stateDir, out) {
+  const words = ['verify', 'all', '--engine', `etcd@3.5.${patch}`, '--for', `${seconds}s`, '--out', out]
   const options = {cwd: stateDir, env: {XDG_STATE_HOME: stateDir}, reject: false}
   const {stderr} = await execa(process.execPath, [join(root, 'bin/run.js'), ...words], options)
   const file = join(out, 'report.json')
   const summary = existsSync(file) ? JSON.parse(readFileSync(file, 'utf8')) : undefined
-  return summary?.explored ? {summary} : {error: stderr.trim().split('\n').at(-1)}
+  if (!summary?.explored) return {error: stderr.trim().split('\n').at(-1)}
+  return {summary, rows: (summary.failures ?? []).flatMap(failure => rowOf(failure, patch) ?? [])}
 }

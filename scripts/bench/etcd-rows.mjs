@@ -1,5 +1,7 @@
 // The bugs in the track record of etcd's robustness tests that were in a release, and how each shows in a finding.
 // `until` is the first release of 3.5 without the bug. A row without `shows` has no known symptom in chronik.
+import {existsSync, readFileSync} from 'node:fs'
+
 const WRONG_STATE = /watch-(diverged|lost|wrong|reused|unexpected)|replicas-diverge|fails-kv|fails-generated-calls/
 
 export const ROWS = [
@@ -23,11 +25,17 @@ export const ROWS = [
 
 /** The first row that fits a failure of a summary on this patch release of 3.5. */
 export function rowOf({again, needs = [], seen, title}, patch) {
-  const words = `${title} ${seen} ${again}`
+  const words = `${title} ${seen} ${again} ${hasOneNode(again) ? 'single node' : ''}`
   return ROWS.find(
     row =>
       patch < (row.until ?? Number.POSITIVE_INFINITY) &&
       row.shows?.test(words) &&
       (!row.needs || needs.some(need => row.needs.test(need))),
   )
+}
+
+/** Does this command repeat a regression test of `explore` on one node? */
+function hasOneNode(again) {
+  const [lab] = /\S+\.ts\b/.exec(again) ?? []
+  return lab !== undefined && existsSync(lab) && /\bnodes: 1,/.test(readFileSync(lab, 'utf8'))
 }
