@@ -178,12 +178,26 @@ export function lossOf({loss, warning}: Pick<Verdict, 'loss' | 'warning'>): Data
   return warning ? undefined : loss
 }
 
-const RANK: Record<Result, number> = {fail: 3, unknown: 2, pass: 1, 'not applicable': 0}
+const WORST_FIRST: readonly Outcome[] = [
+  'fail',
+  'unknown',
+  'partial',
+  'lost',
+  'accepted',
+  'warning',
+  'missed',
+  'pass',
+  'not applicable',
+]
+
+export function isWorse(outcome: Outcome, than: Outcome): boolean {
+  return WORST_FIRST.indexOf(outcome) < WORST_FIRST.indexOf(than)
+}
 
 /** The worst result wins: fail, then unknown, then pass. No result, or only "not applicable", is unknown. */
 export function worst(results: readonly Result[]): Result {
   let found: Result = 'not applicable'
-  for (const result of results) if (RANK[result] > RANK[found]) found = result
+  for (const result of results) if (isWorse(result, found)) found = result
   return found === 'not applicable' ? 'unknown' : found
 }
 

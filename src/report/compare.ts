@@ -1,5 +1,5 @@
 import {describeSize} from '../base/contracts/layout.ts'
-import {type Outcome, outcomeOf, type Result} from '../checks/verdict.ts'
+import {isWorse, type Outcome, outcomeOf, type Result} from '../checks/verdict.ts'
 import {type Report, verdictsOf} from './report.ts'
 
 export interface Comparison {
@@ -30,18 +30,6 @@ interface CheckOfRun extends Pick<ComparedCheck, 'check' | 'title' | 'step'> {
   outcome: Outcome
   seen: string
 }
-
-const WORST_FIRST: readonly Outcome[] = [
-  'fail',
-  'unknown',
-  'partial',
-  'lost',
-  'accepted',
-  'warning',
-  'missed',
-  'pass',
-  'not applicable',
-]
 
 /** Compares two runs. Checks are matched by step title and id, not by number, because a step may have been skipped. */
 export function compare(a: Report, b: Report): Comparison {
@@ -94,7 +82,7 @@ function keyed(report: Report): Map<string, CheckOfRun> {
       // If a check runs twice in a step, the worse verdict counts.
       const earlier = found.get(key)
       const outcome = outcomeOf(v)
-      if (earlier && WORST_FIRST.indexOf(earlier.outcome) < WORST_FIRST.indexOf(outcome)) continue
+      if (earlier && isWorse(earlier.outcome, outcome)) continue
       const {check, title, result} = v
       found.set(key, {check, title, step: step.title, result, outcome, seen: v.seen || v.because})
     }

@@ -89,13 +89,16 @@ export class Incidents {
     const {cluster, evidence, load, run, throttle} = this.#context
     const earlierExits = evidence.exits.length
     const monitor = new ScheduleMonitor(run, options.state)
-    const injector = new Injector(run, monitor, this.timeline, {
+    const injector: Injector = new Injector(run, monitor, this.timeline, {
       ...options,
       number: this.#begun++,
       beforeDiskChange: () => this.#discardRecorder(),
       // Without that node, most of the further steps would only wait for their time limits. After damage, the
       // checks of an incident leave out the exits.
-      hasFailed: () => this.#damaged.size === 0 && evidence.exits.slice(earlierExits).some(isUnexpectedExit),
+      hasFailed: () => {
+        const hasDamage = this.#damaged.size > 0 || injector.damaged.size > 0
+        return !hasDamage && evidence.exits.slice(earlierExits).some(isUnexpectedExit)
+      },
     })
     await this.beginRecording()
     try {

@@ -93,7 +93,7 @@ export class Injector {
       else await performed
     }
     for await (const _ of runSteps(steps, this.#driver, perform))
-      if (this.#quick.isRestartSlow || (this.damaged.size === 0 && this.#options.hasFailed())) break
+      if (this.#quick.isRestartSlow || this.#options.hasFailed()) break
     this.#context.signal.throwIfAborted()
   }
 

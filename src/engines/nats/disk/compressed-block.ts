@@ -1,6 +1,6 @@
 // A compressed message block: "cmp", the algorithm, the original size as a varint, an S2 stream, and then the last
 // record's checksum, which is not compressed.
-import {linkedFiles} from '../../../base/io/node/linked-files.ts'
+import {leadsNowhere, linkedFiles} from '../../../base/io/node/linked-files.ts'
 import {CHECKSUM_BYTES} from './checksum.ts'
 import {chunksOf} from './s2-stream.ts'
 import {VarintReader} from './varints.ts'
@@ -36,7 +36,13 @@ export function originalSizeOf(file: string): number | undefined {
   const size = linkedFiles.stat(file)?.size
   if (!size) return size
   const header = Buffer.alloc(HEADER_BYTES_MAX)
-  linkedFiles.readAt(file, 0, header)
+  try {
+    linkedFiles.readAt(file, 0, header)
+  } catch (error) {
+    // A running server removes blocks.
+    if (leadsNowhere(error)) return undefined
+    throw error
+  }
   return isCompressed(header) ? headerOf(header).originalBytes : size
 }
 

@@ -1,5 +1,6 @@
 // Tells the messages that a stream has lost from those that its clients or limits have removed.
 import {basename, join} from 'node:path'
+import {linkedFiles} from '../../../base/io/node/linked-files.ts'
 import type {DiskProblem} from '../../api.ts'
 import {originalSizeOf} from './compressed-block.ts'
 import type {StoreIndex} from './index-file.ts'
@@ -25,8 +26,10 @@ export function shrunkenBlock({dir, summary}: StoreScan, index: StoreIndex | und
   const {retention = 'limits', max_age = 0, allow_msg_ttl} = configOf(dir)
   for (const {number, bytes, messages, first, last, lastTimeNs} of index.blocks) {
     const file = join(dir, 'msgs', `${number}.blk`)
+    if (messages === 0 || (linkedFiles.stat(file)?.size ?? 0) >= bytes) continue
+    // A compressed block is shorter than its records.
     const size = originalSizeOf(file)
-    if (messages === 0 || (size ?? 0) >= bytes) continue
+    if ((size ?? 0) >= bytes) continue
     // These removals append nothing, so the index still looks current. The last message of a block gets no tombstone.
     const hasExpired = max_age > 0 && (lastTimeNs + max_age) / 1e6 <= Date.now()
     if (allow_msg_ttl || hasExpired || (retention !== 'limits' && messages === 1)) continue
