@@ -333,6 +333,8 @@ export interface DurabilityPromise {
   unsynced?: {setting: string; exceptTopics: string[]; exceptVotes?: true}
   /** When the log start offset becomes durable: periodically, but not right after a start. */
   logStartCheckpoint?: {everyMs: number; firstAfterMs: number}
+  /** The commit index of a cluster's only member promises nothing about the entries that it has not yet applied. */
+  loneLeaderCommitsEarly?: true
   /** acks=1 promises as much as acks=all. */
   coversAcks1?: true
   /** No setting permits an acks=all record to be lost with one node's data, and acks=1 promises nothing. */

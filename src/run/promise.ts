@@ -52,9 +52,12 @@ export function promiseOf(o: {
   topicOrders: readonly TopicOrder[]
 }): DurabilityPromise {
   const checkpoint = o.rules.logStartMayFall ? {logStartCheckpoint: logStartCheckpoint(o.settings ?? {})} : {}
-  if (o.name === 'synced') return {coversAcks1: true, ...checkpoint}
+  const before = o.rules.loneLeaderCommitsEarlyBefore
+  const earlyCommit = before && o.release && isOlder(o.release, before) ? {loneLeaderCommitsEarly: true as const} : {}
+  const always = {...checkpoint, ...earlyCommit}
+  if (o.name === 'synced') return {coversAcks1: true, ...always}
   const {acksFromIsr, syncsOnlyWith: sync} = o.rules
-  const promise: DurabilityPromise = acksFromIsr ? {inSyncMin: o.inSyncMin, ...checkpoint} : checkpoint
+  const promise: DurabilityPromise = acksFromIsr ? {inSyncMin: o.inSyncMin, ...always} : always
   if (o.survivesOneNode) promise.survivesOneNode = true
   if (o.lacked === undefined) return promise
   const synced = o.topicOrders.filter(t => sync && t.result === 'ok' && t.configs?.[sync.name] === sync.value)

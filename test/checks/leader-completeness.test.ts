@@ -4,6 +4,7 @@ import {runCheck} from '../../src/checks/check.ts'
 import {leaderHasCommitted} from '../../src/checks/definitions/leader-completeness.ts'
 import type {PushedChange} from '../../src/checks/evidence.ts'
 import {contractOf} from '../../src/engines/index.ts'
+import {promiseOf} from '../../src/run/promise.ts'
 import {about, change, evidence, fault, METADATA} from './evidence.ts'
 
 const POLLED = {
@@ -34,6 +35,18 @@ it.each([
 ])('a leader that lacks entries after a wipe of %j: %s', (nodes, result) => {
   const faults = nodes.map(node => fault({what: 'wipe', nodes: [node], atMs: 2_000, landedAtMs: 2_000}))
   expect(judged([first, next({lastIndex: 0, commit: 0})], {faults}).result).toBe(result)
+})
+
+it.each([
+  ['3.5.17', [1], 30, 'pass'],
+  ['3.5.17', [1], 31, 'fail'],
+  ['3.5.17', [1, 2, 3], 30, 'fail'],
+  ['3.6.0', [1], 30, 'fail'],
+  [undefined, [1], 30, 'fail'],
+])('etcd %s on the nodes %j lacks entry 31, and had applied %i: %s', (release, nodes, applied, result) => {
+  const promise = promiseOf({rules: POLLED.engine.rules, release, inSyncMin: 1, topicOrders: []})
+  const changes = [{...first, applied}, next({node: 1, lastIndex: 30})]
+  expect(runCheck(leaderHasCommitted, evidence({changes}), {...POLLED, nodes, promise}, '').result).toBe(result)
 })
 
 it('names the lack of a last index as a limit of the run', () => {

@@ -184,6 +184,8 @@ export interface BrokerRules {
    * follower's may then fall once in each term.
    */
   followerCommitMayFall?: boolean
+  /** Before this release, the only member of a cluster reports an entry as committed before it has written it. */
+  loneLeaderCommitsEarlyBefore?: string
   /** A node that begins a pre-vote stores a vote for itself in its current term, in which it then does not campaign. */
   preVoteStoresOwnVote?: boolean
   /** After an election, a node stores the leader in place of its vote, and grants no further vote in that term. */

@@ -132,10 +132,12 @@ function mayLack({committed, end, leader}: Lacking, e: Evidence, about: About): 
   // A node may report a commit index long after the commit, even after the fault that has destroyed its entry.
   const first = ofGroup.find(({commit, term}) => commit > end.index && term < leader.term) ?? committed
   const period = {fromMs: first.atMs, toMs: leader.atMs}
+  const permissions = new Permissions(e, about)
   return (
     mayBeNewReplica(group, period, e, about) ||
     wasDeletedIn(group, {fromMs: ofGroup[0].atMs, toMs: leader.atMs}, e) ||
-    new Permissions(e, about).mayLoseEntry(group, period, committed.atMs)
+    permissions.mayLoseEntry(group, period, committed.atMs) ||
+    ofGroup.every(report => report.term >= leader.term || permissions.mayLackReportedCommit(report, end.index))
   )
 }
 

@@ -4,7 +4,7 @@
 import {brokersOf} from '../../base/contracts/layout.ts'
 import {removedAnything} from '../../base/contracts/power-loss.ts'
 import {endOfLimit, startOfLimit} from '../../base/cpu-waits.ts'
-import {type GroupName, type NodeId, OFFSETS_TOPIC} from '../../base/ids.ts'
+import {type GroupName, type Index, type NodeId, OFFSETS_TOPIC} from '../../base/ids.ts'
 import {lastingDamage} from '../damage.ts'
 import {
   type About,
@@ -221,6 +221,11 @@ export class Permissions {
    */
   mayDiscardCommitted({atMs, group, role}: PushedChange, committedMs: number): boolean {
     return role === 'follower' && this.mayLoseEntry(group, {fromMs: committedMs, toMs: atMs}, committedMs)
+  }
+
+  /** A leader's log ends at `lastIndex`, below the commit index of this earlier report. */
+  mayLackReportedCommit({applied}: PushedChange, lastIndex: Index): boolean {
+    return this.#promise.loneLeaderCommitsEarly === true && this.#about.nodes.length === 1 && applied <= lastIndex
   }
 
   /** Can faults in this period have destroyed every required copy of a Raft entry that was committed by this time? */

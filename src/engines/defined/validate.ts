@@ -84,6 +84,7 @@ const RULES = {
   loadAcks: oneOf('1', 'all'),
   localReads: flag,
   logStartMayFall: flag,
+  loneLeaderCommitsEarlyBefore: text,
   recordOverheadBytes: count.check(z.refine(bytes => bytes <= 4_096, 'at most 4,096')),
   rejoinsAfterWipe: flag,
   sendsSnapshots: flag,

@@ -10,7 +10,14 @@ import {METADATA_GROUP, transferLeadership} from './transfer.ts'
 /** etcd: a key-value store in one Raft group. */
 export const etcdDefinition: Definition<never> = {
   durability: {acknowledged: 'fsynced'},
-  rules: {leaderWithinMs: 20_000, leadsWithoutQuorum: false, linearizableReads: true, localReads: true},
+  rules: {
+    leaderWithinMs: 20_000,
+    leadsWithoutQuorum: false,
+    linearizableReads: true,
+    localReads: true,
+    // The leader counts its own copy as it appends in memory (appendEntry in raft/raft.go, changed by etcd's 14413).
+    loneLeaderCommitsEarlyBefore: '3.6',
+  },
   metadataGroup: METADATA_GROUP,
   lightweight: true,
   membership,
