@@ -12,7 +12,14 @@ export interface Election {
   /** Each write of a vote. A candidate's is for itself. */
   votes: Change[]
   /** The first entry of the term, or else the first report of its leader. Absent: it had no leader that shows. */
-  firstSign?: {node: NodeId; atMs: number; change?: Change}
+  firstSign?: LeaderSign
+}
+
+/** `change`: the write of an entry. Without it, the node has reported that it leads. */
+export interface LeaderSign {
+  node: NodeId
+  atMs: number
+  change?: Change
 }
 
 export class RaftHistory {

@@ -113,6 +113,12 @@ describe('a leader', () => {
     expect(stale.verdict().story?.events.filter(({node}) => node === 3)).toHaveLength(1)
   })
 
+  it('fails without a majority in a term that another node has won', () => {
+    const won = cluster().elect([2], 2).elect([1, 3], 2).store([1, 3], [1, 1, 2]).reportsLeader(1)
+    expect(won.outcome()).toBe('pass')
+    expect(won.reportsLeader(2).outcome()).toBe('n2 majority-of-votes')
+  })
+
   it('needs three votes among five nodes', () => {
     expect(cluster(5).elect([2, 3], 2).reportsLeader(2).outcome()).toBe('n2 majority-of-votes')
     expect(cluster(5).elect([2, 3, 4], 2).reportsLeader(2).outcome()).toBe('pass')

@@ -5,7 +5,7 @@ import type {PushedChange} from '../../evidence.ts'
 import {withoutLateReports} from '../../lost-state.ts'
 import type {Permissions} from '../../promise/permissions.ts'
 import {hardStateWords, nodeWords} from '../../words.ts'
-import type {RaftHistory} from '../history.ts'
+import type {Election, LeaderSign, RaftHistory} from '../history.ts'
 import type {EntryId} from '../recording.ts'
 import type {Change} from '../replica-states.ts'
 import {isMoreUpToDate, lastEntryOf} from '../stored-log.ts'
@@ -93,18 +93,28 @@ function offeredEntry(history: RaftHistory, candidate: NodeId, term: Term): Entr
 }
 
 export function* leadersWithoutMajority(history: RaftHistory): Generator<Violation> {
-  for (const {firstSign, term, votes} of history.elections) {
+  for (const election of history.elections) {
+    const {term, votes} = election
     const candidates = votes.filter(({node, vote}) => vote === node).map(({node}) => node)
-    if (!firstSign || !candidates.includes(firstSign.node)) continue
-    const {atMs, change, node} = firstSign
-    const votersOf = (candidate: NodeId): NodeId[] => mayHaveVotedFor(history, {candidate, term, votes, atMs})
-    // A report names the leader. The first entry may have come from another candidate.
-    const suspects = history.leaderOf(term) === node ? [node] : history.replicas.map(replica => replica.node)
-    const mayHaveWon = (one: NodeId): boolean => votersOf(one).length >= history.majority
-    if (suspects.some(one => mayHaveWon(one) && votes.some(vote => vote.node === one && isFor(vote, one)))) continue
-    const text = `n${node} leads term ${term}, in which only ${nodeWords(votersOf(node))} had stored a vote for it`
-    yield {rule: 'majority-of-votes', node, term, atMs, source: change ? 'disk' : 'state', change, text}
+    for (const {atMs, change, node} of signsOfLeaders(history, election)) {
+      if (!candidates.includes(node)) continue
+      const votersOf = (candidate: NodeId): NodeId[] => mayHaveVotedFor(history, {candidate, term, votes, atMs})
+      // A report names the leader. The first entry may have come from another candidate.
+      const suspects = !change || history.leaderOf(term) === node ? [node] : history.replicas.map(one => one.node)
+      const mayHaveWon = (one: NodeId): boolean => votersOf(one).length >= history.majority
+      if (suspects.some(one => mayHaveWon(one) && votes.some(vote => vote.node === one && isFor(vote, one)))) continue
+      const text = `n${node} leads term ${term}, in which only ${nodeWords(votersOf(node))} had stored a vote for it`
+      yield {rule: 'majority-of-votes', node, term, atMs, source: change ? 'disk' : 'state', change, text}
+      break
+    }
   }
+}
+
+/** The first sign of a leader, and then the first report of each node that leads. A faulty term may have several. */
+function signsOfLeaders({reports}: RaftHistory, {firstSign, term}: Election): LeaderSign[] {
+  const claims = reports.filter(report => report.role === 'leader' && report.term === term)
+  const firstClaims = claims.filter(claim => claim === claims.find(({node}) => node === claim.node))
+  return firstSign ? [firstSign, ...firstClaims.map(({atMs, node}) => ({atMs, node}))] : []
 }
 
 function isFor({vote}: Change, candidate: NodeId): boolean {
