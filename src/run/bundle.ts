@@ -1,4 +1,5 @@
 import {createReadStream, createWriteStream, lstatSync, mkdirSync, readdirSync, rmSync} from 'node:fs'
+import {open} from 'node:fs/promises'
 import {homedir} from 'node:os'
 import {dirname, join} from 'node:path'
 import {Readable} from 'node:stream'
@@ -14,8 +15,11 @@ import {EVIDENCE_FILE} from '../lab/evidence/stored-evidence.ts'
 import {piecesOf, wholeLines} from '../lab/evidence/text-files.ts'
 import {partOfFinding} from './runs.ts'
 
-/** The limit on the extracted size. A run of a few seconds has up to some tens of megabytes. */
+/** The limit on the extracted data. A run of a few seconds has up to some tens of megabytes. */
 const BUNDLE_BYTES_MAX = 512 << 20
+/** With the holes of preallocated logs, the files may be this many times as large. */
+const HOLES_TIMES_MAX = 32
+const STAT_BLOCK_BYTES = 512
 const ENTRIES_MAX = 20_000
 
 /** The parts of a run folder that go into a bundle. Not suite-host.log, because a lab may print secrets. */
@@ -54,13 +58,8 @@ export async function createBundle(
   bytesMax = BUNDLE_BYTES_MAX,
 ): Promise<{files: number; bytes: number}> {
   const {files, emptyFolders} = contentsOf(runDir)
-  const bytes = files.reduce((sum, f) => sum + f.bytes, 0)
-  if (bytes > bytesMax) {
-    const largest = files.reduce((a, b) => (b.bytes > a.bytes ? b : a))
-    throw new BundleError(
-      `The run is ${mega(bytes)}, but bundles are limited to ${mega(bytesMax)}; its largest file is ${oneLine(largest.path)} (${mega(largest.bytes)})`,
-    )
-  }
+  const bytes = totalOf(files, 'bytes', bytesMax)
+  totalOf(files, 'size', HOLES_TIMES_MAX * bytesMax)
   const archive = tar.pack()
   const written = pipeline(archive, createGzip(), createWriteStream(out, {mode: 0o600, flags: 'wx'}))
   try {
@@ -83,8 +82,19 @@ export async function createBundle(
   return {files: files.length, bytes}
 }
 
+/** Throws if the total is above the limit. */
+function totalOf(files: Contents['files'], measure: 'bytes' | 'size', max: number): number {
+  const total = files.reduce((sum, file) => sum + file[measure], 0)
+  if (total <= max) return total
+  const largest = files.reduce((a, b) => (b[measure] > a[measure] ? b : a))
+  throw new BundleError(
+    `The run is ${mega(total)}, but bundles are limited to ${mega(max)}; its largest file is ${oneLine(largest.path)} (${mega(largest[measure])})`,
+  )
+}
+
 interface Contents {
-  files: Array<{path: string; bytes: number; mode: number}>
+  /** `size` includes a file's holes, and `bytes` does not. */
+  files: Array<{path: string; size: number; bytes: number; mode: number}>
   /** On the disks of findings, where they are part of the crash state. */
   emptyFolders: string[]
 }
@@ -100,7 +110,9 @@ function contentsOf(runDir: string): Contents {
       const stat = lstatSync(join(runDir, path))
       // Symbolic links and sockets are skipped.
       if (stat.isDirectory()) walk(path)
-      else if (stat.isFile()) found.files.push({path, bytes: stat.size, mode: 0o600 | (stat.mode & 0o100)})
+      if (!stat.isFile()) continue
+      const bytes = Math.min(stat.size, stat.blocks * STAT_BLOCK_BYTES)
+      found.files.push({path, size: stat.size, bytes, mode: 0o600 | (stat.mode & 0o100)})
     }
   }
   walk('')
@@ -133,8 +145,13 @@ export function scrubbed(text: string, home = homedir()): string {
  */
 export async function extractBundle(bundle: string, into: string, bytesMax = BUNDLE_BYTES_MAX): Promise<{id: string}> {
   let id: string | undefined
+  let sizes = 0
   let bytes = 0
   let entries = 0
+  const countData = (more: number): void => {
+    bytes += more
+    if (bytes > bytesMax) throw new BundleError(`${bundle} decompresses to more than ${mega(bytesMax)}`)
+  }
   mkdirSync(into, {mode: 0o700})
   const extract = tar.extract()
   const read = pipeline(createReadStream(bundle), createGunzip(), extract)
@@ -153,8 +170,9 @@ export async function extractBundle(bundle: string, into: string, bytesMax = BUN
         throw new BundleError(
           `${bundle} contains a ${oneLine(String(type))} (${oneLine(name)}): only regular files are allowed`,
         )
-      bytes += size ?? 0
-      if (bytes > bytesMax) throw new BundleError(`${bundle} decompresses to more than ${mega(bytesMax)}`)
+      sizes += size ?? 0
+      if (sizes > HOLES_TIMES_MAX * bytesMax)
+        throw new BundleError(`${bundle} decompresses to more than ${mega(HOLES_TIMES_MAX * bytesMax)}`)
       const [top, ...rest] = parts(name)
       if (id !== undefined && id !== top) throw new BundleError(`${bundle} contains more than one run`)
       id = top
@@ -162,8 +180,7 @@ export async function extractBundle(bundle: string, into: string, bytesMax = BUN
         throw new BundleError(`${bundle} contains ${oneLine(name)}, which is not part of a run`)
       const path = join(into, ...rest)
       mkdirSync(dirname(path), {recursive: true, mode: 0o700})
-      // `wx` rejects a duplicate name or an existing file, and never follows a link.
-      await pipeline(entry, createWriteStream(path, {mode: 0o600, flags: 'wx'}))
+      await writeWithHoles(entry, path, countData)
     }
     await read
     if (id === undefined) throw new BundleError(`${bundle} contains no run`)
@@ -173,6 +190,30 @@ export async function extractBundle(bundle: string, into: string, bytesMax = BUN
     rmSync(into, {recursive: true, force: true})
     if (error instanceof ChronikError) throw error
     throw new BundleError(`${bundle} is not a chronik bundle: ${oneLine((error as Error).message)}`)
+  }
+}
+
+/** Leaves holes in place of the chunks of zeros. `beforeWrite` gets the length of each other chunk. */
+async function writeWithHoles(
+  chunks: AsyncIterable<Buffer>,
+  path: string,
+  beforeWrite: (bytes: number) => void,
+): Promise<void> {
+  // `wx` rejects a duplicate name or an existing file, and never follows a link.
+  const file = await open(path, 'wx', 0o600)
+  try {
+    let size = 0
+    for await (const chunk of chunks) {
+      if (!chunk.equals(Buffer.alloc(chunk.length))) {
+        beforeWrite(chunk.length)
+        for (let done = 0; done < chunk.length; )
+          done += (await file.write(chunk, done, chunk.length - done, size + done)).bytesWritten
+      }
+      size += chunk.length
+    }
+    await file.truncate(size)
+  } finally {
+    await file.close()
   }
 }
 

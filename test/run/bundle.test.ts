@@ -5,7 +5,9 @@ import {
   mkdirSync,
   readdirSync,
   readFileSync,
+  statSync,
   symlinkSync,
+  truncateSync,
   writeFileSync,
 } from 'node:fs'
 import {join} from 'node:path'
@@ -77,6 +79,21 @@ describe('bundle', () => {
     })
     await pipeline(createReadStream(out), createGunzip(), names)
     expect([...new Set(owners)]).toEqual(['0 0 0 '])
+  })
+
+  it('the holes of a preallocated log do not count as data, and stay holes', async () => {
+    const log = 'nodes/n1/wal/wal_0_0.log'
+    const at = run()
+    truncateSync(join(at, log), 8 << 20)
+    const [out, into] = [join(dir, 'x.tgz'), join(dir, 'in')]
+    await createBundle(at, ID, out, 1 << 20)
+    await extractBundle(out, into, 1 << 20)
+    expect(readFileSync(join(into, log)).equals(readFileSync(join(at, log)))).toBe(true)
+    expect(statSync(join(into, log)).blocks).toBeLessThan(1_000)
+
+    const refused = {code: 'CHRONIK_BUNDLE'}
+    await expect(createBundle(at, ID, join(dir, 'y.tgz'), 1 << 17)).rejects.toMatchObject(refused)
+    await expect(extractBundle(out, join(dir, 'other'), 1 << 17)).rejects.toMatchObject(refused)
   })
 
   it('a run that is too large is refused, and its largest file named', async () => {
