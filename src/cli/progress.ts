@@ -75,6 +75,7 @@ function printActivity(): void {
   pipe.timer = setTimeout(printActivity, REPEAT_MS).unref()
 }
 
+/** A program that prints the piped output, such as `tee`, would write into the erasable line. */
 function isTerminal(): boolean {
-  return process.stderr.isTTY === true && process.env.TERM !== 'dumb'
+  return process.stdout.isTTY === true && process.stderr.isTTY === true && process.env.TERM !== 'dumb'
 }

@@ -120,14 +120,14 @@ function groupRow(model: Model, shown: ClusterSnapshot, width: number, format: F
   return fitted([...begin, ...loadSummary(model)], width)
 }
 
-/** `no writes to load/0 load/2 for 3s`. A long list is abbreviated. */
+/** `cannot write to load/0 load/2 for 3s`. A long list is abbreviated. */
 function unwritableLabel(model: Model): Span | undefined {
   const names = Object.keys(model.unwritable)
   if (names.length === 0) return undefined
   const since = Math.min(...Object.values(model.unwritable))
   const more = names.length > NAMED_MAX ? ` and ${names.length - NAMED_MAX} more` : ''
   const age = formatAge(Math.max(0, model.nowMs - since))
-  return span(`no writes to ${names.slice(0, NAMED_MAX).join(' ')}${more} for ${age}`, 'bad')
+  return span(`cannot write to ${names.slice(0, NAMED_MAX).join(' ')}${more} for ${age}`, 'bad')
 }
 
 /** The focused pane with its title, or an overlay in its place. */

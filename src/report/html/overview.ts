@@ -46,7 +46,8 @@ export function overview(report: Report, facts: PageFacts): string {
     ],
     ['coverage', report.coverage && `<a href="#sites">${text(coverageWords(report.coverage))}</a>`],
     [facts.hasOffsets ? 'records' : 'values', recordsOf(report)],
-    ...claimRows(report).map(([label, claim]): Row => [label, text(claim, CLAIMS_MAX)]),
+    ['settings', settingsOf(report)],
+    ...claimRows(report).map(([label, claim]): Row => [label, claimOf(label, claim)]),
     ['based on', report.basis && text(report.basis.summary)],
   ]
   const table = rows.map(([label, content]) =>
@@ -98,6 +99,19 @@ function failureRows({expected, seen, because, lines, story}: NumberedVerdict): 
   ]
 }
 
+/** What was not tested is always shown in full. */
+function claimOf(label: string, claim: string): string {
+  const whole = text(claim, CLAIMS_MAX)
+  if (label !== 'tested' || claim.length <= CELL_MAX) return whole
+  return `<details><summary>the properties that had a verdict</summary>${whole}</details>`
+}
+
+/** A setting may be the whole reason for a failure. */
+function settingsOf({cluster}: Report): string | undefined {
+  const settings = Object.entries(cluster?.settings ?? {}).map(pair => pair.join('='))
+  return settings.length > 0 ? `<a href="#settings"><code>${text(settings.join(' '), CELL_MAX)}</code></a>` : undefined
+}
+
 function recordsOf({records, steps}: Report): string | undefined {
   if (!records) return undefined
   const counts = text(recordsLine(records, {steps}))
@@ -117,7 +131,7 @@ function summary(report: Report): string {
   if (report.interrupted)
     return `Interrupted${report.interruptedIn === undefined ? ' before the first step' : ` in step ${text(report.interruptedIn)}`}: ${text(judged)} completed (${text(countsLine(report.counts))}). The remaining checks did not run.`
   if (first)
-    return `${text(report.counts.failed)} of ${text(judged)} failed. The first: <a href="#check-${text(first.number)}">${text(first.number)} ${text(first.title)}</a>.${report.counts.failed > 1 ? ' Later failures may be consequences of it.' : ''}`
+    return `${text(report.counts.failed)} of ${text(judged)} failed. The first of them is <a href="#check-${text(first.number)}">${text(first.number)}, “${text(first.title)}”</a>.${report.counts.failed > 1 ? ' Later failures may be consequences of it.' : ''}`
   if (report.error && report.result !== 'pass') return `The run ended early: ${text(report.error.message)}`
   if (hasOpenWork(report)) return openWorkSentence(report)
   if (outcomeOf(report) === 'lost') return 'No check failed: the broker does not promise to survive these faults.'

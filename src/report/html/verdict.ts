@@ -221,7 +221,7 @@ function summaryOf(v: NumberedVerdict): string {
       v.cites.flatMap(c =>
         c.kind === 'reading'
           ? [
-              `n${c.node}, incarnation ${c.incarnation}: ${c.pushed ? 'pushed by the node' : 'queried'}${c.note ? `: ${c.note}` : ''} (${c.source})`,
+              `${c.note ?? 'a status'} (from the process ${c.incarnation} of n${c.node})`,
             ]
           : c.kind === 'event'
             ? [`event ${c.event}${c.note ? `: ${c.note}` : ''}`]

@@ -65,7 +65,7 @@ describe('frame', () => {
     })
     const before = told(killedLeader(), {what: 'snapshot', snapshot: snapshot({nodes: leaderless}), nowMs: NOW})
     const model = told(before, {what: 'snapshot', snapshot: snapshot({nodes: leaderless}), nowMs: NOW + 3_000})
-    for (const size of [SMALL, LARGE]) expect(drawn(model, size)).toContain('no writes to load/1 for 3s')
+    for (const size of [SMALL, LARGE]) expect(drawn(model, size)).toContain('cannot write to load/1 for 3s')
     expect(drawn(told(model, {what: 'snapshot', snapshot: snapshot(), nowMs: NOW + 4_000}), SMALL)).not.toContain(
       'no writes',
     )
