@@ -44,6 +44,12 @@ describe.each(Object.entries(WRITERS))('a folder with nodes of %s', (_name, writ
     expect(await compared([volumes()])).toMatchObject({hasPairs: true, missing: []})
   })
 
+  it('leaves out the copy that a repair has made', async () => {
+    const dir = volumes()
+    mkdirSync(join(dir, 'host2.copy'))
+    expect(await compared([dir])).toMatchObject({hasPairs: true, missing: []})
+  })
+
   it('names the one that is empty, also as an argument', async () => {
     const dir = volumes()
     const [first, second, empty] = ['host1', 'host2', 'host3'].map(name => join(dir, name))

@@ -1,12 +1,13 @@
 import {cpSync, mkdirSync, rmSync, truncateSync, writeFileSync} from 'node:fs'
 import {join} from 'node:path'
-import {afterAll, describe, expect, it} from 'vitest'
+import {afterAll, describe, expect, it, vi} from 'vitest'
 import {crc32c} from '../../../src/base/crc32c.ts'
 import {compareDecoded, DecodedReplica} from '../../../src/cli/wal/compare-items.ts'
 import {hardState} from '../../../src/cli/wal/hardstate.ts'
 import {filesOf} from '../../../src/cli/wal/verify.ts'
 import {etcd} from '../../../src/engines/built-in.ts'
 import {numberedName} from '../../../src/engines/etcd/disk/layout.ts'
+import * as requests from '../../../src/engines/etcd/disk/requests.ts'
 import {diskReaderOf, formatAt} from '../../../src/engines/find-reader.ts'
 import {ProtobufWriter} from '../../../src/protocol/protobuf.ts'
 import {Home, projectRoot} from '../../helpers/chronik.ts'
@@ -59,6 +60,20 @@ describe('the files of a real member', () => {
     expect(logOf(FIXTURE).hardState).toMatchObject(last)
     const history = [...logOf(FIXTURE).items].filter(item => item.kind === 'HardState')
     expect([history[0], history.at(-1)]).toMatchObject([{term: 1, vote: 0, commit: 1}, last])
+  })
+
+  it.each([
+    ['3.7.0', 'refuses-to-start'],
+    ['3.6.0', 'repairs'],
+  ])('without a database and snapshot files, a member whose WAL names the version %s %s', (version, action) => {
+    const dir = damaged(({database, snapshots}) => {
+      for (const file of [database, ...snapshots]) rmSync(file)
+    })
+    const versions = vi.spyOn(requests, 'clusterVersionIn')
+    expect(logOf(FIXTURE).nextStart?.action).toBe('none')
+    expect(versions).toHaveReturnedWith('3.7.0')
+    versions.mockReturnValue(version)
+    expect(logOf(dir).nextStart?.action).toBe(action)
   })
 
   it.each(DAMAGE)('damage: %s', (_name, problem, action, damage) => {

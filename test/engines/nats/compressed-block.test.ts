@@ -31,12 +31,12 @@ it('takes the size of a compressed block from its header, because a short block 
   expect(originalSizeOf(block)).toBeGreaterThan(30_000)
 })
 
-it('leaves a compressed block undecoded that is cut short, or whose chunk has a wrong checksum', () => {
+it('reports a compressed block as corrupt that is cut short, or whose chunk has a wrong checksum', () => {
   const intact = readFileSync(block)
   const cuts = [4, 5, 7, 17, 25, 600, intact.length - 9, intact.length - 1].map(length => intact.subarray(0, length))
   const checksumAt = intact.indexOf('S2sTwO') + 10
   for (const damaged of [...cuts, Buffer.from(intact).fill(0, checksumAt, checksumAt + 4)]) {
     writeFileSync(block, damaged)
-    expect(itemsOfBlock(), `${damaged.length} bytes`).toMatchObject([{problem: 'undecoded'}])
+    expect(itemsOfBlock(), `${damaged.length} bytes`).toMatchObject([{problem: 'corrupt'}])
   }
 })

@@ -87,6 +87,7 @@ export const OLD_ETCD_SCENARIOS = ([1, 3] as const).flatMap((size): Scenario[] =
     steps: ['remove-newer-snapshots'],
     damage: dir => cpSync(join(dir, '../../older/early.db'), database(dir)),
   },
+  {name: 'empty database', size, steps: ['rebuild-database'], damage: dir => empty(database(dir))},
   {name: 'last entry', size, steps: [size > 1 ? 'replace-member' : 'restore-database'], damage: inEntry(KEYS)},
 ])
 

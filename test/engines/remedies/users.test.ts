@@ -103,8 +103,8 @@ describe('an idle NATS server', () => {
     await expectFound(await idleServer(...args()))
   })
 
-  it('with another store is no obstacle', async () => {
-    const pid = await idleServer('--config', config(`jetstream { store_dir = ${work} }`))
+  it.each(['%s', '"%s"', "'%s'"])('with another store, written as %s, is no obstacle', async form => {
+    const pid = await idleServer('--config', config(`jetstream { store_dir = ${form.replace('%s', work)} }`))
     expect(stubs.run(script, {env: {NODE_IS_STOPPED: undefined}}).stderr).not.toContain(` ${pid}`)
     expect((await printedLines(dir))[0]).not.toContain(`${pid}`)
   })

@@ -37,9 +37,8 @@ export function readMember(layout: Layout, without: readonly string[] = []): Mem
   const loaded = segments.slice(Math.max(0, first))
   const wal = new Replay(loaded)
   const snapshotFiles = snapDir === undefined ? [] : readSnapshotFiles(kept(numberedFiles(snapDir, 'snap')))
-  const loadsSnapshotFiles = isOtherProgram
-    ? snapDir !== undefined
-    : database?.clusterVersion !== undefined && isOlder(database.clusterVersion, '3.7')
+  const version = database && (database.clusterVersion ?? wal.clusterVersion)
+  const loadsSnapshotFiles = isOtherProgram ? snapDir !== undefined : version !== undefined && isOlder(version, '3.7')
   const committed = wal.snapshots.filter(({index}) => index > 0 && index <= (wal.state?.content.commit ?? 0))
   const hasFile = ({index, term}: WalSnapshot): boolean =>
     snapshotFiles.some(file => !file.damage && file.index === index && file.term === term)

@@ -121,12 +121,17 @@ export const REMEDIES: ReadonlyArray<Remedy<DiskProblem, Node>> = [
       file === member.database?.file &&
       member.segments.length > 0 &&
       member.skipped.length === 0 &&
-      !member.wal.snapshots.some(({index}) => index > 0) &&
+      canStartFromFirstEntry(member) &&
       problems.some(one => one.file === file && !isHarmless(one)) &&
       problems.every(one => one.file === file || isHarmless(one)) &&
       (hasEnd || member.database.consistentIndex > 0),
-    text: 'Remove the database, and start etcd. It applies the WAL again, which has every entry from the first.',
-    commands: (_, {member}) => ({stopped: [removeFile(member.database?.file ?? '')], dependsOn: member.segments}),
+    text: (_, {member}) =>
+      `Remove the database${member.snapshotFiles.length > 0 ? ' and the snapshot files' : ''}, and start etcd. It ` +
+      'applies the WAL again, which has every entry from the first.',
+    commands(_, {member: {database, segments, snapshotFiles}}) {
+      const snapshots = snapshotFiles.map(({file}) => file)
+      return {stopped: [database?.file ?? '', ...snapshots].map(removeFile), dependsOn: [...snapshots, ...segments]}
+    },
     losses: (_, {problems}) => (problems.some(({file}) => isWal(file)) ? [NO_FSYNCED_WRITE] : []),
   },
   {
@@ -282,6 +287,13 @@ function oldSegments({member: {segments}, problems, problemsWithout}: Node): str
   const isEnough = (count: number): boolean =>
     problemsWithout(segments.slice(0, count)).every(one => isHarmless(one) && !isWal(one.file))
   return segments.slice(0, counts.find(isEnough) ?? 0)
+}
+
+/** Before 3.7, etcd ignores a snapshot record of the WAL if the snapshot has no file. */
+function canStartFromFirstEntry({loadsSnapshotFiles, wal}: Member): boolean {
+  const snapshots = wal.snapshots.filter(({index}) => index > 0)
+  if (snapshots.length === 0) return true
+  return loadsSnapshotFiles && wal.gaps.length === 0 && snapshots.every(({index}) => index <= wal.lastIndex)
 }
 
 /** Before 3.7, etcd starts from the newest snapshot file, and refuses a database that is older than that. */

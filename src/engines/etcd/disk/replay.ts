@@ -1,5 +1,5 @@
 import type {WalRecord, WalSnapshot, WalState} from './records.ts'
-import {addedMember} from './requests.ts'
+import {addedMember, clusterVersionIn} from './requests.ts'
 import {type Scanned, type SegmentDamage, scanSegments} from './segments.ts'
 import {Truncations} from './truncations.ts'
 
@@ -14,6 +14,8 @@ export class Replay {
   /** From the metadata record. */
   memberId: string | undefined
   clusterId: string | undefined
+  /** From the last entry that sets it. */
+  clusterVersion: string | undefined
   readonly snapshots: WalSnapshot[] = []
   /** The entries that skip indexes. */
   readonly gaps: Array<Position & {from: number; to: number}> = []
@@ -48,6 +50,7 @@ export class Replay {
     if (record.kind !== 'entry') return
     if (record.index > this.lastIndex + 1) this.gaps.push({...position, from: this.lastIndex + 1, to: record.index - 1})
     this.lastIndex = record.index
+    this.clusterVersion = clusterVersionIn(record) ?? this.clusterVersion
     const member = addedMember(record)
     if (member) this.names.set(...member)
   }

@@ -11,6 +11,8 @@ const TXN_DEPTH = 8
 const NESTING_MAX = 128
 const CONF_CHANGE = 1
 const HEADER = 100
+const CLUSTER_VERSION = 1300
+const VERSION_ENTRY_BYTES_MAX = 100
 const CHANGES = ['add member', 'remove member', 'update member', 'add learner']
 const TARGETS = ['version', 'create', 'mod', 'value', 'lease']
 
@@ -44,7 +46,7 @@ const REQUESTS: Record<number, Describe> = {
   1202: named('role get', 1),
   1203: named('role grant-permission', 1),
   1204: named('role revoke-permission', 1),
-  1300: named('cluster version', 1),
+  [CLUSTER_VERSION]: named('cluster version', 1),
   1301: request => `member ${request.id(1)} is ${quoted(request.message(2).bytes(1))}`,
   1302: request => (request.number(1) ? `downgrade to ${quoted(request.bytes(2))}` : 'downgrade cancel'),
 }
@@ -75,6 +77,16 @@ export function addedMember({type, data}: WalEntry): [id: string, name: string] 
   const change = type === CONF_CHANGE ? unlessMalformed(() => new Message(data)) : undefined
   const name = change && memberName(change.bytes(4))
   return name ? [change.id(3), name] : undefined
+}
+
+/** The version that an entry gives the cluster. Up to 3.5, that is a request of the v2 API. */
+export function clusterVersionIn({type, data}: WalEntry): string | undefined {
+  if (type !== 0 || data.length > VERSION_ENTRY_BYTES_MAX) return undefined
+  return unlessMalformed(() => {
+    const request = new Message(data)
+    if (request.fields.includes(CLUSTER_VERSION)) return `${request.message(CLUSTER_VERSION).bytes(1)}`
+    return /^v2 PUT "\/0\/version" = "(.+)"$/.exec(v2(request) ?? '')?.[1]
+  })
 }
 
 /** The member that an entry adds or updates, or without `peer`, removes. */

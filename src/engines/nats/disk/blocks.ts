@@ -1,7 +1,7 @@
 // The message blocks (`msgs/N.blk`) of a file store, which holds a stream or a Raft log.
 import {basename, join} from 'node:path'
 import {contentOf, filesIn} from '../../../base/io/node/live-files.ts'
-import type {DiskProblem, FilePosition} from '../../api.ts'
+import type {DiskProblem, FilePosition, NextStart} from '../../api.ts'
 import {checksumKey} from './checksum.ts'
 import {decompressBlock, isCompressed} from './compressed-block.ts'
 import {type BlockBytes, HAS_HEADERS, Message, RECORD_BYTES_MIN} from './message.ts'
@@ -11,6 +11,11 @@ const RECORD_BYTES_MAX = 32 * 1024 * 1024
 const SEARCH_BYTES_MAX = 64 * 1024 * 1024
 /** A block of 8 MB can hold over 200,000 messages, so its end is read in parts of about this size. */
 const PART_BYTES = 128 * 1024
+
+const UNLOADABLE: NextStart = {
+  action: 'none',
+  text: 'NATS will start without the messages of this block, and possibly without its whole stream.',
+}
 
 /** Whether a file is to be read. */
 export type FileFilter = (file: string) => boolean
@@ -63,11 +68,12 @@ function blockFilesOf(store: string, isWanted: FileFilter): BlockFile[] {
     const open = (): Block | DiskProblem | undefined => {
       const stored = contentOf(file)
       if (!stored) return undefined
-      const whole = {file, at: 0, bytes: stored.length, problem: 'undecoded'} as const
-      if (names.has(`${number}.key`)) return {...whole, why: 'the block is encrypted'}
+      const whole = {file, at: 0, bytes: stored.length}
+      if (names.has(`${number}.key`)) return {...whole, problem: 'undecoded', why: 'the block is encrypted'}
       const wasCompressed = isCompressed(stored)
       const bytes = wasCompressed ? decompressBlock(stored) : stored
-      if (typeof bytes === 'string') return {...whole, why: `the block cannot be decompressed: ${bytes}`}
+      if (typeof bytes === 'string')
+        return {...whole, problem: 'corrupt', why: `the block cannot be decompressed: ${bytes}`, nextStart: UNLOADABLE}
       const view = new DataView(bytes.buffer, bytes.byteOffset, bytes.length)
       const key = checksumKey(`${basename(store)}-${number}`)
       // A block is compressed as a whole, so it has no torn tail.

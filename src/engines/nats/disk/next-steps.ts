@@ -34,6 +34,9 @@ const GUIDE = 'https://docs.nats.io/running-a-nats-service/nats_admin/jetstream_
 const SUBJECTS_MAX = 8
 const IF_HEALTHY = 'If the other replicas have a leader, and are intact and current,'
 const SET_OTHER_URL = ' Set NATS_URL to another server.'
+const BUCKET_SETTINGS =
+  " A key-value bucket works only with the subjects '$KV.BUCKET.>', --allow-rollup, and its history of at most 64 as " +
+  '--max-msgs-per-subject.'
 const NO_MESSAGE: Loss = {kind: 'none', what: 'message'}
 const KEPT_BY_REPLICAS: Loss = {kind: 'none', what: 'message that another replica has', unless: SECOND_FAILURE}
 
@@ -108,7 +111,8 @@ export const REMEDIES: ReadonlyArray<Remedy<NatsDamage, Node>> = [
     text: damages =>
       `Create ${names(damages)} again, which keeps the stored messages.${inAccount(damages)}` +
       `${toSet(NATS_URL, ...streamsOf(damages).map(subjectsOf))} Restart the server once more, so that it loads the ` +
-      'consumers. Then set the subjects and limits with nats stream edit; until then, removed messages may return.',
+      'consumers. Then set the subjects and limits with nats stream edit; until then, removed messages may return.' +
+      (streamsOf(damages).some(({name}) => name.startsWith('KV_')) ? BUCKET_SETTINGS : ''),
     commands(damages) {
       const streams = streamsOf(damages)
       const withoutSubjects = streams.filter(stream => subjectsOf(stream) instanceof Variable)

@@ -2,7 +2,7 @@
 import {sh} from '../../remedies/commands.ts'
 import type {BrokerProcess} from '../../remedies/users.ts'
 
-const STORE_DIR = `store_?dir"?[ :=]+("[^"]*|'[^']*|[^ ,;}]*)`
+const STORE_DIR = `store_?dir"?[ :=]+("[^"]*|'[^']*|[^ ,;}"']*)`
 
 /**
  * `root`: the `jetstream` directory. The flag overrides the configuration file. A value that is in an included file, or
