@@ -7,7 +7,7 @@ import {coverageWords} from '../search/crash/summary/coverage-words.ts'
 import {recordsLine} from './records-line.ts'
 import {type Report, type SummaryReport, verdictsOf} from './report.ts'
 import {type Concluded, STRICT_WORDS, whyOnlySummaryFails} from './run-work.ts'
-import {WORD} from './text.ts'
+import {countsLine, WORD} from './text.ts'
 
 /** How a test case ends: the name of its element. */
 type Ending = 'passed' | 'failure' | 'error' | 'skipped'
@@ -43,14 +43,34 @@ export function junitReport(report: Report): string {
   )
 }
 
-/** Each run has its own file, except those of `explore`. So this one has only the required work and their failures. */
+/** A run is one test case here, and has its checks in its own file. The runs of `explore` show only as failures. */
 export function junitSummary(summary: SummaryReport): string {
   const why = whyOnlySummaryFails(summary)
   const failures = (summary.failures ?? []).map(({title, seen}) => `${title}: ${seen}`)
   const reasons = summary.explored?.failed ? failures : why && [why]
-  const endings: Ending[] = reasons ? [endingOfWork(summary), 'failure'] : [endingOfWork(summary)]
-  const suites = [...workSuite('verify', summary), ...(reasons ? resultSuite('verify', reasons) : [])]
+  const endings = [...summary.runs.map(endingOfRun), endingOfWork(summary)]
+  if (reasons) endings.push('failure')
+  const suites = [
+    ...runsSuite(summary.runs),
+    ...workSuite('verify', summary),
+    ...(reasons ? resultSuite('verify', reasons) : []),
+  ]
   return document(`name="chronik" ${totals(endings)}`, suites)
+}
+
+function runsSuite(runs: SummaryReport['runs']): string[] {
+  const testCases = runs.map(run => {
+    const ending = endingOfRun(run)
+    const message = attribute(`${countsLine(run.counts)}; see ${run.dir}/report.html`)
+    const element = ending === 'passed' ? '' : `<${ending} message="${message}"/>`
+    return `    <testcase classname="${attribute(`chronik.${run.suite}`)}" name="${attribute(run.dir)}" time="${inSeconds(run.tookMs)}">${element}</testcase>`
+  })
+  return [`  <testsuite name="runs" ${totals(runs.map(endingOfRun))}>`, ...testCases, '  </testsuite>']
+}
+
+/** The test case of the required work says whether a run without a verdict is an error. */
+function endingOfRun({result}: SummaryReport['runs'][number]): Ending {
+  return result === 'pass' ? 'passed' : result === 'fail' ? 'failure' : 'skipped'
 }
 
 function document(attributes: string, suites: readonly string[]): string {

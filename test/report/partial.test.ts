@@ -66,7 +66,7 @@ describe('a search that has left work open', () => {
       expect(text).toMatch(/partial/i)
       expect(text).not.toMatch(/pass/i)
     }
-    expect(junitSummary(summary)).toContain('errors="0" skipped="1"')
+    expect(junitSummary(summary)).toContain('tests="3" failures="0" errors="0" skipped="2"')
   })
 
   it('is not accepted by a shard if its own flags did not accept it', () => {
@@ -98,6 +98,16 @@ describe('a run with a warning', () => {
   it('passes with --strict if that is an accepted finding', () => {
     expect(searchReport([RECOVERED, {...WARNING, accepted: 'known'}], strict).exitCode).toBe(0)
   })
+})
+
+it.each([
+  [['pass', 'pass'], 'tests="3" failures="0"'],
+  [['pass', 'fail'], 'tests="3" failures="1"'],
+  [['fail', 'fail'], 'tests="3" failures="2"'],
+])('the JUnit file of the runs %j has %s', (results, totals) => {
+  const runs = results.map((result, at) => ({dir: `top/${at}`, report: sample(result)}))
+  const work = runs.flatMap(({report}) => workOfFinished(report))
+  expect(junitSummary(summaryOf('top', runs, work))).toContain(`<testsuites name="chronik" ${totals}`)
 })
 
 it('a run in which no check applies has a JUnit error', () => {
