@@ -44,8 +44,9 @@ export const PARTS = {
     minutes: 14,
   },
   'no-shortcuts': {
-    about: 'the crash search and rapid faults give planted mistakes the same verdict with --no-shortcuts',
-    minutes: 25,
+    about:
+      'the crash search and rapid faults give a third of the planted mistakes the same verdict with --no-shortcuts',
+    minutes: 12,
   },
   'self-test-plants': {
     about: 'the suites find the bugs that are planted in the embedded broker',

@@ -20,3 +20,8 @@ export function sized<T>({ci, long, large}: Sizes<T>): T {
   if (size === 'large') return large ?? long
   throw new Error(`CHRONIK_TEST_SIZE must be ci, long or large, not "${size}".`)
 }
+
+/** Every third of these cases, or all of them with `--large`. */
+export function sampled<T>(cases: readonly T[]): readonly T[] {
+  return sized<readonly T[]>({long: cases.filter((_, at) => at % 3 === 0), large: cases})
+}

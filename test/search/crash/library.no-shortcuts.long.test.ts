@@ -9,6 +9,7 @@ import {
   hasCompiler,
   LIBRARY_MISTAKES,
 } from '../../helpers/planted/library.ts'
+import {sampled} from '../../helpers/sized.ts'
 import {canTrace} from './subjects/programs/search.ts'
 
 const FLAG = '--no-shortcuts'
@@ -21,7 +22,7 @@ describe.runIf(canTrace && hasCompiler)('a library', {timeout: 900_000}, () => {
 
   it.each(['kv', 'log'])('passes as a correct %s store', store => expectLibraryPasses(home, store, FLAG))
 
-  it.each(LIBRARY_MISTAKES)('fails with $name', async mistake => {
+  it.each(sampled(LIBRARY_MISTAKES))('fails with $name', async mistake => {
     await expectLibraryFails(home, mistake, FLAG)
   })
 })

@@ -6,6 +6,7 @@ import {Home} from '../../helpers/chronik.ts'
 import {STORE, verifyIn} from '../../helpers/crash-points.ts'
 import {expectEventFails} from '../../helpers/planted/raft-server.ts'
 import {expectServerFails, SERVER_MISTAKES} from '../../helpers/planted/server.ts'
+import {sampled} from '../../helpers/sized.ts'
 import {canTrace} from './subjects/programs/search.ts'
 
 const FLAG = '--no-shortcuts'
@@ -19,11 +20,11 @@ describe.runIf(canTrace)('a single server', {timeout: 900_000}, () => {
     expect(code, stdout).toBe(0)
   })
 
-  it.each(SERVER_MISTAKES)('fails with %s', async (mode, cause) => {
+  it.each(sampled(SERVER_MISTAKES))('fails with %s', async (mode, cause) => {
     await expectServerFails(home, mode, cause, FLAG)
   })
 })
 
 describe.runIf(canTrace)('a Raft server', {timeout: 900_000}, () => {
-  it.each(RAFT_EVENTS)('fails in the event %s', event => expectEventFails(home, event, 'with-snapshots', FLAG))
+  it.each(sampled(RAFT_EVENTS))('fails in the event %s', event => expectEventFails(home, event, 'with-snapshots', FLAG))
 })
