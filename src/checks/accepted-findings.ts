@@ -122,7 +122,8 @@ export function withAcceptance(failure: Judgement, signature?: Signature, list?:
     lines: [...failure.lines, {label, text}],
   })
   if (!list) return {...failure, signature}
-  if (!signature) return withLine('note', 'it cannot be accepted, because nothing tells it from other failures')
+  if (!signature)
+    return withLine('note', 'it cannot be accepted without a diagnosis, which tells it from other failures')
   if (reason)
     return {
       ...withLine('why', reason),

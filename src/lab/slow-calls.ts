@@ -27,14 +27,13 @@ const AWAITED: Readonly<Record<string, string | ((args: readonly unknown[]) => s
   'node.kill': 'the kill, and the election after it',
   'node.start': 'a node to start',
   'node.stop': 'a node to stop',
-  rapidFaults: 'the leader changes under rapid faults',
   'topics.readBack': ([topic]) => `the final read of ${topic}`,
   'topics.write': ([topic]) => `writes to ${topic}`,
   'writer.acknowledged': ([n]) => `${n} acknowledged writes`,
 }
 
-/** These run the lab's own code, whose calls speak for themselves. */
-const ENCLOSING: ReadonlySet<string> = new Set(['step'])
+/** The calls within a step report their own waits, and rapid faults their progress. */
+const ENCLOSING: ReadonlySet<string> = new Set(['step', 'rapidFaults'])
 
 /** What a call waits for, to follow the words "waiting for". */
 export function awaitedBy(method: string, args: readonly unknown[]): string | undefined {

@@ -155,7 +155,7 @@ const SKIPPED_MIN = {ms: 5_000, share: 1 / 4}
 /** How the cluster's clock has run. Undefined if it has stayed near real time without an obstacle. */
 export function clockWords({skippedMs = 0, tookMs, whyRealTime}: Report): string | undefined {
   const isNotable = skippedMs >= Math.max(SKIPPED_MIN.ms, SKIPPED_MIN.share * tookMs)
-  const skipped = isNotable && `${seconds(tookMs + skippedMs)} on the cluster's clock, which skips idle time`
+  const skipped = isNotable && `${seconds(tookMs + skippedMs)} on the run's clock, which skips idle time`
   if (whyRealTime === undefined) return skipped || undefined
   return skipped ? `${skipped}, except while ${whyRealTime}` : `no idle time was skipped, because ${whyRealTime}`
 }

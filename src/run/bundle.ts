@@ -180,7 +180,7 @@ export async function extractBundle(bundle: string, into: string, bytesMax = BUN
         throw new BundleError(`${bundle} contains ${oneLine(name)}, which is not part of a run`)
       const path = join(into, ...rest)
       mkdirSync(dirname(path), {recursive: true, mode: 0o700})
-      await writeWithHoles(entry, path, countData)
+      await writeWithHoles(entry as AsyncIterable<Buffer>, path, countData)
     }
     await read
     if (id === undefined) throw new BundleError(`${bundle} contains no run`)

@@ -44,7 +44,8 @@ it.each([
   ['3.6.0', [1], 30, 'fail'],
   [undefined, [1], 30, 'fail'],
 ])('etcd %s on the nodes %j lacks entry 31, and had applied %i: %s', (release, nodes, applied, result) => {
-  const promise = promiseOf({rules: POLLED.engine.rules, release, inSyncMin: 1, topicOrders: []})
+  const {rules} = POLLED.engine
+  const promise = promiseOf({name: undefined, lacked: undefined, rules, release, inSyncMin: 1, topicOrders: []})
   const changes = [{...first, applied}, next({node: 1, lastIndex: 30})]
   expect(runCheck(leaderHasCommitted, evidence({changes}), {...POLLED, nodes, promise}, '').result).toBe(result)
 })

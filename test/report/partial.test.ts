@@ -100,7 +100,7 @@ describe('a run with a warning', () => {
   })
 })
 
-it.each([
+it.each<[Array<'pass' | 'fail'>, string]>([
   [['pass', 'pass'], 'tests="3" failures="0"'],
   [['pass', 'fail'], 'tests="3" failures="1"'],
   [['fail', 'fail'], 'tests="3" failures="2"'],

@@ -112,7 +112,7 @@ export const ETCD: readonly Finding[] = [
     upstream: "bbolt's README, and etcd 16596",
     reproduction: {
       command: example('etcd-torn-database', 'etcd@3.7.5'),
-      shows: /^ +code +write .* in bbolt\.Open/m,
+      shows: /^ +(code +)?write at \S+ in bbolt\.Open/m,
     },
     recognition: {
       engine: 'etcd',

@@ -34,6 +34,7 @@ export interface RapidContext extends IncidentContext {
   incidents: Incidents
   /** The time that is left for faults. */
   leftMs(): number
+  onProgress(text: string): void
 }
 
 /** One execution of `rapidFaults`, within a step of a lab. */
@@ -119,7 +120,7 @@ export class RapidFaults {
     do {
       const before = rapidWorkOf(this.counts)
       for (const parts of drawRound(names, this.#random, this.#steps.faults === 0)) {
-        const outcome = await this.#incident(parts, isOver)
+        const outcome = await this.#incident(parts, isOver, wanted)
         if (!outcome.isHealthy) return outcome
         if (isOver()) break
       }
@@ -135,9 +136,13 @@ export class RapidFaults {
 
   #reportTooFew(wanted: number): void {
     const {leftMs, run} = this.#context
-    const done = `${rapidWorkOf(this.counts)} of ${count(wanted, 'leader change')}`
+    const done = this.#doneOf(wanted)
     if (leftMs() <= 0) run.outOfTime(`stopped after ${done}`)
     else run.check.that('the faults change the leader', undefined, {expected: `${wanted} leader changes`, seen: done})
+  }
+
+  #doneOf(wanted: number): string {
+    return `${rapidWorkOf(this.counts)} of ${count(wanted, 'leader change')}`
   }
 
   #patternsOf(asked: RapidSpec['patterns']): RapidPattern[] {
@@ -148,15 +153,21 @@ export class RapidFaults {
       .filter(name => asked === undefined || asked === 'all' || asked.includes(name))
   }
 
-  async #incident(parts: readonly RoundPart[], isOver: () => boolean): Promise<Outcome> {
-    const {cluster, extendLimit, incidents} = this.#context
+  async #incident(parts: readonly RoundPart[], isOver: () => boolean, wanted: number): Promise<Outcome> {
+    const {cluster, extendLimit, incidents, onProgress} = this.#context
+    const show = (activity: string): void => onProgress(`${this.#doneOf(wanted)}: ${activity}`)
     extendLimit(RECOVERY_FAILOVERS * cluster.failoverTimeoutMs)
     const outcome = await incidents.run(this.#steps.of(parts, isOver), {
-      step: result => this.#steps.ended(result),
+      step: result => {
+        this.#steps.ended(result)
+        show('injecting faults, and waiting for the recovery')
+      },
       beforeChecks: async acceptsWrites => {
+        show('reading back what was written')
         await this.#requests.settle()
         // A node that stays behind has often diverged, which says more than the timeout.
         if (acceptsWrites) await incidents.readReplicas()
+        show('checking the history and the logs')
       },
     })
     return this.#steps.reportShortfall() ? {...outcome, isHealthy: false} : outcome

@@ -220,9 +220,7 @@ function summaryOf(v: NumberedVerdict): string {
     ...new Set(
       v.cites.flatMap(c =>
         c.kind === 'reading'
-          ? [
-              `${c.note ?? 'a status'} (from the process ${c.incarnation} of n${c.node})`,
-            ]
+          ? [`${c.note ?? 'a status'} (from the process ${c.incarnation} of n${c.node})`]
           : c.kind === 'event'
             ? [`event ${c.event}${c.note ? `: ${c.note}` : ''}`]
             : [],

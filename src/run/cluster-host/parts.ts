@@ -302,6 +302,7 @@ export class LabParts {
       rules,
       incidents,
       leftMs: () => this.#leftMs,
+      onProgress: text => emit({say: 'progress', text}),
     })
   }
 

@@ -47,7 +47,7 @@ function rapidFaults(checks = {}) {
     reportFailures: () => false,
     ...checks,
   }
-  const context = {cluster, load, run, evidence, rules: {}, throttle: new Throttle(), extendLimit() {}}
+  const context = {cluster, load, run, evidence, rules: {}, throttle: new Throttle(), extendLimit() {}, onProgress() {}}
   electMany()
   return new RapidFaults({...context, incidents: new Incidents(context as never), leftMs: () => Infinity} as never)
 }

@@ -32,9 +32,16 @@ export default class FindingSave extends BaseCommand {
     const {file, isNew} = save(testOf(finding), nameOf(finding), to)
     if (this.asJson) this.json({run: finding.report.run, number: finding.verdict.number, file})
     else this.out(oneLine(isNew ? `Saved ${file}` : `${file} has this test already.`))
+    this.inform(warningOf(finding))
     this.next(oneLine(testCommand(to, finding.report.request ?? {})))
     return EXIT.ok
   }
+}
+
+function warningOf({verdict: {crash, restart}}: StoredFinding): string[] {
+  const {failed = 0, tried = 0} = (crash ?? restart)?.repeats ?? {}
+  if (failed === tried) return []
+  return [`It failed only ${failed} of ${tried} times, so its test can pass without a fix. Repeat that with --runs.`]
 }
 
 function testOf({dir, verdict}: StoredFinding): string {
