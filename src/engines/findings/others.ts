@@ -65,7 +65,7 @@ export const OTHERS: readonly Finding[] = [
     programLab: {
       needs: 'apt-get',
       crash: {fault: 'kill', harm: 'wrong-data', cause: 'incomplete-write', file: 'binlog.*'},
-      seen: /zero bytes, which nobody wrote/,
+      seen: /zero bytes, and nobody wrote/,
     },
   },
   {
