@@ -54,7 +54,7 @@ describe('real Apache Kafka', {timeout: 1_200_000}, () => {
     // Each step checks its history, and then compares the replicas.
     const intact = ['pass', 'pass']
     expect(steps).toEqual([intact, intact, [lost, 'pass'], intact])
-    expect(run.stdout).toMatch(/^LOST +3 +power loss on all nodes[\s\S]*^LOST [\d,]+ of 8,000/m)
+    expect(run.stdout).toMatch(/^LOST +3 +power loss on all nodes[\s\S]*^LOST: .*LOST [\d,]+ of 8,000/m)
     expect(run.code).toBe(0)
   })
 
