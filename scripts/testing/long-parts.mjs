@@ -46,7 +46,7 @@ export const PARTS = {
   'no-shortcuts': {
     about:
       'the crash search and rapid faults give a third of the planted mistakes the same verdict with --no-shortcuts',
-    minutes: 12,
+    minutes: 22,
   },
   'self-test-plants': {
     about: 'the suites find the bugs that are planted in the embedded broker',

@@ -40,7 +40,8 @@ export const LIBRARY_MISTAKES = [
  * The mistakes of each cause. One that is not listed here needs no crash, and so has no cause.
  *
  * `names-sorted-as-text` does harm whenever segments 9 and 10 both exist. That usually needs no crash. But if a flush
- * creates segment 10, it also deletes segment 9, and only a kill during that flush leaves both.
+ * creates segment 10, it also deletes segment 9, and only a kill during that flush leaves both. Recovery accepts a
+ * missing header only in what it takes for the last segment, so it also refuses segment 10 until that has its header.
  */
 const CAUSES: Record<string, string[]> = {
   'not-synced': ['wal-no-fsync', 'delete-no-fsync', 'truncate-no-fsync', 'recovered-tail-not-synced'],
@@ -53,7 +54,7 @@ const CAUSES: Record<string, string[]> = {
     'truncate-deletes-oldest-first',
   ],
   'incomplete-write': ['torn-tail-kept', 'checksum-not-verified'],
-  'created-in-place': ['empty-segment-refused'],
+  'created-in-place': ['empty-segment-refused', 'names-sorted-as-text'],
   'rewritten-in-place': ['repair-rewrites-in-place'],
   'fsync-error-ignored': ['fsync-error-ignored'],
   'error-ignored': ['table-write-error-ignored', 'short-write', 'goes-on-after-failed-write'],
