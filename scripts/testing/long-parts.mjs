@@ -21,7 +21,7 @@ export const PARTS = {
   },
   guides: {
     about: 'the slow cases of the guides and of explore',
-    minutes: 8,
+    minutes: 5,
   },
   'user-programs': {
     about: 'the slow cases of adapters and engine files',
@@ -33,15 +33,15 @@ export const PARTS = {
   },
   'raft-mistakes': {
     about: "rapid faults and Raft's events find the mistakes that are planted in a Raft server",
-    minutes: 17,
+    minutes: 20,
   },
   'crash-bugs': {
     about: 'the crash search finds planted bugs, and its model agrees with ext4 and XFS',
-    minutes: 13,
+    minutes: 10,
   },
   'planted-store': {
     about: 'the crash search finds the mistakes that are planted in a storage library, and passes it without them',
-    minutes: 14,
+    minutes: 9,
   },
   'no-shortcuts': {
     about:
@@ -50,11 +50,11 @@ export const PARTS = {
   },
   'self-test-plants': {
     about: 'the suites find the bugs that are planted in the embedded broker',
-    minutes: 11,
+    minutes: 8,
   },
   'self-test-controls': {
     about: 'the suites pass harmless changes of the embedded broker, and fail bugs that they once missed',
-    minutes: 6,
+    minutes: 4,
   },
   usage: {
     about: 'clusters of many kinds, deadlines, the files of old releases, other clients, and npm install',
@@ -67,12 +67,12 @@ export const PARTS = {
   },
   'busy-machine': {
     about: 'no false failure with few CPUs or much load; it runs alone, because it takes the CPUs from other tests',
-    minutes: 6,
+    minutes: 3,
     runsAlone: true,
   },
   kafka: {
     about: 'Apache Kafka; needs Java and Maven',
-    minutes: 11,
+    minutes: 10,
     runsAlone: true,
   },
   brokers: {
@@ -101,15 +101,15 @@ export const PARTS = {
   },
   findings: {
     about: 'the findings in NATS, etcd, RabbitMQ and commands; needs Go, and RabbitMQ or micromamba',
-    minutes: 16,
+    minutes: 10,
   },
   'program-findings': {
     about: 'the findings in examples/programs; needs Go, Rust, Maven, Python, micromamba, and apt-get on Debian 12',
-    minutes: 13,
+    minutes: 15,
   },
   'kafka-findings': {
     about: 'the bugs of Apache Kafka in docs/findings.md; needs Java and Maven',
-    minutes: 11,
+    minutes: 7,
     runsAlone: true,
   },
   'kafka-durability': {
