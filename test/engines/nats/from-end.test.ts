@@ -60,7 +60,7 @@ describe.each([STREAM, GROUP])('%s', dir => {
     ],
     ['a length that leads into a record', 2, bytes => bytes.fill(9, RECORD_BYTES, RECORD_BYTES + 1), 'corrupt'],
     ['a length that leads to a later record', 2, bytes => bytes.fill(3, RECORD_BYTES + 2, RECORD_BYTES + 3), 'corrupt'],
-    ['a compressed block', 1, bytes => bytes.fill('cmp\x01', 0, 4), 'undecoded'],
+    ['a block that cannot be decompressed', 1, bytes => bytes.fill('cmp\x01', 0, 4), 'corrupt'],
   ])('has the same items from both ends, with %s', (_, number, damage, problem) => {
     writeFileSync(blockFile(dir, number), damage(readFileSync(blockFile(dir, number))))
     const items = outline(listOf(dir))
