@@ -39,7 +39,7 @@ describe('mutants on trial', () => {
     })
     const trials = new Trials(program)
     try {
-      expect(await trials.of(1, runs)).toMatchObject({end: 'caught', seeds: 1, by: expect.stringMatching(/^[LHP]/)})
+      expect(await trials.of(1, runs)).toMatchObject({end: 'caught', seeds: 1, by: 'leader-elected'})
       expect(await trials.of(0, runs)).toEqual({end: 'survived', seeds: 1, differed: 0})
       expect(await trials.of(1, runs, true)).toMatchObject({end: 'caught'})
     } finally {

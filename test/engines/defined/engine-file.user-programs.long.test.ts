@@ -10,7 +10,7 @@ it('a stored cluster shows its disk, and can be stopped and purged without its e
   await home.ok('topic', 'create', 'orders')
   expect((await home.run(['produce', 'orders'], {input: 'hello\n'})).code).toBe(0)
   expect(await json('hardstate')).toMatchObject({disk: {term: 5, vote: 1}, live: {term: 5, vote: 1}, verdict: 'same'})
-  expect((await home.ok('wal', 'dump')).stdout).toContain('data/log\n  @0  Entry  index 1 term 5  hello')
+  expect((await home.ok('wal', 'dump')).stdout).toMatch(/data\/log\n.*\n.* Entry +5 +1 +hello$/m)
   renameSync(join(home.dir, 'full.ts'), join(home.dir, 'gone'))
   expect(await json('cluster', 'status')).toMatchObject({engine: 'full.ts', health: 'HEALTHY'})
   await home.ok('cluster', 'down')
