@@ -26,7 +26,7 @@ describe('programs on trial', {timeout: 400_000, concurrent: true}, () => {
 
   it('a sound one passes without committed offsets, and when its writes fail for good', async () => {
     const done = await trial(['node', 'examples/sound.js'], '--duplicates', 'allowed', '--steps', 'first,reject,again')
-    expect(done.stdout.match(/^PASS/gm)).toHaveLength(3)
+    expect(done.stdout.match(/^PASS +\d/gm)).toHaveLength(3)
   })
 
   it.each([
