@@ -1,6 +1,7 @@
 // The rules for terms, votes and elections (Raft, sections 5.2 and 5.4.1).
 import {UNNAMED_VOTE} from '../../../base/contracts/disk-reading.ts'
 import type {NodeId, Term} from '../../../base/ids.ts'
+import {groupedBy} from '../../../base/lists.ts'
 import type {PushedChange} from '../../evidence.ts'
 import {withoutLateReports} from '../../lost-state.ts'
 import type {Permissions} from '../../promise/permissions.ts'
@@ -113,8 +114,8 @@ export function* leadersWithoutMajority(history: RaftHistory): Generator<Violati
 /** The first sign of a leader, and then the first report of each node that leads. A faulty term may have several. */
 function signsOfLeaders({reports}: RaftHistory, {firstSign, term}: Election): LeaderSign[] {
   const claims = reports.filter(report => report.role === 'leader' && report.term === term)
-  const firstClaims = claims.filter(claim => claim === claims.find(({node}) => node === claim.node))
-  return firstSign ? [firstSign, ...firstClaims.map(({atMs, node}) => ({atMs, node}))] : []
+  const firstClaims = [...groupedBy(claims, ({node}) => node)].map(([node, [{atMs}]]) => ({atMs, node}))
+  return firstSign ? [firstSign, ...firstClaims] : []
 }
 
 function isFor({vote}: Change, candidate: NodeId): boolean {
