@@ -133,12 +133,6 @@ export interface Verdict {
 /** What a check returns. The runner adds the check's id and how to repeat it. */
 export type Judgement = Omit<Verdict, 'check' | 'title' | 'again'>
 
-/** Why a check is unknown when its wait was shortened. */
-export const STALLED = 'the cluster stalled after an earlier failure, and was not waited for again'
-
-/** Why a check is unknown when an interrupt may have made it fail. */
-export const INTERRUPTED = 'the run was interrupted before this was decided'
-
 /** A result as it is displayed. */
 export type Outcome = Result | 'lost' | 'warning' | 'accepted' | 'partial' | 'missed'
 

@@ -10,6 +10,7 @@ import {
   openSync,
   writeSync,
 } from 'node:fs'
+import {open} from 'node:fs/promises'
 import {dataBlocks} from './data-blocks.ts'
 
 /** Smaller files are not worth a search for zeros. */
@@ -38,6 +39,30 @@ export function copySparseTree(source: string, target: string): void {
     return false
   }
   cpSync(source, target, {recursive: true, verbatimSymlinks: true, filter: copyUnlessFile})
+}
+
+/** Leaves holes in place of the chunks of zeros. `beforeWrite` gets the length of each other chunk. */
+export async function writeWithHoles(
+  chunks: AsyncIterable<Buffer>,
+  path: string,
+  beforeWrite: (bytes: number) => void,
+): Promise<void> {
+  // `wx` rejects a duplicate name or an existing file, and never follows a link.
+  const file = await open(path, 'wx', 0o600)
+  try {
+    let size = 0
+    for await (const chunk of chunks) {
+      if (!chunk.equals(Buffer.alloc(chunk.length))) {
+        beforeWrite(chunk.length)
+        for (let done = 0; done < chunk.length; )
+          done += (await file.write(chunk, done, chunk.length - done, size + done)).bytesWritten
+      }
+      size += chunk.length
+    }
+    await file.truncate(size)
+  } finally {
+    await file.close()
+  }
 }
 
 function copyBlocks(from: number, target: string, {mode, size}: {mode: number; size: number}): void {

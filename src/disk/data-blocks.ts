@@ -1,8 +1,14 @@
-import {readSync} from 'node:fs'
+import {readSync, type Stats} from 'node:fs'
 import {dataEnd} from './tracer/data-end.ts'
 
 /** Small enough for the processor's cache. */
 const ZEROS = Buffer.alloc(1 << 17)
+const STAT_BLOCK_BYTES = 512
+
+/** The space that a file takes on its disk. Holes take none. */
+export function allocatedBytes({blocks}: Stats): number {
+  return blocks * STAT_BLOCK_BYTES
+}
 
 /**
  * The blocks of an open file from this offset on that are not all zeros. Its preallocated rest is not read. A block is

@@ -18,6 +18,7 @@ const finding = z.strictObject({
   crashAt: text,
   between: z.tuple([z.string(), z.string()]).optional(),
   occurrence: index.optional(),
+  isIntermittent: z.boolean().optional(),
   isLasting: z.boolean().optional(),
   lost: text,
   variant: text,

@@ -1,11 +1,11 @@
 // A node that exits by itself is the finding. What the cluster then fails to do without it is only a consequence.
 import type {NodeId} from '../base/ids.ts'
 import {distinct} from '../base/lists.ts'
-import {nodeNames} from '../base/node-names.ts'
 import {meaningOf} from '../checks/definitions/index.ts'
 import {NOT_HIGHER} from '../checks/definitions/live.ts'
 import {isUnexpectedExit} from '../checks/definitions/process.ts'
 import type {Evidence} from '../checks/evidence.ts'
+import {exitWords} from '../checks/excuses.ts'
 import type {Verdict} from '../checks/verdict.ts'
 
 export class UnexpectedExits {
@@ -56,8 +56,4 @@ export function exitedNodes({exits, starts}: Pick<Evidence, 'exits' | 'starts'>,
 function needsQuorum({because, check, errorCode, result}: Verdict): boolean {
   if (result !== 'fail') return false
   return errorCode === 'CHRONIK_NOT_SEEN' || (meaningOf({check}) === 'unavailability' && because !== NOT_HIGHER)
-}
-
-export function exitWords(nodes: readonly NodeId[]): string {
-  return `${nodeNames(nodes)} had exited unexpectedly`
 }

@@ -1,5 +1,4 @@
 import {createReadStream, createWriteStream, lstatSync, mkdirSync, readdirSync, rmSync} from 'node:fs'
-import {open} from 'node:fs/promises'
 import {homedir} from 'node:os'
 import {dirname, join} from 'node:path'
 import {Readable} from 'node:stream'
@@ -9,6 +8,8 @@ import tar from 'tar-stream'
 import {CRASH_STATES_DIR} from '../base/contracts/crash-search.ts'
 import {ChronikError, EXIT} from '../base/errors.ts'
 import {oneLine} from '../base/one-line.ts'
+import {writeWithHoles} from '../disk/copy-sparse.ts'
+import {allocatedBytes} from '../disk/data-blocks.ts'
 import {decompressedMembers, gzipMember} from '../lab/evidence/gzip-members.ts'
 import {LOG_CAPTURES_FILE} from '../lab/evidence/log-captures/file.ts'
 import {EVIDENCE_FILE} from '../lab/evidence/stored-evidence.ts'
@@ -19,7 +20,6 @@ import {partOfFinding} from './runs.ts'
 const BUNDLE_BYTES_MAX = 512 << 20
 /** With the holes of preallocated logs, the files may be this many times as large. */
 const HOLES_TIMES_MAX = 32
-const STAT_BLOCK_BYTES = 512
 const ENTRIES_MAX = 20_000
 
 /** The parts of a run folder that go into a bundle. Not suite-host.log, because a lab may print secrets. */
@@ -111,7 +111,7 @@ function contentsOf(runDir: string): Contents {
       // Symbolic links and sockets are skipped.
       if (stat.isDirectory()) walk(path)
       if (!stat.isFile()) continue
-      const bytes = Math.min(stat.size, stat.blocks * STAT_BLOCK_BYTES)
+      const bytes = Math.min(stat.size, allocatedBytes(stat))
       found.files.push({path, size: stat.size, bytes, mode: 0o600 | (stat.mode & 0o100)})
     }
   }
@@ -190,30 +190,6 @@ export async function extractBundle(bundle: string, into: string, bytesMax = BUN
     rmSync(into, {recursive: true, force: true})
     if (error instanceof ChronikError) throw error
     throw new BundleError(`${bundle} is not a chronik bundle: ${oneLine((error as Error).message)}`)
-  }
-}
-
-/** Leaves holes in place of the chunks of zeros. `beforeWrite` gets the length of each other chunk. */
-async function writeWithHoles(
-  chunks: AsyncIterable<Buffer>,
-  path: string,
-  beforeWrite: (bytes: number) => void,
-): Promise<void> {
-  // `wx` rejects a duplicate name or an existing file, and never follows a link.
-  const file = await open(path, 'wx', 0o600)
-  try {
-    let size = 0
-    for await (const chunk of chunks) {
-      if (!chunk.equals(Buffer.alloc(chunk.length))) {
-        beforeWrite(chunk.length)
-        for (let done = 0; done < chunk.length; )
-          done += (await file.write(chunk, done, chunk.length - done, size + done)).bytesWritten
-      }
-      size += chunk.length
-    }
-    await file.truncate(size)
-  } finally {
-    await file.close()
   }
 }
 

@@ -126,6 +126,8 @@ export interface ExpectedFinding {
   between?: [string, string]
   /** How many operations at the site of the crash had come before. That one is tried first. */
   occurrence?: number
+  /** A repeat of the crash has passed, so one pass of it does not show a fix. */
+  isIntermittent?: boolean
   /** The injected error has also failed the next calls of its site. */
   isLasting?: boolean
   /** The site whose operations a power loss has discarded, and the kind of that loss. */

@@ -17,9 +17,10 @@ import {
   type PushedChange,
   type StartRecord,
 } from '../evidence.ts'
+import {STALLED} from '../excuses.ts'
 import {mayBeNewReplica, startsAnew, withoutLateReports} from '../lost-state.ts'
 import {Permissions} from '../promise/permissions.ts'
-import {fail, type Judgement, notApplicable, pass, STALLED, unknown} from '../verdict.ts'
+import {fail, type Judgement, notApplicable, pass, unknown} from '../verdict.ts'
 import {changeCite, changeWords, nodeWords} from '../words.ts'
 import {deathsOf, quorumAgain, withoutQuorum} from './downtime.ts'
 

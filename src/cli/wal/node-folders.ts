@@ -6,6 +6,7 @@ import {fileTreeOf} from '../../base/io/node/file-tree.ts'
 import {isWithin, withoutAliases} from '../../base/io/node/linked-files.ts'
 import {directoriesIn} from '../../base/io/node/live-files.ts'
 import type {Absent} from '../../engines/disk/results.ts'
+import {isCopyOf} from '../../engines/remedies/script.ts'
 import type {Target} from './targets.ts'
 
 /** A volume often has the data in a subdirectory, such as `var/lib/etcd`. */
@@ -37,7 +38,8 @@ export function nodesIn(folder: Target, isNode: (path: string) => boolean): Node
     return depth < DEPTH_MAX ? childrenOf(target).flatMap(child => search(child, depth + 1)) : []
   }
   // A cluster keeps the old files of repaired and replaced nodes there.
-  const searched = children.filter(child => !child.name.endsWith('/aside') && !isCopyOfRepair(child, children))
+  const isCopy = ({path}: Target): boolean => children.some(sibling => isCopyOf(path, sibling.path))
+  const searched = children.filter(child => !child.name.endsWith('/aside') && !isCopy(child))
   const found = searched.map(child => search(child, 1))
   // A search that was cut short must not pass for one that has found every node.
   if (found.flat().length === 0 || left < 0) return undefined
@@ -51,12 +53,6 @@ export function nodesIn(folder: Target, isNode: (path: string) => boolean): Node
   const unreadable = unreadableBeside(nodes, folder)
   const readable = absent.filter(child => !unreadable.some(({path}) => path === child.path))
   return {nodes, absent: [...readable.map(withoutLog), ...unreadable]}
-}
-
-/** A step of `wal verify` first copies the node's directory to such a name beside it. */
-function isCopyOfRepair({path}: Target, siblings: readonly Target[]): boolean {
-  const original = /^(.*)\.copy\d*$/.exec(path)?.[1]
-  return siblings.some(sibling => sibling.path === original)
 }
 
 /** A directory that cannot be read may be another node, or the rest of a node that was found only in part. */

@@ -52,7 +52,7 @@ export class VerifiedDirectory {
 
   constructor(path: string, tree: FileTree, damagedFiles: readonly string[], broker?: BrokerProcess) {
     this.path = path
-    this.defaultCopy = `${path}.copy`
+    this.defaultCopy = defaultCopyOf(path)
     this.tree = tree
     this.broker = broker
     this.#damagedFiles = distinct(damagedFiles)
@@ -66,13 +66,22 @@ export class VerifiedDirectory {
   }
 }
 
+function defaultCopyOf(dir: string): string {
+  return `${dir}.copy`
+}
+
+/** Says whether a step has made this directory as a copy of `dir`. Later copies have a number. */
+export function isCopyOf(path: string, dir: string): boolean {
+  return path.replace(/\d+$/, '') === defaultCopyOf(dir)
+}
+
 export function isScript(lines: readonly string[] | undefined): boolean {
   return lines?.[0] === '('
 }
 
 /** The progress files of the steps on `dir` that have not ended, if their copies are in the default place. */
 export function unfinishedSteps(dir: string): string[] {
-  const prefix = `${basename(dir)}.copy`
+  const prefix = defaultCopyOf(basename(dir))
   return filesIn(dirname(dir))
     .filter(name => name.startsWith(prefix) && /^\d*\.step-[\da-f]+(\.start)?$/.test(name.slice(prefix.length)))
     .map(name => join(dirname(dir), name))

@@ -7,6 +7,7 @@ import {timeoutClock} from '../../base/io/node/timeout-clock.ts'
 import {lastingDamage} from '../../checks/damage.ts'
 import {NOT_HIGHER} from '../../checks/definitions/live.ts'
 import type {Evidence} from '../../checks/evidence.ts'
+import {OVERLOADED} from '../../checks/excuses.ts'
 import {type Judgement, unknown, type Verdict} from '../../checks/verdict.ts'
 import type {Throttle} from '../../workloads/throttle.ts'
 import {describeStorm, LONGER_TIMEOUTS, type Storm, TermRises} from './storm.ts'
@@ -16,7 +17,6 @@ const WINDOW_MS = 10_000
 /** The requests that are in flight at a pause have ended after this time. */
 const DRAIN_MS = 3_000
 const POLL_MS = 50
-const OVERLOADED = "chronik's load may have caused the stall: single writes were acknowledged while it was paused"
 
 export interface StormContext {
   snapshot(): ClusterSnapshot

@@ -5,6 +5,7 @@ import {beforeEach, describe, expect, it} from 'vitest'
 import type {JournalEvent} from '../../../src/base/contracts/journal.ts'
 import {runCheck} from '../../../src/checks/check.ts'
 import {CHECKS} from '../../../src/checks/definitions/index.ts'
+import {exitWords, OVERLOADED, STALLED} from '../../../src/checks/excuses.ts'
 import type {Verdict} from '../../../src/checks/verdict.ts'
 import {
   asJudged,
@@ -142,5 +143,18 @@ describe('stored evidence', () => {
     expect(recheck(report([{...was, result: 'fail'}]), stored)[0].same).toBe(false)
     const lost = {...all, history: new Book().sent('a', 0).sent('b', 1).drained({1: 'b'}, 2).operations}
     expect(recheck(r, {...stored, evidence: lost})[0]).toMatchObject({same: false, now: {result: 'fail'}})
+  })
+
+  it.each([
+    [{because: OVERLOADED}, undefined],
+    [{because: `${OVERLOADED}; the machine was busy`, cause: OVERLOADED}, undefined],
+    [{because: exitWords([2, 3])}, undefined],
+    [{because: STALLED}, undefined],
+    [{because: 'no evidence was collected'}, 'fail'],
+  ])('an unknown result with %j becomes %s, although its check fails', (reason, now) => {
+    const lost = {...all, history: new Book().sent('a', 0).sent('b', 1).drained({1: 'b'}, 2).operations}
+    const stored = {evidence: lost, judged: [judged('1.1', 'no-lost-write', 99)], cpuWaits: [], timeOf: Number}
+    const was = {...runCheck(CHECKS.get('no-lost-write')!, lost, about, ''), result: 'unknown', ...reason} as const
+    expect(recheck(report([was]), stored)[0].now?.result).toBe(now)
   })
 })

@@ -6,6 +6,7 @@ import type {Judgement} from '../../../src/checks/verdict.ts'
 import {workOf} from '../../../src/checks/work-of-verdicts.ts'
 import {acceptedReport} from '../../../src/report/accepted-findings.ts'
 import {Batches} from '../../../src/search/restart/batch.ts'
+import {filesOf} from '../../../src/search/restart/finding/files.ts'
 import {RestartSearch, type SearchHost} from '../../../src/search/restart/search.ts'
 import type {EngineCalls, Exit, Servers} from '../../../src/search/restart/server.ts'
 import {tempDir} from '../../helpers/temp-dir.ts'
@@ -135,6 +136,20 @@ it('reports one bug once, with only the options that it needs', async () => {
   expect(findings.map(({steps}) => steps)).toEqual([
     [{call: 'put', round: 0, args: {key: 'a', value: 0, sealed: true, pinned: true}}],
   ])
+})
+
+it.each([
+  [8, 1],
+  [1, 4],
+])('the test of a case that has failed in %i of 8 copies checks it %i times', async (failed, rounds) => {
+  const [{signature}] = (await searched({recover: losesSealed})).verdicts
+  const one = (signature as {case: RestartCase}).case
+  const found = {repeated: {case: one, failed, tried: 8}} as never
+  const {test} = filesOf({name: 'sealed', found, similar: []}, 'fake')
+  const check = vi.fn()
+  const source = test.replace(/^import .*$/m, '').replace('export default', 'return')
+  await new Function('lab', source)((_: object, run: (context: object) => unknown) => run({restarts: {check}}))
+  expect(check.mock.calls).toEqual(new Array(rounds).fill([one]))
 })
 
 describe('with an accepted finding', () => {

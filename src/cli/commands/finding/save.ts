@@ -15,6 +15,7 @@ const FOLDER = 'crash-tests'
 /** The name comes from report.json, so it must not lead out of the run folder. */
 const FINDING_FOLDER = /^[\w-]+\/[\w-]+$/
 const NAME_OF_LAB = /(?<=\bname: ["'])[\w-]+(?=["'])/
+const DEPENDS_ON_TIMING = 'This test repeats the faults, but not their timing. Run it several times with --runs.'
 
 export default class FindingSave extends BaseCommand {
   static override summary = 'Copy the regression test of a finding into your project.'
@@ -32,16 +33,10 @@ export default class FindingSave extends BaseCommand {
     const {file, isNew} = save(testOf(finding), nameOf(finding), to)
     if (this.asJson) this.json({run: finding.report.run, number: finding.verdict.number, file})
     else this.out(oneLine(isNew ? `Saved ${file}` : `${file} has this test already.`))
-    this.inform(warningOf(finding))
+    if (finding.verdict.faults) this.inform([DEPENDS_ON_TIMING])
     this.next(oneLine(testCommand(to, finding.report.request ?? {})))
     return EXIT.ok
   }
-}
-
-function warningOf({verdict: {crash, restart}}: StoredFinding): string[] {
-  const {failed = 0, tried = 0} = (crash ?? restart)?.repeats ?? {}
-  if (failed === tried) return []
-  return [`It failed only ${failed} of ${tried} times, so its test can pass without a fix. Repeat that with --runs.`]
 }
 
 function testOf({dir, verdict}: StoredFinding): string {

@@ -1,10 +1,10 @@
 // Reads, writes and compares the contents of one real file. No process may be changing it.
 import {closeSync, fstatSync, ftruncateSync, lstatSync, openSync, readSync, statfsSync, writevSync} from 'node:fs'
 import {pathBytes} from '../../../base/io/node/file-names.ts'
+import {allocatedBytes} from '../../data-blocks.ts'
 import {PAGE_BYTES, SparseFile} from './sparse-file.ts'
 
 const CHUNK_BYTES = 1 << 17
-const STAT_BLOCK_BYTES = 512
 /** ext4, XFS and tmpfs. They do not compress, and count a block as soon as it is written. */
 const EXACT_BLOCK_COUNTS = [0xef53, 0x58465342, 0x01021994]
 const ZEROS = Buffer.alloc(CHUNK_BYTES)
@@ -82,11 +82,11 @@ function* chunksWithData(path: string, fd: number, size: number): Generator<{at:
 
 /** Undefined: the file has no holes, or the number of its blocks is not reliable. */
 function sparseBlocksOf(path: string, fd: number): {count: number; bytes: number} | undefined {
-  const {blocks, size} = fstatSync(fd)
-  if (blocks * STAT_BLOCK_BYTES >= size) return undefined
+  const stat = fstatSync(fd)
+  if (allocatedBytes(stat) >= stat.size) return undefined
   const {type, bsize} = statfsSync(pathBytes(path))
   const isExact = EXACT_BLOCK_COUNTS.includes(type) && CHUNK_BYTES % bsize === 0
-  return isExact ? {count: (blocks * STAT_BLOCK_BYTES) / bsize, bytes: bsize} : undefined
+  return isExact ? {count: allocatedBytes(stat) / bsize, bytes: bsize} : undefined
 }
 
 function isZero(bytes: Buffer): boolean {

@@ -1,7 +1,7 @@
 // Gives a task of the plan its verdict. It builds the crash state, starts the whole program from that state, and makes
 // a failure a suspect.
 
-import type {Ending} from '../../../base/contracts/work.ts'
+import {type Ending, OUT_OF_TIME} from '../../../base/contracts/work.ts'
 import {withoutAcceptedLoss} from '../finding/accepted-loss.ts'
 import {describeState} from '../finding/describe.ts'
 import {type Crash, stateOf, type Task, type TaskGroup} from '../plan/task.ts'
@@ -41,12 +41,12 @@ export class FullCheck implements TaskCheck {
   async run(group: TaskGroup, task: Task, isRequired: boolean): Promise<Ending | undefined> {
     const action = task.action()
     const key = isRequired ? task.key : undefined
-    if ('rule' in action) return this.errors.run(action, {group, key})
+    if ('rule' in action) return this.#repeated(task.passes, () => this.errors.run(action, {group, key}))
     const crash = {...action, group, key}
     // An optional power loss that has nothing to remove would only repeat the kill.
     if (!isRequired && crash.variant && this.stateOf(crash).losses.size === 0) return undefined
     this.#search.results.addSuspicion(group, task)
-    return this.check(crash)
+    return this.#checkRepeatedly(crash, task.passes)
   }
 
   async check(crash: Crash): Promise<Ending> {
@@ -87,16 +87,24 @@ export class FullCheck implements TaskCheck {
 
   /** A plan may repeat the restart, because it can fail only sometimes. */
   async tryCleanRestart(timeline: Timeline, key?: string): Promise<Ending> {
-    const kill = endOf(timeline)
-    let ending = await this.check({kill, key})
-    for (let nth = 1; nth < this.#search.plan.work.cleanRestarts && ending.result === 'pass'; nth++)
-      ending = await this.check({kill, key, isRepetition: true})
-    return ending
+    return this.#checkRepeatedly({kill: endOf(timeline), key}, this.#search.plan.work.cleanRestarts)
   }
 
   /** An operation survives the crash if its loss is already known to do harm. */
   stateOf(crash: Crash): CrashState {
     return stateOf(crash, lost => this.#search.isKnownToHarm(lost, crash.group ?? {}))
+  }
+
+  #checkRepeatedly(crash: Crash, passes: number | undefined): Promise<Ending> {
+    return this.#repeated(passes, nth => this.check(nth === 0 ? crash : {...crash, isRepetition: true}))
+  }
+
+  /** Ends at the first result that is not a pass. */
+  async #repeated(passes: number | undefined, once: (nth: number) => Promise<Ending>): Promise<Ending> {
+    let ending = await once(0)
+    for (let nth = 1; nth < (passes ?? 1) && ending.result === 'pass'; nth++)
+      ending = this.#search.hasTime ? await once(nth) : OUT_OF_TIME
+    return ending
   }
 
   async #start(

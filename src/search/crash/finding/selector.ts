@@ -11,13 +11,14 @@ import type {Finding} from './finding.ts'
 import {namesOf} from './signature.ts'
 
 export function selectorOf(finding: Finding, original?: OriginalProgram): CrashSelector {
-  const {state, culprit, lost, violation, scope, fileSystems} = finding
+  const {state, culprit, lost, violation, scope, fileSystems, repeats} = finding
   const {origin, script} = state.timeline.injected?.source ?? state.timeline
   const {harm} = violation
   const after = origin && (isCleanStop(origin) ? {} : selectorOfState(origin, {harm}))
   const fileSystem = fileSystems.includes(DEFAULT_FILE_SYSTEM) ? undefined : fileSystems.at(-1)
-  const expected = {harm, ...namesOf(finding), lost: lost?.site, writes: scope.writes, fileSystem, after, original}
-  if (!culprit && isCleanStop(state)) return {script, finding: {harm, original}}
+  const ofEveryFinding = {harm, isIntermittent: repeats.failed < repeats.tried || undefined, original}
+  if (!culprit && isCleanStop(state)) return {script, finding: ofEveryFinding}
+  const expected = {...namesOf(finding), lost: lost?.site, writes: scope.writes, fileSystem, after, ...ofEveryFinding}
   // The operation that failed before a restart is not in the trace of the recovery.
   const isInherited = culprit?.step.operation.isInjected && !state.timeline.injected
   return {script, ...selectorOfState(state, expected, isInherited ? undefined : culprit?.step)}

@@ -2,7 +2,13 @@
 import type {CrashSelector, TestedBug} from '../../../base/contracts/crash-search.ts'
 import {isOfTest, patternOf} from '../../../checks/accepted-findings.ts'
 import type {Timeline} from '../trace/timeline.ts'
-import {isEvidenceFor, lacksOperationOf, type RegressionOptions, regressionGroups} from './regression.ts'
+import {
+  isEvidenceFor,
+  lacksOperationOf,
+  PASSES_IF_INTERMITTENT,
+  type RegressionOptions,
+  regressionGroups,
+} from './regression.ts'
 import type {SearchPlan} from './search-plan.ts'
 import {otherRequiredScripts, selectedSites} from './selected-sites.ts'
 import {type PlannedSubject, type PlanRequest, wholeSearch} from './whole-search.ts'
@@ -51,7 +57,7 @@ export function regressionTest(
       contextsToTry: whole.work.contextsToTry,
       // Without a time limit, the groups above have only a few optional tasks.
       optional: 'all',
-      cleanRestarts: isAtOperation ? 1 : REPEATS.cleanRestarts,
+      cleanRestarts: isAtOperation ? 1 : cleanRestartsFor(selector),
       runsOfFirstEvent: () => (isAtOperation ? 1 : REPEATS.events),
       firstStep: {isAtOperation},
       testedBug: skipsWiderSearch ? undefined : bug,
@@ -69,6 +75,10 @@ export function regressionTest(
       testedLoss: selector.finding?.lost,
     },
   }
+}
+
+function cleanRestartsFor({finding}: CrashSelector): number {
+  return finding?.isIntermittent ? PASSES_IF_INTERMITTENT : REPEATS.cleanRestarts
 }
 
 /**

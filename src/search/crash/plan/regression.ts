@@ -14,6 +14,8 @@ import {type Action, coversSite, type PlanOptions, type Task, type TaskGroup} fr
 /** How many tasks repeat the crash of the finding. A new run may miss an occurrence, so fewer replays are required. */
 const SAME_CRASH = {tasks: 8, requiredReplays: 2}
 const NEAREST_TASKS = 2
+/** Harm that shows in one start of ten has a chance of 4% to pass so many. */
+export const PASSES_IF_INTERMITTENT = 30
 const OCCURRENCES_MAX = 64
 
 /** The operations of a timeline at the selected site. */
@@ -70,8 +72,14 @@ export function regressionGroups(
   const firstCrashes = after?.fault && !timeline.origin ? sameCrash(timeline, after, ofOwnCrash) : []
   const [own, ...similar] = canHaveIt && file !== undefined ? sameCrash(timeline, selector, ofOwnCrash) : []
   const nearest = own || timeline.origin ? [] : nearestCrashes(planned, onFile)
-  const firstStep = [...firstCrashes, ...(own ? [{...own, isOwnCrash: true}] : []), ...similar, ...nearest]
+  const firstStep = [...firstCrashes, ...(own ? [asOwnCrash(own, selector)] : []), ...similar, ...nearest]
   return [...firstStep.map(group => ({...group, isOfFirstStep: true})), ...others]
+}
+
+function asOwnCrash(group: TaskGroup, {finding}: CrashSelector): TaskGroup {
+  const [first, ...others] = group.required
+  const passes = finding?.isIntermittent ? PASSES_IF_INTERMITTENT : 1
+  return {...group, isOwnCrash: true, required: [{...first, passes}, ...others]}
 }
 
 /** A few kills and power losses at each site of the file. They answer for a crash whose operation a fix has removed. */

@@ -65,6 +65,8 @@ export interface Task {
   step?: Step
   /** The task is among those that fail most often, so it precedes the other required tasks. */
   isLikelyToFail?: boolean
+  /** How often the task must pass, if its harm shows only sometimes. */
+  passes?: number
 }
 
 /** One fault at one site. */

@@ -8,6 +8,8 @@ import {describeCalls, describeEvidence, describeServer, titleOf} from './descri
 
 /** It repeats the finding without chronik. */
 export const SCRIPT = 'repeat.mjs'
+/** Each round runs several copies of the case. */
+const ROUNDS_IF_INTERMITTENT = 4
 
 /** The case that a finding shows. */
 export interface Example {
@@ -34,9 +36,16 @@ export function filesOf({name, found, similar, hasScript}: Example, program: str
   }
   const test = labFile({
     options: {name, proves: 'A restart after these calls changes nothing.', needs: ['generated-calls'], damages: true},
-    run: `({restarts}) =>\n${indented(`restarts.check(${literal(repeated.case)})`)}`,
+    run: sourceOfTest(repeated),
   })
   return {report, test}
+}
+
+function sourceOfTest({case: one, failed, tried}: Repeated): string {
+  const check = `restarts.check(${literal(one)})`
+  if (failed === tried) return `({restarts}) =>\n${indented(check)}`
+  const loop = `for (let round = 0; round < ${ROUNDS_IF_INTERMITTENT}; round++)\n${indented(`await ${check}`)}`
+  return `async ({restarts}) => {\n${indented(loop)}\n}`
 }
 
 export function caseParagraphs(plan: ServerPlan, evidence: Evidence): Paragraph[] {

@@ -88,6 +88,31 @@ describe('a lab', () => {
     expect([findings[0].culprit?.pattern, resultOf(search)]).toEqual(['not-atomic', 'fail'])
   })
 
+  it.each([
+    ['a crash', (state: CrashState) => !isCleanStop(state) && isAfter(state, 'create', 'scratch.tmp'), 2],
+    ['a clean stop', isCleanStop, 1],
+  ])('fails for harm after %s that shows only in one start of 20', async (_, isHarmed, firstRuns) => {
+    function harmedAt(isFailing: (start: number) => boolean): FakeProgram {
+      let starts = 0
+      const outcome = (state: CrashState) =>
+        isHarmed(state) && isFailing(++starts) ? failedWith({harm: 'exit'}) : undefined
+      return {...store(), outcome}
+    }
+    const {search, findings} = await searched(
+      harmedAt(start => start === firstRuns),
+      {failFast: true},
+    )
+    expect(findings[0].undecided).toBe('intermittent')
+    const only = crashSelector.parse(JSON.parse(JSON.stringify(selectorOf(findings[0], originalOf(search)))))
+
+    const unfixed = await searched(
+      harmedAt(start => start % 20 === 0),
+      {only},
+    )
+    expect(resultOf(unfixed.search)).toBe('fail')
+    expect(resultOf((await searched(store(), {only})).search)).toBe('pass')
+  })
+
   it('is unknown if no trace has an operation on its file', async () => {
     const only = {...(await labOf('truncates scratch')), file: 'gone'}
     const {search} = await searched(store(), {only})

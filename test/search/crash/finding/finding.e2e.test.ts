@@ -37,14 +37,6 @@ describe.runIf(canTrace)('a finding in a project', {timeout: 180_000}, () => {
     expect(readdirSync(join(home.dir, 'crash-tests'))).toEqual(['rewritten-in-place-data.ts'])
     expect((await home.run(['verify', 'crash-tests'])).code).toBe(1)
 
-    expect((await follow(first.stdout, 'save')).stderr).not.toContain('--runs')
-    const report = join(home.dir, '.local/state/chronik/runs/latest/report.json')
-    writeFileSync(
-      report,
-      readFileSync(report, 'utf8').replace(/("repeats": *\{[^}]*"failed": *)\d+/, (_, field) => `${field}0`),
-    )
-    expect((await home.run(['finding', 'save', '1.2', '--to', 'intermittent'])).stderr).toContain('--runs')
-
     use(UNSYNCED)
     const partial = await home.run(['verify', 'crash-tests'])
     expect([partial.code, partial.stdout]).toEqual([1, expect.stringContaining('directory-not-synced')])
