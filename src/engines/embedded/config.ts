@@ -20,6 +20,8 @@ export function configOf(node: EngineNode): string {
     clusterId: node.clusterId,
     node: node.number,
     dataDir: node.dir,
+    // The list of members has the id that the supervisor expects, which differs from that of a wiped disk.
+    directoryId: node.members.find(({number}) => number === node.number)?.directoryId,
     unsyncedDir: node.unsyncedDir,
     kafka: plain(advertise.client),
     kafkaListen: sockets.client === undefined ? undefined : {path: sockets.client},

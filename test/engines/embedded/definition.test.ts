@@ -1,3 +1,4 @@
+import {readFileSync} from 'node:fs'
 import {join} from 'node:path'
 import {expect, it} from 'vitest'
 import {lacksOfEngine} from '../../../src/base/contracts/capabilities.ts'
@@ -21,6 +22,14 @@ it("passes the validation of a user's file, and has the same faults and capabili
   expect(ofFile).toEqual(builtIn)
   expect(builtIn.args.at(-1)).toBe(join(dir, 'node1.conf'))
   expect((await asFile.definition.plants?.())?.length).toBeGreaterThan(50)
+})
+
+// Without it, a replaced node opens the replicas of its old disk.
+it('tells a node the directory id that the supervisor expects, even if its disk was wiped', async () => {
+  const dir = tempDir()
+  const directoryId = 'ab'.repeat(16)
+  await embedded.launch({...scriptedConfig(dir), directoryId}, {dir, options: {}})
+  expect(JSON.parse(readFileSync(join(dir, 'node1.conf'), 'utf8'))).toMatchObject({directoryId})
 })
 
 it.each([
