@@ -47,9 +47,11 @@ async function runPart(part) {
   console.log(`== ${name}: ${part.about}`)
   const args = [`--testTimeout=${options.large ? 0 : TEST_TIMEOUT_MS}`, '--hideSkippedTests', ...filesOf(name)]
   if (part.workers) args.push(`--maxWorkers=${part.workers}`)
+  // With this variable, every Node.js process parses all root certificates, which doubles the cost of its start.
+  const NODE_EXTRA_CA_CERTS = part.downloadsWithNpm ? process.env.NODE_EXTRA_CA_CERTS : undefined
   const begunMs = performance.now()
   const totals = await runVitest(args, {
-    variables: {CHRONIK_TEST_SIZE: options.large ? 'large' : 'long'},
+    variables: {CHRONIK_TEST_SIZE: options.large ? 'large' : 'long', NODE_EXTRA_CA_CERTS},
     reporter: 'verbose',
     prefix: isOutputMixed ? `[${name}] ` : undefined,
   })

@@ -6,6 +6,7 @@
  * @property {boolean} [runsAlone] No other part runs at the same time. Kafka's parts need that, because its brokers
  *   fence each other when they get too little CPU time.
  * @property {number} [workers] How many files run at once, where tests mostly wait. By default, one for each core.
+ * @property {boolean} [downloadsWithNpm] Its tests need the user's extra root certificates for Node.js.
  */
 
 /** @type {Record<string, Part>} The parts of `npm run test:long`. */
@@ -59,6 +60,7 @@ export const PARTS = {
   usage: {
     about: 'clusters of many kinds, deadlines, the files of old releases, other clients, and npm install',
     minutes: 17,
+    downloadsWithNpm: true,
     workers: 3,
   },
   tooling: {
@@ -106,6 +108,7 @@ export const PARTS = {
   'program-findings': {
     about: 'the findings in examples/programs; needs Go, Rust, Maven, Python, micromamba, and apt-get on Debian 12',
     minutes: 15,
+    downloadsWithNpm: true,
   },
   'kafka-findings': {
     about: 'the bugs of Apache Kafka in docs/findings.md; needs Java and Maven',

@@ -16,7 +16,7 @@ let isInterrupted = false
  * Runs Vitest and counts its tests. A run that breaks, or in which no test passes, counts as a failure.
  * @param {string[]} args
  * @param {object} [options]
- * @param {Record<string, string>} [options.variables] Further environment variables.
+ * @param {Record<string, string | undefined>} [options.variables] Environment variables to set or to remove.
  * @param {'default' | 'verbose'} [options.reporter] `verbose` prints each test as it ends, not when its file does.
  * @param {string} [options.prefix] The start of each line of output, for runs that print at the same time.
  * @returns {Promise<import('./reporter.ts').Totals>}

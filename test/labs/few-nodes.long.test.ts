@@ -1,4 +1,5 @@
 import {afterAll, beforeAll, expect, it} from 'vitest'
+import type {Report} from '../../src/report/report.ts'
 import {Home} from '../helpers/chronik.ts'
 
 let home: Home
@@ -10,8 +11,10 @@ afterAll(async () => {
 })
 
 it('recovery passes on one node, without the steps that need a failover', async () => {
-  const done = await home.run(['verify', 'recovery', '-n', '1'])
+  const done = await home.run(['verify', 'recovery', '-n', '1', '--json'])
   expect(done.code, done.stdout).toBe(0)
-  expect(done.stdout).toMatch(/^n\/a {3}2 {2}leader failover +the cluster has only one node$/m)
-  expect(done.stdout).toMatch(/based on client history, Raft state and disk contents; single node\n?$/)
+  const {steps}: Report = JSON.parse(done.stdout)
+  const skipped = steps.filter(({checks}) => checks.every(({lacks}) => lacks === 'peers'))
+  expect(skipped.map(({number}) => number)).toEqual([1, 2, 5, 6])
+  expect(steps.filter(({result}) => result === 'pass').map(({number}) => number)).toEqual([3, 4, 7, 8, 9, 10])
 })
