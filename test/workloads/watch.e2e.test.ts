@@ -240,7 +240,7 @@ describe('the check', () => {
     ['a filter', [], [write(other, 1), write(x, 2), sees([at(2, x)], {prefix: 'b.a.'})]],
     ['an ignored filter', ['unexpected'], [write(other, 1), sees([at(1, other)], {prefix: 'b.a.'})]],
     ['a compaction', [], [...three, compacted, sees([at(2, y), at(3, z)], {after: 1})]],
-    ['no event at the compacted revision', ['gap'], [...three, compacted, sees([at(3, z)], {after: 1})]],
+    ['no event at the compacted revision', ['gap-at-compaction'], [...three, compacted, sees([at(3, z)], {after: 1})]],
     ['a repeated event', ['duplicate'], [...three, sees([at(1, x), at(1, x)])]],
     ['swapped events', ['reordered'], [...three, sees([at(2, y), at(1, x)])]],
     ['another revision', ['moved'], [write(x, 1), sees([at(2, x)])]],

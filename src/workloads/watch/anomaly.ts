@@ -4,7 +4,17 @@ import type {Step} from './group.ts'
 import type {WatchCall} from './keys.ts'
 
 export interface WatchAnomaly {
-  kind: 'unexpected' | 'duplicate' | 'reordered' | 'moved' | 'gap' | 'stalled' | 'lost' | 'wrong' | 'reused'
+  kind:
+    | 'unexpected'
+    | 'duplicate'
+    | 'reordered'
+    | 'moved'
+    | 'gap'
+    | 'gap-at-compaction'
+    | 'stalled'
+    | 'lost'
+    | 'wrong'
+    | 'reused'
   text: string
   /** The last one has shown it. */
   calls: WatchCall[]

@@ -7,7 +7,7 @@ import {LANES, lanePrefix, type WatchCall} from './keys.ts'
 import {Losses} from './losses.ts'
 import {checkRead, type Read} from './reads.ts'
 import {reusedRevisions} from './revisions.ts'
-import {StoreHistory} from './store-history.ts'
+import {compactionsOf, StoreHistory} from './store-history.ts'
 import {nextRequest, type Watch} from './subscription.ts'
 
 export function checkWatches(calls: readonly WatchCall[], _about: unknown, faults: FaultEffects): Findings {
@@ -23,7 +23,7 @@ export function checkWatches(calls: readonly WatchCall[], _about: unknown, fault
     ...wrongReads,
     ...leases,
     ...events.anomalies,
-    ...events.gaps(),
+    ...events.gaps(compactionsOf(calls)),
     ...reused,
     ...stalled(watches, faults),
   ]

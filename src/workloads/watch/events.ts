@@ -41,7 +41,7 @@ export class Events {
   }
 
   /** The committed changes that a watcher has passed over. */
-  gaps(): WatchAnomaly[] {
+  gaps(compactions: ReadonlySet<number>): WatchAnomaly[] {
     return this.ranges.flatMap(({prefix, from, to, seen, calls, lastStep}) =>
       this.#history.steps.flatMap((step): WatchAnomaly | [] => {
         const {after, by, changes, group, proof} = step
@@ -49,13 +49,15 @@ export class Events {
         const missed = changes.find(change => !seen.has(idOf(change)))
         if (!missed) return []
         const passing = calls.find(call => nextRequest(call).after > by) ?? calls[calls.length - 1]
-        const text = `${passing.request.watcher} did not receive ${changeWords(missed)} of revision ${by}, but later events`
+        const kind = compactions.has(by) ? 'gap-at-compaction' : 'gap'
+        const revision = `revision ${by}${compactions.has(by) ? ', at which the store was compacted' : ''}`
+        const text = `${passing.request.watcher} did not receive ${changeWords(missed)} of ${revision}, but later events`
         // The deletion of a key whose creation was lost has no event.
         const earlier = missed.value === null ? group.versionsOf(missed.key) : []
         const lost = [{step, change: missed}, ...earlier.filter(one => one.step.call.number < step.call.number)].map(
           one => ({call: one.step.call, change: one.change}),
         )
-        return {kind: 'gap', text, calls: [step.call, proof, passing], conditions: [{lost, renumbered: step}]}
+        return {kind, text, calls: [step.call, proof, passing], conditions: [{lost, renumbered: step}]}
       }),
     )
   }

@@ -48,3 +48,13 @@ export class StoreHistory {
 export function isWrite(call: WatchCall): call is Write {
   return call.f === 'write' || call.f === 'transact' || call.f === 'deleteRange' || call.f === 'revokeLease'
 }
+
+/** The revisions at which the store was compacted, or may have been. */
+export function compactionsOf(calls: readonly WatchCall[]): Set<number> {
+  return new Set(
+    calls.flatMap(({f, request, result, value}) => {
+      if (f === 'compact' && result !== 'fail') return request.revision
+      return f === 'watch' && value && 'oldest' in value ? value.oldest : []
+    }),
+  )
+}

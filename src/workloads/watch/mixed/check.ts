@@ -5,7 +5,7 @@ import {stalled, succeeded} from '../check.ts'
 import {markerOf, type WatchCall} from '../keys.ts'
 import type {Read} from '../reads.ts'
 import {reusedRevisions} from '../revisions.ts'
-import {isWrite} from '../store-history.ts'
+import {compactionsOf, isWrite} from '../store-history.ts'
 import {type Change, Changes} from './changes.ts'
 import {type Subscription, subscriptionsOf} from './deliveries.ts'
 import {firstCauses, firstOfEachKind} from './first-cause.ts'
@@ -64,15 +64,6 @@ function lastSeenBy(subscriptions: readonly Subscription[], changes: Changes): M
       if (change) openings.set(change, opening)
     }
   return openings
-}
-
-function compactionsOf(calls: readonly WatchCall[]): Set<number> {
-  return new Set(
-    calls.flatMap(({f, request, result, value}) => {
-      if (f === 'compact' && result !== 'fail') return request.revision
-      return f === 'watch' && value && 'oldest' in value ? value.oldest : []
-    }),
-  )
 }
 
 function deliveredBy({advances, symptoms}: SubscriptionCheck): Delivered | [] {
