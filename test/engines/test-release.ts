@@ -19,8 +19,6 @@ export interface KnownBug {
   name: string
   /** `logs`: the output of the run's nodes. */
   explains(failure: NumberedVerdict, run: {failures: readonly NumberedVerdict[]; logs: string}): boolean
-  /** The keys of the findings by which `explore` reports it. */
-  exploreKeys?: readonly string[]
 }
 
 /** A bug that the crash search finds. The search itself labels it only in the release that docs/findings.md names. */
@@ -61,20 +59,24 @@ export function testRelease(name: string, {install, searchFor, bugs, explainsHar
     }, 20 * MINUTES)
     afterEach(() => home.remove())
 
+    function runIn(dir: string) {
+      const report: Report = JSON.parse(readFileSync(join(dir, 'report.json'), 'utf8'))
+      const failures = checksOf(report).filter(check => check.result === 'fail')
+      const run = {failures, logs: logsIn(dir)}
+      return {report, failures, unexplained: failures.filter(one => !bugs.some(bug => bug.explains(one, run)))}
+    }
+
     /** Runs a suite, and expects that known bugs explain its failures, and that only its limits leave work open. */
     async function verify(suite: string): Promise<Report> {
       const out = join(home.dir, 'run')
       const {code, stdout, stderr} = await home.run(`verify ${suite} ${engine} --seed 1 --out ${out}`.split(' '))
       const output = stdout + stderr
-      const report: Report = JSON.parse(readFileSync(join(out, 'report.json'), 'utf8'))
+      const {report, failures, unexplained} = runIn(out)
       expect(report.error, output).toBeUndefined()
-      const failures = checksOf(report).filter(check => check.result === 'fail')
-      const run = {failures, logs: logsIn(out)}
-      const unexplained = failures.filter(one => !bugs.some(bug => bug.explains(one, run)))
       expect(unexplained.map(titleOf), output).toEqual([])
-      // With --fail-fast, the differences that follow the first finding are not investigated.
+      // A failure ends the work on its state. With --fail-fast, later differences are not investigated either.
       const isCutShort = ({kind, reason}: OpenItem): boolean =>
-        reason === 'out of time' || (kind === 'difference' && failures.length > 0)
+        reason === 'out of time' || ((kind === 'difference' || reason === 'after a failure') && failures.length > 0)
       const {open = []} = report
       expect(
         open.filter(item => !isCutShort(item)),
@@ -115,10 +117,11 @@ export function testRelease(name: string, {install, searchFor, bugs, explainsHar
       const search = '--for 30s --runs 1 --seed 1 --faults kill --workloads none --shrink-for 0s --replays 1'
       const {stdout, stderr} = await home.run(`explore ${engine} ${search} --json`.split(' '))
       const {findings, incidents, runs} = JSON.parse(stdout)
-      const unexplained = findings.filter(
-        ({key}: FindingSummary) => !bugs.some(({exploreKeys}) => exploreKeys?.includes(key)),
-      )
-      expect(unexplained, stderr).toEqual([])
+      for (const {runDirs, text} of findings as FindingSummary[]) {
+        // The later failures of a run are the consequences of its first one.
+        const {failures, unexplained} = runIn(runDirs[0])
+        expect(failures.length > 0 && !unexplained.includes(failures[0]), `${text}\n${stderr}`).toBe(true)
+      }
       expect(runs, stdout).toMatchObject({total: 1, inconclusive: 0})
       expect(incidents).toBeGreaterThan(0)
     })

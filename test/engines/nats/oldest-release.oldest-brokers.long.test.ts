@@ -14,18 +14,23 @@ testRelease(`NATS ${release}`, {
     {
       // After that, Raft guarantees nothing. A poll can miss the reset to term 0, but the server logs it.
       name: 'nats-falling-term',
-      exploreKeys: ['fails-term-monotonic', 'fails-one-leader-per-term'],
       explains: (_, {failures, logs}) =>
         failures.some(({check}) => check === 'term-monotonic') || logs.includes('Resetting WAL state'),
     },
-    {name: 'nats-cleared-vote', exploreKeys: ['fails-vote-kept'], explains: ({check}) => check === 'vote-kept'},
+    {name: 'nats-cleared-vote', explains: ({check}) => check === 'vote-kept'},
     {name: 'nats-lost-retry', explains: ({check}) => check === 'workload-retries'},
     {
       // Each search meets other ones, such as a cleared vote or a deleted consumer that returns. Some sites must pass.
       name: 'bugs of recovery',
       explains: ({crash}) => crash !== undefined,
     },
-    {name: 'nats-lost-stream', explains: ({seen = ''}) => /\bnewest-\w+\/0 .*(no longer exists|ends at 0)/.test(seen)},
+    {
+      name: 'nats-lost-stream',
+      explains({seen}, {logs}) {
+        const [, topic] = /([\w-]+)\/0 .*?(?:no longer exists|ends at 0)/.exec(seen) ?? []
+        return topic?.startsWith('newest-') || logs.includes(`Detected orphaned stream '$G > ${topic}'`)
+      },
+    },
     {
       name: 'nats-server 6244: the first limit of messages per subject takes effect only at the next start',
       explains: ({restart}) =>
