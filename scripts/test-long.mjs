@@ -1,4 +1,4 @@
-// `npm run test:long [-- --list [--json]] [--part NAME]... [--jobs N] [--large]` runs the long tier
+// `npm run test:long [-- --list [--json]] [--part NAME]... [--jobs N] [--all-cases] [--large]` runs the long tier
 // (docs/internals/contributing.md). The last line is the sum: `N passed, N failed`.
 import {parseArgs} from 'node:util'
 import {setUp} from './setup.mjs'
@@ -47,11 +47,15 @@ async function runPart(part) {
   console.log(`== ${name}: ${part.about}`)
   const args = [`--testTimeout=${options.large ? 0 : TEST_TIMEOUT_MS}`, '--hideSkippedTests', ...filesOf(name)]
   if (part.workers) args.push(`--maxWorkers=${part.workers}`)
-  // With this variable, every Node.js process parses all root certificates, which doubles the cost of its start.
-  const NODE_EXTRA_CA_CERTS = part.downloadsWithNpm ? process.env.NODE_EXTRA_CA_CERTS : undefined
+  const variables = {
+    CHRONIK_TEST_SIZE: options.large ? 'large' : 'long',
+    CHRONIK_TEST_SAMPLES: options.large || options['all-cases'] ? undefined : '1',
+    // With this variable, every Node.js process parses all root certificates, which doubles the cost of its start.
+    NODE_EXTRA_CA_CERTS: part.downloadsWithNpm ? process.env.NODE_EXTRA_CA_CERTS : undefined,
+  }
   const begunMs = performance.now()
   const totals = await runVitest(args, {
-    variables: {CHRONIK_TEST_SIZE: options.large ? 'large' : 'long', NODE_EXTRA_CA_CERTS},
+    variables,
     reporter: 'verbose',
     prefix: isOutputMixed ? `[${name}] ` : undefined,
   })
@@ -69,6 +73,7 @@ function parseOptions() {
     json: {type: 'boolean'},
     part: {type: 'string', multiple: true, default: Object.keys(PARTS)},
     jobs: {type: 'string'},
+    'all-cases': {type: 'boolean'},
     large: {type: 'boolean'},
   }
   try {

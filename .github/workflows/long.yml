@@ -21,7 +21,7 @@ jobs:
     name: ${{ matrix.part }}
     needs: list
     runs-on: ubuntu-24.04
-    timeout-minutes: 60
+    timeout-minutes: 180
     strategy:
       fail-fast: false
       matrix:
@@ -36,6 +36,6 @@ jobs:
           init-shell: none
       # Some tests mount file systems or limit control groups, and a part that skips a test fails. So both steps run as root.
       - run: sudo --preserve-env env "PATH=$PATH" "HOME=$HOME" .ci/prepare-long
-      - run: sudo --preserve-env env "PATH=$PATH" "HOME=$HOME" node scripts/test-long.mjs --part "$PART"
+      - run: sudo --preserve-env env "PATH=$PATH" "HOME=$HOME" node scripts/test-long.mjs --part "$PART" --all-cases
         env:
           PART: ${{ matrix.part }}

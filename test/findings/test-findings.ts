@@ -9,7 +9,7 @@ import {FINDINGS} from '../../src/engines/findings/index.ts'
 import {cacheDir} from '../../src/engines/releases.ts'
 import {Home, type Outcome, projectRoot} from '../helpers/chronik.ts'
 import {installRabbitMq, RABBITMQ_SERVER} from '../helpers/installed-rabbitmq.ts'
-import {sized} from '../helpers/sized.ts'
+import {sampled, sized} from '../helpers/sized.ts'
 import {type Group, groupOf} from './groups.ts'
 
 const RUNS = sized({long: 1, large: 5})
@@ -21,7 +21,7 @@ export function testFindings(group: Group, {concurrent = false} = {}): void {
   const commands = new Commands()
   afterAll(() => commands.remove())
 
-  for (const finding of FINDINGS.filter(one => groupOf(one) === group)) {
+  for (const finding of sampled(FINDINGS.filter(one => one.reproduction && groupOf(one) === group))) {
     const {id, reproduction} = finding
     if (!reproduction) continue
     it(id, {concurrent, timeout: RUNS * RUN_MS}, async ({skip}) => {

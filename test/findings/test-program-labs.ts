@@ -12,7 +12,7 @@ import {FINDINGS} from '../../src/engines/findings/index.ts'
 import {cacheDir} from '../../src/engines/releases.ts'
 import type {Report} from '../../src/report/report.ts'
 import {Home, projectRoot} from '../helpers/chronik.ts'
-import {sized} from '../helpers/sized.ts'
+import {sampled, sized} from '../helpers/sized.ts'
 import {type Group, groupOf} from './groups.ts'
 
 const RUNS = sized({long: 1, large: 5})
@@ -21,7 +21,7 @@ const RUN_MS = 15 * 60_000
 
 /** Defines a test for each finding of the group. */
 export function testProgramLabs(group: Group): void {
-  for (const {id, programLab} of FINDINGS.filter(finding => groupOf(finding) === group)) {
+  for (const {id, programLab} of sampled(FINDINGS.filter(finding => groupOf(finding) === group))) {
     if (!programLab) continue
     it(id, {timeout: RUNS * RUN_MS}, async ({skip, signal}) => {
       skip(!onPath(programLab.needs), `needs ${programLab.needs} on PATH`)

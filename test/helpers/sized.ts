@@ -21,7 +21,10 @@ export function sized<T>({ci, long, large}: Sizes<T>): T {
   throw new Error(`CHRONIK_TEST_SIZE must be ci, long or large, not "${size}".`)
 }
 
-/** Every third of these cases, or all of them with `--large`. */
+/**
+ * For a table of slow cases. `npm run test:long` runs the first and every third after it, unless it has `--all-cases`
+ * or `--large`. Any other run has all of them.
+ */
 export function sampled<T>(cases: readonly T[]): readonly T[] {
-  return sized<readonly T[]>({long: cases.filter((_, at) => at % 3 === 0), large: cases})
+  return process.env.CHRONIK_TEST_SAMPLES ? cases.filter((_, at) => at % 3 === 0) : cases
 }

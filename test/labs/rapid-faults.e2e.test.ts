@@ -25,6 +25,8 @@ it('a finding begins with the broken rule, and `report check` finds it again', a
   expect(failed[0].nodes).toEqual([failed[0].story?.broken?.node])
   const again = await home.run(['report', 'check', 'latest', '--json'])
   expect(JSON.parse(again.stdout).checks).toContainEqual(expect.objectContaining({check: 'raft-rules', now: 'fail'}))
+  const saved = await home.run(['finding', 'save', 'latest', failed[0].number])
+  expect(saved).toMatchObject({code: 0, stderr: expect.stringContaining('--runs')})
 })
 
 it('a follower that exits by itself is the only failure', async () => {

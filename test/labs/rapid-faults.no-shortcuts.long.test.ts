@@ -1,10 +1,11 @@
 // A speed-up never changes a verdict. The part raft-mistakes makes the same assertions with the clock that skips.
 import {expect, it} from 'vitest'
+import {sampled} from '../helpers/sized.ts'
 import {findMistake, verify} from './rapid-faults.setup.ts'
 
 const FLAG = '--no-shortcuts'
 
-it.for(['acknowledge-by-index', 'no-previous-term-check'])('the mistake %s is found in real time too', {
+it.for(sampled(['no-previous-term-check', 'acknowledge-by-index']))('the mistake %s is found in real time too', {
   timeout: 900_000,
 }, async mistake => {
   const {code, report} = await findMistake(mistake, FLAG)

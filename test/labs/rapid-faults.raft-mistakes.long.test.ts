@@ -2,6 +2,7 @@ import {readFileSync} from 'node:fs'
 import {join} from 'node:path'
 import {expect, it} from 'vitest'
 import type {SummaryReport} from '../../src/report/report.ts'
+import {sampled} from '../helpers/sized.ts'
 import {findMistake, home, verify} from './rapid-faults.setup.ts'
 
 /** The rules that each finding may begin with. Undefined: the logs can be right, so that only a client sees the harm. */
@@ -17,7 +18,7 @@ const PROTOCOL_MISTAKES = {
   'read-before-commit': [undefined],
 }
 
-for (const [mistake, rules] of Object.entries(PROTOCOL_MISTAKES))
+for (const [mistake, rules] of sampled(Object.entries(PROTOCOL_MISTAKES)))
   it(`the mistake ${mistake} is found, with its rule`, {timeout: 900_000}, async () => {
     const {code, failed} = await findMistake(mistake)
     expect(code).toBe(1)

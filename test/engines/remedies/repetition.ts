@@ -4,6 +4,7 @@ import {readdirSync, readFileSync, rmSync, writeFileSync} from 'node:fs'
 import {dirname, join} from 'node:path'
 import {afterAll, describe, expect, it} from 'vitest'
 import {Home} from '../../helpers/chronik.ts'
+import {sampled} from '../../helpers/sized.ts'
 import {tempDir} from '../../helpers/temp-dir.ts'
 import type {Scenario} from './carry-out.ts'
 import {contentsOf} from './files.ts'
@@ -76,7 +77,7 @@ export function describeRepetition(broker: string, scenarios: readonly Scenario[
   const byStep = new Map(scenarios.toReversed().map(one => [`${one.steps.at(-1)} with ${one.size} nodes`, one]))
 
   describe(`${broker}, after a failure of any command`, {timeout: 600_000}, () => {
-    it.each([...byStep])('%s ends like an undisturbed run', async (_, {size, steps, damage}) => {
+    it.each(sampled([...byStep]))('%s ends like an undisturbed run', async (_, {size, steps, damage}) => {
       const work = tempDir(home.dir)
       const [dir, damaged] = [join(work, NODE), join(work, 'damaged')]
       unpack({broker, size}, work)

@@ -4,7 +4,7 @@ import {type AdapterStarter, STARTER_LANGUAGES, type StarterLanguage} from '../.
 import type {Report} from '../../../src/report/report.ts'
 import {STORE_KINDS, type StoreKind} from '../../../src/search/crash/subjects/adapter/protocol.ts'
 import {Home} from '../../helpers/chronik.ts'
-import {sized} from '../../helpers/sized.ts'
+import {sampled, sized} from '../../helpers/sized.ts'
 import {expectProtocol} from '../../helpers/starters.ts'
 
 /** Each succeeds if the language's tools are installed. */
@@ -39,7 +39,8 @@ describe.for(STARTER_LANGUAGES)('the starter in %s', language => {
 
   // The kinds of one language share the code that writes and syncs.
   const oneKind = STORE_KINDS[STARTER_LANGUAGES.indexOf(language) % STORE_KINDS.length]
-  const kinds = sized<readonly StoreKind[]>({long: [oneKind], large: STORE_KINDS})
+  const isSearched = sampled(STARTER_LANGUAGES).includes(language)
+  const kinds = sized<readonly StoreKind[]>({long: isSearched ? [oneKind] : [], large: STORE_KINDS})
 
   it.for(kinds)('for %s passes the search', {timeout: 600_000}, async (kind, context) => {
     context.skip(process.platform !== 'linux', 'needs Linux')

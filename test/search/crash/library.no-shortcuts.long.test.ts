@@ -20,7 +20,7 @@ afterAll(() => home.remove(), 60_000)
 describe.runIf(canTrace && hasCompiler)('a library', {timeout: 900_000}, () => {
   beforeAll(() => buildLibrary(home))
 
-  it.each(['kv', 'log'])('passes as a correct %s store', store => expectLibraryPasses(home, store, FLAG))
+  it.each(sampled(['log', 'kv']))('passes as a correct %s store', store => expectLibraryPasses(home, store, FLAG))
 
   it.each(sampled(LIBRARY_MISTAKES))('fails with $name', async mistake => {
     await expectLibraryFails(home, mistake, FLAG)

@@ -1,16 +1,19 @@
 import {describe, expect, it} from 'vitest'
+import {sampled} from '../../../../helpers/sized.ts'
 import {storeWith} from './group-commit.setup.ts'
 import {canTrace, searched} from './search.ts'
 
 describe.runIf(canTrace)('a store with group commit', {timeout: 600_000}, () => {
-  it.each([
-    ['none', 'log durable concurrent snapshots', []],
-    ['none', 'queue durable concurrent', []],
-    ['none', 'log buffered concurrent snapshots', []],
-    ['none', 'kv in-page-cache', ['concurrent-writers', 'power-loss-of-all-nodes']],
-    ['close-discards', 'kv buffered close-discards', ['concurrent-writers']],
-    ['keeps-an-entry', 'log durable', ['concurrent-writers']],
-  ])('passes with the behaviour %s as "%s"', async (behaviour, description, limits) => {
+  it.each(
+    sampled<[string, string, string[]]>([
+      ['none', 'log durable concurrent snapshots', []],
+      ['none', 'queue durable concurrent', []],
+      ['none', 'log buffered concurrent snapshots', []],
+      ['none', 'kv in-page-cache', ['concurrent-writers', 'power-loss-of-all-nodes']],
+      ['close-discards', 'kv buffered close-discards', ['concurrent-writers']],
+      ['keeps-an-entry', 'log durable', ['concurrent-writers']],
+    ]),
+  )('passes with the behaviour %s as "%s"', async (behaviour, description, limits) => {
     const {result, coverage} = await searched(storeWith(behaviour, description), {jobs: 2})
     expect(result).toBe('pass')
     const ids = coverage?.limits?.map(({id}) => id)
