@@ -16,6 +16,7 @@ const VERSIONS = {
   actionlint: '1.7.12',
   /** The oldest supported release that conda-forge has. chronik cannot build 3.4. */
   etcd: '3.4.3',
+  consul: '1.7.3',
 }
 
 /** The environment variables with which a program finds a tool. */
@@ -40,6 +41,10 @@ export function jdk(): Promise<ToolEnvironment> {
 
 export function actionlint(): Promise<ToolEnvironment> {
   return fromCondaForge(['actionlint'], VERSIONS.actionlint)
+}
+
+export function consul(): Promise<ToolEnvironment> {
+  return fromCondaForge(['consul'], VERSIONS.consul)
 }
 
 /** Returns the path of the program. */

@@ -78,7 +78,7 @@ export const PARTS = {
     runsAlone: true,
   },
   brokers: {
-    about: 'etcd, NATS and RabbitMQ; needs Go, and RabbitMQ or micromamba',
+    about: 'etcd, NATS, RabbitMQ and Consul; needs Go and micromamba',
     minutes: 13,
     workers: 3,
   },

@@ -1,11 +1,12 @@
 import type {Producer} from 'kafkajs'
 import type {Offset} from '../../base/ids.ts'
 import type {Timeout} from '../../base/io/node/timeout-clock.ts'
+import {within} from '../../base/io/node/within.ts'
 import type {Random} from '../../base/random.ts'
 import type {Operation} from '../../checks/evidence.ts'
 import {valueIn} from '../../checks/transactions.ts'
 import {after} from '../after.ts'
-import {classifyFailure} from '../clients/classify.ts'
+import {classifyFailure, OperationFailed} from '../clients/classify.ts'
 import type {KafkaClients, PartitionReader} from '../clients/kafkajs.ts'
 import type {Recorder} from '../recorder.ts'
 import type {TransactionCall} from './calls.ts'
@@ -88,7 +89,7 @@ export class Processor {
     const producer = await this.#context.clients.transactional(this.id, TRANSACTION_TIMEOUT_MS)
     try {
       // A producer's first transaction requests an epoch.
-      await (await producer.transaction()).abort()
+      await inTime(producer.transaction().then(first => first.abort()))
       return producer
     } catch (error) {
       void this.#context.clients.drop(producer)
@@ -138,7 +139,7 @@ export class Processor {
       // The new epoch may have arrived after the final read.
       if (this.#stopping) return false
       const producer = this.#producer as Producer
-      const transaction = await producer.transaction()
+      const transaction = await inTime(producer.transaction())
       const records = partitions.map(partition => ({partition, value: valueIn(partition, {value: name})}))
       // Two requests to one partition, to expose a partial commit or reordering within a partition.
       records.splice(1, 0, {partition: first, value: `${records[0].value}.2`})
@@ -147,7 +148,7 @@ export class Processor {
         const what = {process: this.#process, topic: output.topic, partition, value, transaction: name} as const
         const send = history.invoke({...what, do: 'send', acks: -1, idempotent: true})
         open.sends.set(send, undefined)
-        const [response] = await transaction.send({topic: output.topic, messages: [{value, partition}]})
+        const [response] = await inTime(transaction.send({topic: output.topic, messages: [{value, partition}]}))
         open.sends.set(send, Number(response.baseOffset))
         this.#settled()
       }
@@ -158,7 +159,7 @@ export class Processor {
       const what = {process: this.#process, topic, partition, group, offset, transaction: name} as const
       open.offsets = history.invoke({...what, do: 'commit'})
       const topics = [{topic, partitions: [{partition, offset: String(offset)}]}]
-      await transaction.sendOffsets({consumerGroupId: group, topics})
+      await inTime(transaction.sendOffsets({consumerGroupId: group, topics}))
       // The coordinator has just replicated a later write, and this transaction has not replaced the offset yet.
       await this.#fetchOffsetInDoubt()
       const commits = (await this.#context.keepOpen()).mustCommit || !aborts
@@ -166,11 +167,11 @@ export class Processor {
       if (commits) {
         asked = true
         for (const o of [...open.sends.keys(), open.offsets]) history.commitAsked(o)
-        await transaction.commit()
+        await inTime(transaction.commit())
         this.#committed(open)
         this.#next = offset
       } else {
-        await transaction.abort()
+        await inTime(transaction.abort())
         this.#over(open, 'fail', 'aborted')
         this.#context.over(this, false)
       }
@@ -235,4 +236,18 @@ export class Processor {
     if (this.#unsettled) this.#context.history.done(this.#unsettled)
     this.#unsettled = undefined
   }
+}
+
+/**
+ * Gives up a call once its transaction has timed out. Kafka serves no further request of a connection until it has
+ * responded to the last one, and kafkajs retries on the same connection. So a response that a broker never sends would
+ * block the producer for many minutes.
+ */
+async function inTime<T>(call: Promise<T>): Promise<T> {
+  const response = await within(
+    call.then(value => ({value})),
+    TRANSACTION_TIMEOUT_MS,
+  )
+  if (!response) throw new OperationFailed('info', 'no response within the transaction timeout')
+  return response.value
 }
