@@ -1,5 +1,5 @@
 /**
- * On two cores, a part takes at most 25 minutes. Its files run in parallel; selection.mjs finds them by their names.
+ * The files of a part run in parallel; selection.mjs finds them by their names.
  * @typedef {object} Part
  * @property {string} about
  * @property {number} minutes Roughly how long it takes beside another part. This only decides which parts start first.
@@ -13,11 +13,11 @@
 export const PARTS = {
   sweeps: {
     about: 'more seeds, crash images and corrupt inputs, and the planted bugs of the simulator',
-    minutes: 9,
+    minutes: 5,
   },
   variants: {
     about: 'the slow cases of most features: every long file whose name has no other part',
-    minutes: 18,
+    minutes: 14,
     workers: 3,
   },
   guides: {
@@ -26,15 +26,15 @@ export const PARTS = {
   },
   'user-programs': {
     about: 'the slow cases of adapters and engine files',
-    minutes: 12,
+    minutes: 5,
   },
   services: {
     about: 'the slow cases of verify app and of test clusters',
-    minutes: 8,
+    minutes: 5,
   },
   'raft-mistakes': {
     about: "rapid faults and Raft's events find the mistakes that are planted in a Raft server",
-    minutes: 20,
+    minutes: 13,
   },
   'crash-bugs': {
     about: 'the crash search finds planted bugs, and its model agrees with ext4 and XFS',
@@ -45,9 +45,8 @@ export const PARTS = {
     minutes: 9,
   },
   'no-shortcuts': {
-    about:
-      'the crash search and rapid faults give a third of the planted mistakes the same verdict with --no-shortcuts',
-    minutes: 22,
+    about: 'the crash search and rapid faults give the planted mistakes the same verdict with --no-shortcuts',
+    minutes: 9,
   },
   'self-test-plants': {
     about: 'the suites find the bugs that are planted in the embedded broker',
@@ -59,7 +58,7 @@ export const PARTS = {
   },
   usage: {
     about: 'clusters of many kinds, deadlines, the files of old releases, other clients, and npm install',
-    minutes: 17,
+    minutes: 7,
     downloadsWithNpm: true,
     workers: 3,
   },
@@ -79,45 +78,45 @@ export const PARTS = {
   },
   brokers: {
     about: 'etcd, NATS, RabbitMQ and Consul; needs Go and micromamba',
-    minutes: 13,
+    minutes: 7,
     workers: 3,
   },
   'oldest-brokers': {
     about: 'each kind of test on the oldest supported etcd and NATS; needs Go and micromamba',
-    minutes: 13,
+    minutes: 7,
   },
   'oldest-kafka': {
     about: 'each kind of test on the oldest supported Apache Kafka; needs Java and Maven',
-    minutes: 13,
+    minutes: 6,
     runsAlone: true,
   },
   damage: {
     about: 'the predictions of wal verify against starts of the four brokers on damaged files',
-    minutes: 10,
+    minutes: 11,
     workers: 3,
   },
   remedies: {
     about: 'the steps of wal verify, carried out on the four brokers',
-    minutes: 15,
+    minutes: 11,
     workers: 4,
   },
   findings: {
     about: 'the findings in NATS, etcd, RabbitMQ and commands; needs Go, and RabbitMQ or micromamba',
-    minutes: 10,
+    minutes: 7,
   },
   'program-findings': {
     about: 'the findings in examples/programs; needs Go, Rust, Maven, Python, micromamba, and apt-get on Debian 12',
-    minutes: 15,
+    minutes: 6,
     downloadsWithNpm: true,
   },
   'kafka-findings': {
     about: 'the bugs of Apache Kafka in docs/findings.md; needs Java and Maven',
-    minutes: 7,
+    minutes: 3,
     runsAlone: true,
   },
   'kafka-durability': {
     about: 'the losses that verify durability shows on Apache Kafka, and its advice; needs Java and Maven',
-    minutes: 8,
+    minutes: 2,
     runsAlone: true,
   },
 }

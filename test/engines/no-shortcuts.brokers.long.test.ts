@@ -6,6 +6,7 @@ import {NATS_SERVER} from '../../src/engines/nats/program.ts'
 import {type Report, verdictsOf} from '../../src/report/report.ts'
 import {BrokerHome} from '../helpers/broker-home.ts'
 import {hasClock} from '../helpers/clock.ts'
+import {sampled} from '../helpers/sized.ts'
 
 const MINUTES = 60_000
 
@@ -21,15 +22,21 @@ afterEach(() => home.remove())
 /** Titles name the nodes that were drawn or elected, so checks are compared by their names. */
 const resultsOf = (report: Report) => new Set(verdictsOf(report).map(({check, result}) => `${check}: ${result}`))
 
-it.runIf(hasClock).for([
+const RUNS = [
+  [`network --engine etcd@${ETCD.latest} --set consistency=serializable`, 1],
   [`recovery --engine etcd@${ETCD.latest}`, 0],
   [`recovery --engine nats@${NATS_SERVER.latest}`, 0],
-  [`network --engine etcd@${ETCD.latest} --set consistency=serializable`, 1],
-] as const)('verify %s exits with %i either way', {timeout: 15 * MINUTES}, async ([words, exitCode]) => {
-  const run = async (flags: string): Promise<Report> =>
-    JSON.parse(await home.typed(`verify ${words} --seed 1 ${flags}`, {exitCode}))
-  const [skipping, plain] = [await run('--json'), await run('--json --no-shortcuts')]
-  expect(skipping.skippedMs).toBeGreaterThan(0)
-  expect(plain.skippedMs).toBeUndefined()
-  expect(resultsOf(skipping)).toEqual(resultsOf(plain))
-})
+] as const
+
+it.runIf(hasClock).for(sampled(RUNS))(
+  'verify %s exits with %i either way',
+  {timeout: 15 * MINUTES},
+  async ([words, exitCode]) => {
+    const run = async (flags: string): Promise<Report> =>
+      JSON.parse(await home.typed(`verify ${words} --seed 1 ${flags}`, {exitCode}))
+    const [skipping, plain] = [await run('--json'), await run('--json --no-shortcuts')]
+    expect(skipping.skippedMs).toBeGreaterThan(0)
+    expect(plain.skippedMs).toBeUndefined()
+    expect(resultsOf(skipping)).toEqual(resultsOf(plain))
+  },
+)

@@ -10,6 +10,7 @@ import type {Report} from '../../src/report/report.ts'
 import type {FindingSummary} from '../../src/run/explore/finding.ts'
 import {BrokerHome} from '../helpers/broker-home.ts'
 import {expectIntact} from '../helpers/intact-files.ts'
+import {sampled} from '../helpers/sized.ts'
 
 const MINUTES = 60_000
 
@@ -101,19 +102,19 @@ export function testRelease(name: string, {install, searchFor, bugs, explainsHar
       expect(rapidFaults?.leaderChanges).toBeGreaterThanOrEqual(2)
     })
 
-    it('compares the states of generated calls', async () => {
+    async function comparesRestarts(): Promise<void> {
       // An old release has many such bugs. The seed decides the first, and the machine's speed how many are found.
       const report = await verify(`restart --for ${searchFor} --jobs 1 --fail-fast`)
       const counts = checksOf(report).findLast(check => check.restartCounts)?.restartCounts
       expect(counts?.comparisons).toBeGreaterThan(0)
-    })
+    }
 
-    it('checks crash states', async () => {
+    async function checksCrashStates(): Promise<void> {
       const {coverage} = await verify(`crash-points --for ${searchFor}`)
       expect(coverage?.states).toBeGreaterThan(0)
-    })
+    }
 
-    it('explores', async () => {
+    async function explores(): Promise<void> {
       const search = '--for 30s --runs 1 --seed 1 --faults kill --workloads none --shrink-for 0s --replays 1'
       const {stdout, stderr} = await home.run(`explore ${engine} ${search} --json`.split(' '))
       const {findings, incidents, runs} = JSON.parse(stdout)
@@ -124,7 +125,14 @@ export function testRelease(name: string, {install, searchFor, bugs, explainsHar
       }
       expect(runs, stdout).toMatchObject({total: 1, inconclusive: 0})
       expect(incidents).toBeGreaterThan(0)
-    })
+    }
+
+    const searches = {
+      'checks crash states': checksCrashStates,
+      'compares the states of generated calls': comparesRestarts,
+      explores,
+    }
+    for (const [title, search] of sampled(Object.entries(searches))) it(title, search)
 
     it('reads the files with the wal commands', async () => {
       await home.typed(`cluster up --new-ports ${engine}`)

@@ -5,13 +5,13 @@ import {afterAll, afterEach, beforeAll, describe, expect, it} from 'vitest'
 import {cacheDir} from '../../../src/engines/releases.ts'
 import {Home} from '../../helpers/chronik.ts'
 import {installedKafka} from '../../helpers/installed-kafka.ts'
-import {sized} from '../../helpers/sized.ts'
+import {sampled, sized} from '../../helpers/sized.ts'
 import {ownCluster, tryCommands} from './own-cluster.ts'
 import {SAMPLE} from './sample.ts'
 import {everyPair, inWords, settingsFor, type Use} from './uses.ts'
 
 const hasKafka = installedKafka() !== undefined
-const uses = sized<readonly Use[]>({long: SAMPLE, large: everyPair(1)})
+const uses = sized<readonly Use[]>({long: sampled(SAMPLE), large: everyPair(1)})
 
 describe('ordinary uses', {timeout: 1_200_000}, () => {
   let home: Home

@@ -3,6 +3,7 @@ import {afterEach, beforeAll, beforeEach, expect, it} from 'vitest'
 import {ETCD} from '../../../src/engines/etcd/program.ts'
 import {installProgram} from '../../../src/engines/go-program.ts'
 import {BrokerHome} from '../../helpers/broker-home.ts'
+import {sampled} from '../../helpers/sized.ts'
 
 const ENGINE = `--engine etcd@${ETCD.latest}`
 const MINUTES = 60_000
@@ -14,12 +15,10 @@ beforeEach(() => {
 })
 afterEach(() => home.remove())
 
-it('fails power-loss without fsync', {timeout: 10 * MINUTES}, async () => {
-  await home.typed(`verify power-loss ${ENGINE} -n 1 --set unsafe-no-fsync=true`, {exitCode: 1})
-})
-
-it('fails restart without fsync', {timeout: 16 * MINUTES}, async () => {
-  // With --for, optional work would keep the CPUs busy, and so stretch each wait for the member that does not serve.
-  const flags = '-n 1 --set unsafe-no-fsync=true --fail-fast'
-  expect(await home.typed(`verify restart ${ENGINE} ${flags}`, {exitCode: 1})).toContain('power loss')
+// With --for, the optional work of `restart` would keep the CPUs busy, and so stretch each wait for the member.
+it.for(sampled(['power-loss', 'restart --fail-fast']))('fails %s without fsync', {
+  timeout: 16 * MINUTES,
+}, async suite => {
+  const output = await home.typed(`verify ${suite} ${ENGINE} -n 1 --set unsafe-no-fsync=true`, {exitCode: 1})
+  expect(output).toContain('power loss')
 })
