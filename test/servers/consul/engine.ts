@@ -9,6 +9,8 @@ export default defineEngine({
       server: true,
       bootstrap_expect: node.members.length,
       node_name: `n${node.number}`,
+      // Consul 1.7.3 does not fsync an id that it has generated, and cannot start if a power loss has emptied that file.
+      node_id: `00000000-0000-0000-0000-${String(node.number).padStart(12, '0')}`,
       data_dir: node.dir,
       bind_addr: '127.0.0.1',
       client_addr: '127.0.0.1',
