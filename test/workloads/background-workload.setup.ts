@@ -17,6 +17,8 @@ export default lab({name: 'crowd-alone', proves: 'Nothing.', cluster: {nodes: 1}
   await node.kill()
   const saved = await node.files.save(${groups})
   await node.start()
+  // The first response may be to a retry of a batch that the saved files already have.
+  check.that('the crowd writes again', await load.after('record', async () => {}, WITHIN))
   check.that('the crowd works on', await load.after('batch', () => node.kill(), WITHIN))
   await saved.restore()
   await checkClients(trial)
