@@ -32,9 +32,11 @@ if (setUpError) {
 
 const parts = options.part.map(name => ({name, ...PARTS[name]}))
 const jobs = options.jobs === undefined ? defaultJobs(await usableCpus()) : Number(options.jobs)
+const isSampled = !options.large && !options['all-cases']
 const isOutputMixed = jobs > 1 && parts.length > 1
 const runBegunMs = performance.now()
 const results = await runParts(parts, jobs, runPart, isCpuIdle)
+if (isSampled) console.log('\nThe slowest tables ran every third case. --all-cases runs all of them.')
 console.log(closingLines(results, secondsSince(runBegunMs)).join('\n'))
 process.exitCode = exitCodeOf(results)
 
@@ -49,7 +51,7 @@ async function runPart(part) {
   if (part.workers) args.push(`--maxWorkers=${part.workers}`)
   const variables = {
     CHRONIK_TEST_SIZE: options.large ? 'large' : 'long',
-    CHRONIK_TEST_SAMPLES: options.large || options['all-cases'] ? undefined : '1',
+    CHRONIK_TEST_SAMPLES: isSampled ? '1' : undefined,
     // With this variable, every Node.js process parses all root certificates, which doubles the cost of its start.
     NODE_EXTRA_CA_CERTS: part.downloadsWithNpm ? process.env.NODE_EXTRA_CA_CERTS : undefined,
   }
