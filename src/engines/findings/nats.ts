@@ -190,7 +190,7 @@ export const NATS: readonly Finding[] = [
     id: 'nats-falling-term',
     program: 'NATS 2.10.17',
     kind: 'known',
-    text: 'A candidate returns to the older term of a leader, and a node that truncates its log returns to the term of its last entry. One term can then have two leaders, and acknowledged messages are lost.',
+    text: 'A candidate returns to the older term of a leader, and a node that truncates its log, or lags behind its leader, returns to the term of its last entry. One term can then have two leaders, and acknowledged messages are lost.',
     upstream: 'nats-server 5671 and 5975 (Neil Twigg)',
     search: 'verify raft -e nats@2.10.17',
     control: {text: '2.10.23 has both fixes'},

@@ -1,8 +1,15 @@
+import type {Verdict} from '../../../src/checks/verdict.ts'
 import {installProgram} from '../../../src/engines/go-program.ts'
 import {NATS_SERVER} from '../../../src/engines/nats/program.ts'
 import {testRelease} from '../test-release.ts'
 
 const {release} = NATS_SERVER.oldest
+
+/** On a mismatch of the logs, processAppendEntry in raft.go sets the term to that of the last entry, or to 0. */
+function showsFallingTerm({check, seen, story}: Verdict): boolean {
+  if (check === 'hard-state-fits-log') return /term 0 .*conflicts with entries of term/.test(seen)
+  return check === 'term-monotonic' || story?.broken?.rule === 'term-never-decreases'
+}
 
 testRelease(`NATS ${release}`, {
   async install() {
@@ -12,10 +19,9 @@ testRelease(`NATS ${release}`, {
   searchFor: '120s',
   bugs: [
     {
-      // After that, Raft guarantees nothing. A poll can miss the reset to term 0, but the server logs it.
+      // After that, Raft guarantees nothing. A poll can miss the older term, which the disk or the log then shows.
       name: 'nats-falling-term',
-      explains: (_, {failures, logs}) =>
-        failures.some(({check}) => check === 'term-monotonic') || logs.includes('Resetting WAL state'),
+      explains: (_, {failures, logs}) => failures.some(showsFallingTerm) || logs.includes('Resetting WAL state'),
     },
     {name: 'nats-cleared-vote', explains: ({check}) => check === 'vote-kept'},
     {name: 'nats-lost-retry', explains: ({check}) => check === 'workload-retries'},
