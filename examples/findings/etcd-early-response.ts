@@ -12,7 +12,6 @@ export default lab(
         file: 'member/wal/*.wal',
         during: 'writes',
         fault: 'kill',
-        finding: {harm: 'loss'},
       }),
     ),
 )
