@@ -21,8 +21,9 @@ export const PARTS = {
     workers: 3,
   },
   guides: {
-    about: 'the slow cases of the guides and of explore',
+    about: 'the slow cases of the guides and of explore; one guide runs Apache Kafka',
     minutes: 5,
+    runsAlone: true,
   },
   'user-programs': {
     about: 'the slow cases of adapters and engine files',
