@@ -1,4 +1,6 @@
-import {afterEach, describe, expect, it} from 'vitest'
+import {once} from 'node:events'
+import {type AddressInfo, createServer} from 'node:net'
+import {afterEach, describe, expect, it, onTestFinished, vi} from 'vitest'
 import {classifyFailure} from '../../src/workloads/clients/classify.ts'
 import {KafkaClients} from '../../src/workloads/clients/kafkajs.ts'
 import {secondClient} from '../../src/workloads/clients/producers.ts'
@@ -32,6 +34,27 @@ describe('the second client library', {timeout: 60_000}, () => {
     } finally {
       await producer.close()
     }
+  })
+
+  it('a broker that is killed during the SASL login ends the send and nothing else', async () => {
+    const server = createServer(socket => socket.on('data', () => socket.resetAndDestroy())).listen(0, '127.0.0.1')
+    await once(server, 'listening')
+    const uncaught = vi.fn()
+    process.on('uncaughtException', uncaught)
+    const {secondProducer} = await secondClient()
+    const login = {mechanism: 'SCRAM-SHA-512', username: 'user', password: 'secret'} as const
+    const producer = secondProducer('test', [`127.0.0.1:${(server.address() as AddressInfo).port}`], {login})
+    onTestFinished(async () => {
+      process.off('uncaughtException', uncaught)
+      server.close()
+      await producer.close()
+    })
+    // The first connection has closed by the end of the second send.
+    for (const value of ['a', 'b']) {
+      const sent = producer.send({topic: 'second', partition: 0, value, acks: -1})
+      expect(await sent.catch(classifyFailure)).toMatchObject({result: 'info'})
+    }
+    expect(uncaught).not.toHaveBeenCalled()
   })
 
   it('writes with acks=all, 1 and 0; what the broker refuses for sure has failed, what was not answered may have happened', async () => {

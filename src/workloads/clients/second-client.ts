@@ -34,6 +34,9 @@ export function secondProducer(name: string, bootstrap: readonly string[], acces
   })
   // Connection errors are reported by the send that they fail.
   producer.on('error', () => undefined)
+  // A connection that is reset during a SASL login emits two errors, and the library listens only for the first.
+  for (const event of ['client:broker:connect', 'client:broker:failed'] as const)
+    producer.on(event, ({connection}) => connection.on('error', () => undefined))
   return {
     retries: false,
     async send({topic, partition, value, acks}) {

@@ -131,7 +131,8 @@ describe('an attached Apache Kafka with TLS and SASL', {timeout: 600_000}, () =>
     const producer = client.producer({transactionalId: 'first'})
     await (await producer.transaction()).abort().finally(() => producer.disconnect())
     const run = await home.run('verify recovery -c default --yes --rate 50/s --keep always'.split(' '))
-    expect(run.code, run.stdout + readFileSync(join(home.dir, 'server.log'), 'utf8').slice(-2_000)).toBe(0)
+    const logs = [join(home.runs, 'latest/suite-host.log'), join(home.dir, 'server.log')]
+    expect(run.code, run.stdout + logs.map(log => readFileSync(log, 'utf8').slice(-2_000)).join('\n')).toBe(0)
     const {cluster} = JSON.parse(readFileSync(join(home.runs, 'latest/report.json'), 'utf8'))
     expect(cluster.settings['broker.session.timeout.ms']).toBe('3000')
     const bundle = join(home.dir, 'run.tgz')
