@@ -11,6 +11,10 @@ testRelease(`Kafka ${RELEASE}`, {
   searchFor: '180s',
   bugs: [
     crashBug('kafka-time-index', 'not-synced', /\.timeindex$/),
+    {
+      name: 'kafka-reused-offsets',
+      explains: ({seen}) => /^removal: \d+ reused: \S+-purged had reached offset/.test(seen),
+    },
     {name: 'kafka-isolated-leader', explains: ({title}) => title === 'the isolated leader steps down'},
     {
       name: 'KAFKA-16310: a recovery changes the offset of the highest timestamp',
