@@ -16,6 +16,7 @@ const CHECKS_PASSED: Record<string, number> = {
   '723a57a1': 101,
   '2892b6ff': 101,
   '0e409ffa': 101,
+  'dd2cc732': 122,
 }
 
 const ONLY_LINUX = 'writes are tracked only on Linux'
@@ -66,6 +67,7 @@ describe('the programs of the last release', {timeout: 900_000}, () => {
 
   it.for([
     {words: ['verify', './user-lab.ts']},
+    {words: ['verify', './user-incident-lab.ts']},
     {words: ['verify', 'recovery', '--engine', './user-engine.ts']},
     {words: ['verify', './user-engine-lab.ts', '--engine', './user-engine.ts']},
     {words: ['verify', './user-command-lab.ts'], tracksWrites: true},

@@ -8,7 +8,7 @@ import {projectRoot} from './chronik.ts'
 /** A folder a released version: what its users have. */
 export const released = join(projectRoot, 'test', 'fixtures', 'compat')
 /** The folder of the last release, which alone has programs that follow its manual. */
-export const programs = join(released, '0e409ffa')
+export const programs = join(released, 'dd2cc732')
 
 export async function unpack(archive: string, into: string): Promise<void> {
   const files = extract()

@@ -2,13 +2,13 @@ import {readFileSync, writeFileSync} from 'node:fs'
 import {join} from 'node:path'
 import {describe, expect, it} from 'vitest'
 import {REDACTED} from '../../src/base/secrets.ts'
-import {released} from '../helpers/released.ts'
+import {programs} from '../helpers/released.ts'
 import {home, leaksOfRun, marksIn} from './secrets.setup.ts'
 
 describe('secrets', {timeout: 120_000}, () => {
   it('of a broker, which rerun-failed asks for again', async () => {
-    const server = join(released, '0e409ffa', 'user-server.mjs')
-    const engine = readFileSync(join(released, '0e409ffa', 'user-engine.ts'), 'utf8').replace(
+    const server = join(programs, 'user-server.mjs')
+    const engine = readFileSync(join(programs, 'user-engine.ts'), 'utf8').replace(
       /command: .*/,
       `accepts: ['properties'], command: node => ['sh', '-c', 'echo "$0"; exec "$@"', JSON.stringify(node),
         process.execPath, ${JSON.stringify(server)}, node.dir, node.listen.client.port],`,
