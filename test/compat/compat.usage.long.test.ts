@@ -16,7 +16,7 @@ const CHECKS_PASSED: Record<string, number> = {
   '723a57a1': 101,
   '2892b6ff': 101,
   '0e409ffa': 101,
-  'dd2cc732': 122,
+  dd2cc732: 122,
 }
 
 const ONLY_LINUX = 'writes are tracked only on Linux'
