@@ -1,9 +1,10 @@
 import {viewOf} from '../base/bytes.ts'
 import type {Address} from '../base/io/ports.ts'
 import {KafkaError} from '../protocol/kafka/errors.ts'
+import {API_KEYS} from '../protocol/kafka/generated/api-keys.ts'
 import {readRequestHeader} from '../protocol/kafka/request-header.ts'
 import {WireReader, WireWriter} from '../protocol/kafka/wire.ts'
-import {API_VERSIONS, APIS, type ApiKey, isDecoded, type RequestOf, type ResponseOf} from './protocol.ts'
+import {APIS, type ApiKey, isDecoded, type RequestOf, type ResponseOf} from './protocol.ts'
 
 /** Observes the requests of one instance, and their responses. */
 export interface Listener {
@@ -24,9 +25,16 @@ interface PendingRequest {
 }
 
 /** The APIs whose responses contain broker addresses or supported versions. */
-const CHANGED: ReadonlySet<ApiKey> = new Set([0, 1, 3, 10, API_VERSIONS, 60])
+const CHANGED: ReadonlySet<ApiKey> = new Set([
+  API_KEYS.Produce,
+  API_KEYS.Fetch,
+  API_KEYS.Metadata,
+  API_KEYS.FindCoordinator,
+  API_KEYS.ApiVersions,
+  API_KEYS.DescribeCluster,
+])
 /** The first Produce and Fetch versions whose error responses contain the new leader's address. */
-const NAMES_LEADER = {0: 10, 1: 16} as const
+const NAMES_LEADER = {[API_KEYS.Produce]: 10, [API_KEYS.Fetch]: 16} as const
 
 /**
  * Decodes one connection between an instance and a broker. It rewrites broker addresses in responses, so that the
@@ -46,7 +54,7 @@ export class ConnectionDecoder {
     const {key, version, correlation, clientId} = readRequestHeader(r)
     if (!isDecoded(key) || version > APIS[key].last) return frame
     if (version >= APIS[key].flexible) r.tagged()
-    const request = APIS[key].request(r, version)
+    const request = APIS[key].readRequest(r, version)
     const onResponse = this.#listener.onRequest(key, request as never, clientId)
     if (onResponse || CHANGED.has(key)) this.#waiting.set(correlation, {key, version, onResponse})
     return frame
@@ -61,29 +69,29 @@ export class ConnectionDecoder {
     const {key, onResponse: answered} = waiting
     const r = new WireReader(frame, 4)
     // An ApiVersions response always has header v0, because the client does not know the broker's versions yet.
-    const tagged = waiting.version >= APIS[key].flexible && key !== API_VERSIONS
+    const tagged = waiting.version >= APIS[key].flexible && key !== API_KEYS.ApiVersions
     if (tagged) r.tagged()
-    const refused = key === API_VERSIONS && viewOf(frame).getInt16(4) === KafkaError.UNSUPPORTED_VERSION
+    const refused = key === API_KEYS.ApiVersions && viewOf(frame).getInt16(4) === KafkaError.UNSUPPORTED_VERSION
     const version = refused ? 0 : waiting.version
-    const message = APIS[key].response(r, version)
+    const message = APIS[key].readResponse(r, version)
     answered?.(message as never)
     if (!this.#changes(key, version, message)) return frame
     const w = new WireWriter(frame.length + 64)
     w.int32(correlation)
     if (tagged) w.tagged()
-    ;(APIS[key].write as (w: WireWriter, message: object, version: number) => void)(w, message, version)
+    ;(APIS[key].writeResponse as (w: WireWriter, message: object, version: number) => void)(w, message, version)
     return w.written()
   }
 
   #changes(key: ApiKey, version: number, message: object): boolean {
     if (!CHANGED.has(key)) return false
-    if (key === API_VERSIONS) return capVersions(message as ResponseOf<18>)
-    if (key === 0 || key === 1) {
+    if (key === API_KEYS.ApiVersions) return capVersions(message as ResponseOf<18>)
+    if (key === API_KEYS.Produce || key === API_KEYS.Fetch) {
       const {nodeEndpoints} = message as ResponseOf<0>
       return version >= NAMES_LEADER[key] && nodeEndpoints.length > 0 && this.#readdress(nodeEndpoints)
     }
-    if (key === 3) return this.#readdress((message as ResponseOf<3>).brokers)
-    if (key === 60) return this.#readdress((message as ResponseOf<60>).brokers, b => b.brokerId)
+    if (key === API_KEYS.Metadata) return this.#readdress((message as ResponseOf<3>).brokers)
+    if (key === API_KEYS.DescribeCluster) return this.#readdress((message as ResponseOf<60>).brokers, b => b.brokerId)
     const found = message as ResponseOf<10>
     return version >= 4 ? this.#readdress(found.coordinators) : this.#readdress([found])
   }

@@ -4,9 +4,9 @@ import type {Address} from '../base/io/ports.ts'
 import {errorRule, type RequestFailure} from '../cluster/faults/errors/error-rule.ts'
 import {type TopicNames, topicNamesRule} from '../cluster/faults/errors/topic-names.ts'
 import {type Flow, type Held, Interceptor, type Rule} from '../cluster/faults/interceptor.ts'
+import {API_KEYS} from '../protocol/kafka/generated/api-keys.ts'
 import {BrokerPort, listenOnLocalhost} from './broker-port.ts'
 import {ConnectionDecoder, type Listener} from './connection-decoder.ts'
-import {PRODUCE} from './protocol.ts'
 
 export interface Brokers {
   nodes: readonly number[]
@@ -28,12 +28,12 @@ export class InstanceProxy implements Listener {
     topicNamesRule(this.#topicNames),
     {
       side: 'request',
-      matches: ({key}) => key === PRODUCE && this.holdsWrites,
+      matches: ({key}) => key === API_KEYS.Produce && this.holdsWrites,
       apply: message => this.#held.add(message.hold('release')),
     },
     {
       side: 'response',
-      matches: ({key}) => key === PRODUCE,
+      matches: ({key}) => key === API_KEYS.Produce,
       apply: message => {
         if (!this.onResponseLost) return
         message.drop()

@@ -1,4 +1,5 @@
 import {METADATA_GROUP, type NodeId, splitGroupName} from '../../base/ids.ts'
+import {describeAnomaly} from '../../checks/anomalies/index.ts'
 import {type EvidenceSet, emptyEvidence, type Operation} from '../../checks/evidence.ts'
 import {lostValues} from '../../checks/tables.ts'
 import {type SeenTransactions, tornTransactions} from '../../checks/transactions.ts'
@@ -313,10 +314,12 @@ class Run {
       this.#judgeEnd([...AFTER_CRASH, 'acknowledged-on-quorum'])
       return
     }
-    for (const lost of lostValues(this.#clients.tables)) this.#verdicts.violate('newest-value-stays', lost.text)
+    for (const lost of lostValues(this.#clients.tables))
+      this.#verdicts.violate('newest-value-stays', describeAnomaly(lost))
     const {written} = this.#clients.transactions
     for (const read of this.#clients.followed.values())
-      for (const {text} of tornTransactions({written, read})) this.#verdicts.violate('transactions-atomic', text)
+      for (const torn of tornTransactions({written, read}))
+        this.#verdicts.violate('transactions-atomic', describeAnomaly(torn))
     if (this.#verdicts.isOver) return
     // An earlier fault may have stopped a process meanwhile, and its successor has not settled yet.
     for (const {incarnation} of machines)

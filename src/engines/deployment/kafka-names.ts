@@ -1,5 +1,5 @@
 // Classes of Kafka's settings.
-import {isSecret} from '../../base/secrets.ts'
+import {suggestsSecret} from '../../base/secrets.ts'
 import {OWNED} from '../kafka/configure.ts'
 import {brokerName} from '../kafka/properties.ts'
 import type {Settings} from './reader.ts'
@@ -49,7 +49,7 @@ const OF_BROKER = [
 ]
 
 export function isLocal(name: string): boolean {
-  return isSecret(name) || LOCAL.some(pattern => pattern.test(name))
+  return suggestsSecret(name) || LOCAL.some(pattern => pattern.test(name))
 }
 
 export function isOfBroker(name: string): boolean {

@@ -1,6 +1,7 @@
 import {concat, viewOf} from '../../base/bytes.ts'
 import {messageOf} from '../../base/errors.ts'
 import type {Address, Cancellable, Clock, Connection, Network} from '../../base/io/ports.ts'
+import type {ClientSide} from '../kafka/api.ts'
 import {LOGIN_CORRELATION} from '../kafka/login.ts'
 import {WireReader, WireWriter} from '../kafka/wire.ts'
 import {type ClientLogin, type LoginSteps, loginSteps} from './login.ts'
@@ -20,13 +21,8 @@ export interface ClientPorts {
 }
 
 /** An API and the client's preferred version. With an older broker, the newest supported version is used. */
-export interface Call<Q, P> {
-  key: number
+export interface Call<Q, P> extends ClientSide<Q, P> {
   version: number
-  /** First version with tagged fields in its headers. */
-  flexible: number
-  write(w: WireWriter, request: Q, version: number): void
-  read(r: WireReader, version: number): P
 }
 
 /** Sends one request to the broker that is responsible for it. */
@@ -176,7 +172,7 @@ export class KafkaConnection {
           try {
             // The response header of ApiVersions is never flexible, because it is read before any version is known.
             if (version >= flexible && key !== API_VERSIONS.key) response.tagged()
-            resolve(call.read(response, version))
+            resolve(call.readResponse(response, version))
           } catch (error) {
             const {negotiation} = this.#ports
             const name = key === API_VERSIONS.key ? 'ApiVersions' : `API ${key}`
@@ -213,7 +209,7 @@ export class KafkaConnection {
     w.int32(++this.#correlation)
     w.string(this.#clientId, false)
     if (call.version >= call.flexible) w.tagged()
-    call.write(w, request, call.version)
+    call.writeRequest(w, request, call.version)
     const frame = w.written()
     viewOf(frame).setInt32(0, frame.length - 4)
     return frame

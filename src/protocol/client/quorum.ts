@@ -1,18 +1,9 @@
 import type {NodeId, Term} from '../../base/ids.ts'
-import * as requests from '../kafka/generated/describe-quorum-request.ts'
-import * as responses from '../kafka/generated/describe-quorum-response.ts'
-import type {Call, KafkaConnection} from './connection.ts'
+import * as DescribeQuorum from '../kafka/generated/apis/describe-quorum.ts'
+import type * as responses from '../kafka/generated/describe-quorum-response.ts'
+import type {KafkaConnection} from './connection.ts'
 
-/** The key of the API. A broker that supports it has a metadata quorum. */
-export const DESCRIBE_QUORUM = 55
-
-const CALL: Call<requests.DescribeQuorumRequestInit, responses.DescribeQuorumResponse> = {
-  key: DESCRIBE_QUORUM,
-  version: 2,
-  flexible: requests.describeQuorumRequestFlexible,
-  write: requests.writeDescribeQuorumRequest,
-  read: responses.readDescribeQuorumResponse,
-}
+const CALL = {...DescribeQuorum.client, version: 2}
 
 const METADATA_LOG = '__cluster_metadata'
 

@@ -1,14 +1,8 @@
-import * as requests from '../kafka/generated/api-versions-request.ts'
-import * as responses from '../kafka/generated/api-versions-response.ts'
+import type * as responses from '../kafka/generated/api-versions-response.ts'
+import * as ApiVersions from '../kafka/generated/apis/api-versions.ts'
 
 /** Version 0, because the start of its response has the same layout on every broker. */
-export const API_VERSIONS = {
-  key: 18,
-  version: 0,
-  flexible: requests.apiVersionsRequestFlexible,
-  write: requests.writeApiVersionsRequest,
-  read: responses.readApiVersionsResponse,
-}
+export const API_VERSIONS = {...ApiVersions.client, version: 0}
 
 /** The request body from version 3 on. */
 export const CLIENT_SOFTWARE = {clientSoftwareName: 'chronik', clientSoftwareVersion: '1'}

@@ -1,9 +1,10 @@
 import {utf8, viewOf} from '../../base/bytes.ts'
+import type {ClientSide} from './api.ts'
 import {KafkaError} from './errors.ts'
-import * as authenticateRequests from './generated/sasl-authenticate-request.ts'
-import * as authenticateResponses from './generated/sasl-authenticate-response.ts'
-import * as handshakeRequests from './generated/sasl-handshake-request.ts'
-import * as handshakeResponses from './generated/sasl-handshake-response.ts'
+import * as SaslAuthenticate from './generated/apis/sasl-authenticate.ts'
+import * as SaslHandshake from './generated/apis/sasl-handshake.ts'
+import type * as authenticateResponses from './generated/sasl-authenticate-response.ts'
+import type * as handshakeResponses from './generated/sasl-handshake-response.ts'
 import {WireReader, WireWriter} from './wire.ts'
 
 export interface Login {
@@ -11,8 +12,8 @@ export interface Login {
   password: string
 }
 
-const HANDSHAKE = {key: 17, version: 1}
-const AUTHENTICATE = {key: 36, version: 1}
+const HANDSHAKE = {...SaslHandshake.client, version: 1}
+const AUTHENTICATE = {...SaslAuthenticate.client, version: 1}
 /** No other request has this correlation id. */
 export const LOGIN_CORRELATION = 0
 /** The correlation id. */
@@ -27,22 +28,20 @@ export function loginFrames({username, password}: Login): Uint8Array[] {
 }
 
 export function handshakeFrame(mechanism: string): Uint8Array {
-  return frame(HANDSHAKE, w => handshakeRequests.writeSaslHandshakeRequest(w, {mechanism}, HANDSHAKE.version))
+  return frame(HANDSHAKE, {mechanism})
 }
 
 export function authenticateFrame(message: string): Uint8Array {
-  return frame(AUTHENTICATE, w =>
-    authenticateRequests.writeSaslAuthenticateRequest(w, {authBytes: utf8(message)}, AUTHENTICATE.version),
-  )
+  return frame(AUTHENTICATE, {authBytes: utf8(message)})
 }
 
 /** `response`: a frame without its length. */
 export function handshakeIn(response: Uint8Array): handshakeResponses.SaslHandshakeResponse {
-  return handshakeResponses.readSaslHandshakeResponse(new WireReader(response, HEAD_BYTES), HANDSHAKE.version)
+  return HANDSHAKE.readResponse(new WireReader(response, HEAD_BYTES), HANDSHAKE.version)
 }
 
 export function authenticateIn(response: Uint8Array): authenticateResponses.SaslAuthenticateResponse {
-  return authenticateResponses.readSaslAuthenticateResponse(new WireReader(response, HEAD_BYTES), AUTHENTICATE.version)
+  return AUTHENTICATE.readResponse(new WireReader(response, HEAD_BYTES), AUTHENTICATE.version)
 }
 
 /** Does the response to `loginFrames[step]` reject the login? */
@@ -50,14 +49,14 @@ export function isLoginRefused(response: Uint8Array, step: number): boolean {
   return (step === 0 ? handshakeIn : authenticateIn)(response).errorCode !== KafkaError.NONE
 }
 
-function frame({key, version}: {key: number; version: number}, body: (w: WireWriter) => void): Uint8Array {
+function frame<Q, P>({key, version, writeRequest}: ClientSide<Q, P> & {version: number}, request: Q): Uint8Array {
   const w = new WireWriter(128)
   w.int32(0)
   w.int16(key)
   w.int16(version)
   w.int32(LOGIN_CORRELATION)
   w.string('chronik', false)
-  body(w)
+  writeRequest(w, request, version)
   const bytes = w.written()
   viewOf(bytes).setInt32(0, bytes.length - 4)
   return bytes

@@ -21,17 +21,17 @@ const CONFIGS = [
 ] as const
 
 export const KAFKA_APIS: KafkaApis = {
-  Produce: [0, 3, 9],
-  Fetch: [1, 4, 11],
-  Metadata: [3, 10, 12],
-  OffsetCommit: [8, 2, 8],
-  OffsetFetch: [9, 1, 7],
-  FindCoordinator: [10, 0, 3],
-  CreateTopics: [19, 0, 7],
-  DeleteTopics: [20, 0, 5],
-  DescribeConfigs: [32, 1, 4],
-  DeleteGroups: [42, 0, 2],
-  IncrementalAlterConfigs: [44, 0, 1],
+  Produce: [3, 9],
+  Fetch: [4, 11],
+  Metadata: [10, 12],
+  OffsetCommit: [2, 8],
+  OffsetFetch: [1, 7],
+  FindCoordinator: [0, 3],
+  CreateTopics: [0, 7],
+  DeleteTopics: [0, 5],
+  DescribeConfigs: [1, 4],
+  DeleteGroups: [0, 2],
+  IncrementalAlterConfigs: [0, 1],
 }
 
 export class KafkaAdministrationClient extends KafkaWorkloadClient implements AdministrationClient {

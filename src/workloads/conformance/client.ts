@@ -1,11 +1,11 @@
 import type {KafkaDifference} from '../../base/contracts/engine.ts'
 import type {NodeId} from '../../base/ids.ts'
 import type {Address} from '../../base/io/ports.ts'
-import {type KafkaConnection, NoResponse} from '../../protocol/client/connection.ts'
+import {type Call, type KafkaConnection, NoResponse} from '../../protocol/client/connection.ts'
 import type {Coordinator} from '../../protocol/client/coordinator.ts'
 import type {KafkaCluster} from '../../protocol/client/metadata.ts'
 import {KafkaError} from '../../protocol/kafka/errors.ts'
-import {CALLS, type Named} from './calls.ts'
+import {CALLS} from './calls.ts'
 import {changesMetadata, readBarrier, writeBarrier} from './metadata-barrier.ts'
 import type {Sessions} from './sessions.ts'
 
@@ -97,7 +97,7 @@ export class CheckingClient {
     return this.to(this.nodes[this.#turn++ % this.nodes.length])
   }
 
-  async ask<Q, P>(call: Named<Q, P>, request: Q, to = this.any(), withinMs = PROMPT_MS): Promise<P> {
+  async ask<Q, P>(call: Call<Q, P>, request: Q, to = this.any(), withinMs = PROMPT_MS): Promise<P> {
     try {
       const {clock} = this.kafka
       const sentMs = clock.wallMs()

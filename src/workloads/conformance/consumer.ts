@@ -1,8 +1,8 @@
-import type {KafkaConnection} from '../../protocol/client/connection.ts'
+import type {Call, KafkaConnection} from '../../protocol/client/connection.ts'
 import {GroupRequests, type Membership} from '../../protocol/client/group-requests.ts'
 import {KafkaError} from '../../protocol/kafka/errors.ts'
 import {WireReader, WireWriter} from '../../protocol/kafka/wire.ts'
-import {CALLS, listed, type Named} from './calls.ts'
+import {CALLS, listed} from './calls.ts'
 import {type CheckingClient, ConformanceFailure} from './client.ts'
 
 /** Long enough for a metadata leader election while members wait for responses. */
@@ -38,7 +38,7 @@ interface Member {
   leave(): Promise<void>
 }
 
-export function askCoordinator<Q, P>(at: KnownGroup, call: Named<Q, P>, request: Q): Promise<P> {
+export function askCoordinator<Q, P>(at: KnownGroup, call: Call<Q, P>, request: Q): Promise<P> {
   return at.client.ask(call, request, at.coordinator, RESPONDED_MS)
 }
 

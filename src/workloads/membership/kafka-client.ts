@@ -15,11 +15,11 @@ const CHANGE_MS = 6_000
 const CONFIGS = {'min.insync.replicas': '1', 'unclean.leader.election.enable': 'false'}
 
 export const KAFKA_APIS: KafkaApis = {
-  Produce: [0, 3, 9],
-  Fetch: [1, 4, 11],
-  CreateTopics: [19, 0, 7],
-  AlterPartitionReassignments: [45, 0, 1],
-  ListPartitionReassignments: [46, 0, 0],
+  Produce: [3, 9],
+  Fetch: [4, 11],
+  CreateTopics: [0, 7],
+  AlterPartitionReassignments: [0, 1],
+  ListPartitionReassignments: [0, 0],
 }
 
 export class KafkaMembershipClient extends KafkaWorkloadClient implements MembershipClient {

@@ -29,12 +29,12 @@ const DEFINITE_FAILURES: ReadonlySet<number> = new Set([
 
 /** Kafka 4.1 has version 1 of ShareFetch, as a preview that is disabled by default. */
 export const KAFKA_APIS: KafkaApis = {
-  ShareFetch: [78, 2, 2],
-  ShareAcknowledge: [79, 2, 2],
-  ShareGroupHeartbeat: [76, 1, 1],
-  Produce: [0, 3, 9],
-  DescribeConfigs: [32, 1, 4],
-  IncrementalAlterConfigs: [44, 0, 1],
+  ShareFetch: [2, 2],
+  ShareAcknowledge: [2, 2],
+  ShareGroupHeartbeat: [1, 1],
+  Produce: [3, 9],
+  DescribeConfigs: [1, 4],
+  IncrementalAlterConfigs: [0, 1],
 }
 
 export class KafkaQueueClient extends KafkaWorkloadClient implements QueueClient {

@@ -19,11 +19,11 @@ const SEGMENT_MS = 1_000
 const HIGH_WATERMARK = -1
 
 export const KAFKA_APIS: KafkaApis = {
-  Produce: [0, 3, 9],
-  Fetch: [1, 4, 11],
-  ListOffsets: [2, 1, 7],
-  CreateTopics: [19, 0, 7],
-  DeleteRecords: [21, 0, 2],
+  Produce: [3, 9],
+  Fetch: [4, 11],
+  ListOffsets: [1, 7],
+  CreateTopics: [0, 7],
+  DeleteRecords: [0, 2],
 }
 
 export class KafkaRemovalClient extends KafkaWorkloadClient implements RemovalClient {

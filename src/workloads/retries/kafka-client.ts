@@ -9,7 +9,7 @@ import type {RetriesClient} from './client.ts'
 
 const REQUEST_MS = 900
 
-export const KAFKA_APIS: KafkaApis = {Produce: [0, 3, 9], Fetch: [1, 4, 11], InitProducerId: [22, 0, 4]}
+export const KAFKA_APIS: KafkaApis = {Produce: [3, 9], Fetch: [4, 11], InitProducerId: [0, 4]}
 
 export class KafkaRetriesClient extends KafkaWorkloadClient implements RetriesClient {
   create: RetriesClient['create'] = ({topic, replicas}, {signal}) =>

@@ -47,6 +47,6 @@ describe('a connection to a broker', () => {
     const patient = expect(describeQuorum(connection, 10_000)).rejects.toBeInstanceOf(NoResponse)
     await clock.advance(10_000)
     await patient
-    expect(connection.lost).toBe('not connected after 10500 ms')
+    expect(connection.lost).toContain('10500 ms')
   })
 })

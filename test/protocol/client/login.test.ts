@@ -4,6 +4,7 @@ import {nodeClock} from '../../../src/base/io/node/clock.ts'
 import {nodeNetwork} from '../../../src/base/io/node/network.ts'
 import {KafkaCluster} from '../../../src/protocol/client/metadata.ts'
 import {fakeBroker} from '../../helpers/fake-broker.ts'
+import {thrownBy} from '../../helpers/thrown.ts'
 
 // The example in RFC 7677, section 3.
 const CLIENT_NONCE = 'rOprNGfwEbeRWgbNEkqO'
@@ -53,13 +54,13 @@ describe('a SCRAM login', () => {
   })
 
   it.each([
-    [/signature is wrong/, {signature: 'v=AAAA'}],
-    [/invalid SCRAM challenge/, {challenge: CHALLENGE.replace('rOpr', 'else')}],
-    [/invalid SCRAM challenge/, {challenge: CHALLENGE.replace('4096', '1')}],
-    [/offers GSSAPI, not SCRAM-SHA-256/, {errorCode: 33}],
-  ])('fails before any request is sent: %s', async (message, responses) => {
+    ['a wrong signature', {signature: 'v=AAAA'}],
+    ['another nonce', {challenge: CHALLENGE.replace('rOpr', 'else')}],
+    ['too few iterations', {challenge: CHALLENGE.replace('4096', '1')}],
+    ['another mechanism', {errorCode: 33}],
+  ])('fails before any request is sent: %s', async (_, responses) => {
     const {received, requestAt} = await session(responses)
-    await expect(requestAt(0)).rejects.toThrow(message)
+    expect((await thrownBy(() => requestAt(0))).message.replace(/:\d+/, ':PORT')).toMatchSnapshot()
     expect(received).not.toContain('Metadata')
   })
 })

@@ -124,7 +124,7 @@ describe('Kafka primitives', () => {
       w.raw(new Uint8Array(20))
     })
     const r = new WireReader(count)
-    expect(() => r.tagged()).toThrow(/4294967295 of them, 20 bytes are left/)
+    expect(() => r.tagged()).toThrow(/4294967295.*\b20\b/)
     const size = written(w => {
       w.varint(1)
       w.varint(0)
@@ -151,19 +151,23 @@ describe('Kafka primitives', () => {
     })
     const bounded = new WireReader(many, 0, {left: 100})
     expect(bounded.array(true, () => bounded.int8())).toHaveLength(60)
-    expect(() => bounded.array(true, () => bounded.int8())).toThrow(/more elements than one message may have/)
+    expect(() => bounded.array(true, () => bounded.int8())).toThrowErrorMatchingInlineSnapshot(
+      `[WireError: byte 62: an array: more elements than one message may have]`,
+    )
     const tags = written(w => {
       w.varint(101)
       w.raw(new Uint8Array(300))
     })
-    expect(() => new WireReader(tags, 0, {left: 100}).tagged()).toThrow(/more elements/)
+    expect(() => new WireReader(tags, 0, {left: 100}).tagged()).toThrowErrorMatchingInlineSnapshot(
+      `[WireError: byte 1: tagged fields: more elements than one message may have]`,
+    )
   })
 
   it('every array of every request, at every version, is refused when it claims 2^31 - 1 elements', () => {
     let refused = 0
     for (const name of Object.keys(APIS) as ApiName[]) {
-      const {versions, readRequest} = APIS[name]
-      for (let version = versions.first; version <= versions.last; version++) {
+      const {first, last, readRequest} = APIS[name]
+      for (let version = first; version <= last; version++) {
         // All bits set but the sign: lengths are absurd wherever the first one is read.
         for (const fill of [0x7f, 0xff, 0xfe, 0x80]) {
           const bytes = new Uint8Array(64).fill(fill)

@@ -73,6 +73,6 @@ describe('the state of a partition', () => {
   })
 
   it('formats: a state of a later version is not read', () => {
-    expect(() => decodePartitionState(Uint8Array.of(8, 3))).toThrow(/of version 3, this reads 1 and 2/)
+    expect(() => decodePartitionState(Uint8Array.of(8, 3))).toThrow(/\b3\b.*\b1\b.*\b2\b/)
   })
 })

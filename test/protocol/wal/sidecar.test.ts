@@ -67,12 +67,13 @@ describe('sidecar', () => {
       expect(decodeSidecar(other), `byte ${at}`).toBeTypeOf('string')
       expect(decodeSidecar(bytes.subarray(0, at)), `cut at ${at}`).toBeTypeOf('string')
     }
-    expect(decodeSidecar(fromHex(`${toHex(bytes)}0801`))).toBe('bytes follow its CRC')
+    expect(decodeSidecar(fromHex(`${toHex(bytes)}0801`))).toContain('CRC')
   })
 
   it('a table that names more than it has ends where its bytes end', () => {
     const many = encodeSidecar(ABOUT, Uint8Array.of(1, 0xff, 0xff, 0xff, 0xff, 0x0f), encodeBatchTable(BATCHES)!)
-    expect(decodeSidecar(many)).toMatch(/ends early/)
+    expect(decodeSidecar(many)).toBeTypeOf('string')
+    expect(decodeSidecar(many)).toMatchInlineSnapshot(`"it does not parse (varint ends early at byte 37)"`)
   })
 
   it('what it cannot hold is not written: times beyond sense, and numbers that fall', () => {

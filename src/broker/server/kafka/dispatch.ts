@@ -2,8 +2,9 @@ import {shortLivedBytes} from '../../../base/bytes.ts'
 import {SUPER_USERS} from '../../../base/contracts/security.ts'
 import {messageOf} from '../../../base/errors.ts'
 import {KafkaError} from '../../../protocol/kafka/errors.ts'
-import * as versionRequests from '../../../protocol/kafka/generated/api-versions-request.ts'
-import * as versionResponses from '../../../protocol/kafka/generated/api-versions-response.ts'
+import {API_KEYS} from '../../../protocol/kafka/generated/api-keys.ts'
+import type * as versionResponses from '../../../protocol/kafka/generated/api-versions-response.ts'
+import * as ApiVersions from '../../../protocol/kafka/generated/apis/api-versions.ts'
 import {WireError, WireReader, WireWriter} from '../../../protocol/kafka/wire.ts'
 import type {Backend} from '../backend.ts'
 import {type Api, api, CLOSE, type ResponseWriter} from './api.ts'
@@ -29,7 +30,7 @@ import {produceApi} from './handlers/produce.ts'
 import {describeQuorum} from './handlers/quorum.ts'
 import {quotaApis} from './handlers/quotas.ts'
 import {deleteRecords} from './handlers/records.ts'
-import {SASL_AUTHENTICATE, SASL_HANDSHAKE, saslApis} from './handlers/sasl.ts'
+import {saslApis} from './handlers/sasl.ts'
 import {describeTopicPartitions} from './handlers/topic-partitions.ts'
 import {createTopics, deleteTopics} from './handlers/topics.ts'
 import {transactionReads} from './handlers/transaction-reads.ts'
@@ -40,10 +41,9 @@ import {TransactionCoordinator} from './transactions/coordinator.ts'
 import {Markers} from './transactions/markers.ts'
 import {Verification} from './transactions/verification.ts'
 
-const API_VERSIONS = 18
 const LOGIN_FAILED = 'its login failed'
 /** The APIs that are allowed before authentication. */
-const BEFORE_LOGIN: readonly number[] = [API_VERSIONS, SASL_HANDSHAKE, SASL_AUTHENTICATE]
+const BEFORE_LOGIN: readonly number[] = [API_KEYS.ApiVersions, API_KEYS.SaslHandshake, API_KEYS.SaslAuthenticate]
 /**
  * How many array elements one request may have: a frame full of empty strings would not fit into memory when decoded.
  */
@@ -69,13 +69,7 @@ export class Dispatch {
     const markers = new Markers(backend, coordinator)
     const transactions = new TransactionCoordinator(backend, markers, rules)
     const verification = new Verification(backend, transactions)
-    const versions = api<versionRequests.ApiVersionsRequest, versionResponses.ApiVersionsResponseInit>({
-      key: API_VERSIONS,
-      name: 'ApiVersions',
-      versions: versionRequests.apiVersionsRequestVersions,
-      flexible: versionRequests.apiVersionsRequestFlexible,
-      read: versionRequests.readApiVersionsRequest,
-      write: versionResponses.writeApiVersionsResponse,
+    const versions = api(ApiVersions.server, {
       respond: async (request, {version}) => {
         const {clientSoftwareName, clientSoftwareVersion} = request
         const named = SOFTWARE_NAME.test(clientSoftwareName) && SOFTWARE_NAME.test(clientSoftwareVersion)
@@ -156,9 +150,9 @@ export class Dispatch {
     const found = this.#apis.get(key)
     if (!found || version < found.first || version > found.last) {
       // KIP-511: clients understand this response whatever version they requested.
-      if (key === API_VERSIONS)
+      if (key === API_KEYS.ApiVersions)
         return respond(correlationId, false, w =>
-          versionResponses.writeApiVersionsResponse(
+          ApiVersions.server.writeResponse(
             w,
             {errorCode: KafkaError.UNSUPPORTED_VERSION, apiKeys: this.#advertised()},
             0,
@@ -196,7 +190,7 @@ export class Dispatch {
     }
     if (writeResponse === CLOSE) return {close: `${found.name} without a response failed`}
     // The header of an ApiVersions response never has tagged fields, because its reader may not know them.
-    const reply = writeResponse ? respond(correlationId, flexible && key !== API_VERSIONS, writeResponse) : {}
+    const reply = writeResponse ? respond(correlationId, flexible && key !== API_KEYS.ApiVersions, writeResponse) : {}
     return login.failed ? {...reply, close: LOGIN_FAILED} : reply
   }
 }

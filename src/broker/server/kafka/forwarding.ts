@@ -1,5 +1,6 @@
 import {viewOf} from '../../../base/bytes.ts'
 import {pause} from '../../../base/io/pause.ts'
+import type {ClientSide} from '../../../protocol/kafka/api.ts'
 import {isLoginRefused, loginFrames} from '../../../protocol/kafka/login.ts'
 import {WireReader, WireWriter} from '../../../protocol/kafka/wire.ts'
 import {ByteQueue} from '../../io/byte-queue.ts'
@@ -44,26 +45,20 @@ export async function forward(
 export async function callBroker<Q, P>(
   backend: Backend,
   broker: BrokerView,
-  api: {
-    key: number
-    version: number
-    flexible: number
-    write(w: WireWriter, request: Q, version: number): void
-    read(r: WireReader, version: number): P
-  },
+  api: ClientSide<Q, P> & {version: number},
   request: Q,
   withinMs: number,
 ): Promise<P | undefined> {
   const {flexible, key, version} = api
   const frame = frameOf({key, version, correlationId: 1}, w => {
     if (version >= flexible) w.tagged()
-    api.write(w, request, version)
+    api.writeRequest(w, request, version)
   })
   const respond = await ask(backend, broker, frame, withinMs)
   if (!respond) return undefined
   const r = new WireReader(respond, 8)
   if (version >= flexible) r.tagged()
-  return api.read(r, version)
+  return api.readResponse(r, version)
 }
 
 /** A request with its length before it. `body` writes what follows the client id. */

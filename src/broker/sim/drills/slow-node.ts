@@ -1,7 +1,8 @@
 // A client may ask any broker, also the one that is the last to learn of a change.
 import {groupName, METADATA_GROUP, type NodeId} from '../../../base/ids.ts'
+import type {Call} from '../../../protocol/client/connection.ts'
 import {TOPIC} from '../../../protocol/kafka/config-resources.ts'
-import {CALLS, type Named} from '../../../workloads/conformance/calls.ts'
+import {CALLS} from '../../../workloads/conformance/calls.ts'
 import {ConformanceFailure} from '../../../workloads/conformance/client.ts'
 import type {Drill, DrillContext} from './drill.ts'
 
@@ -33,7 +34,7 @@ class Brokers {
     this.#slow = slow
   }
 
-  #ask<Q, P>(node: NodeId, call: Named<Q, P>, request: Q): Promise<P> {
+  #ask<Q, P>(node: NodeId, call: Call<Q, P>, request: Q): Promise<P> {
     return this.#on.client.ask(call, request, this.#on.client.to(node), RESPONDED_MS)
   }
 

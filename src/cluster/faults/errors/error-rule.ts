@@ -1,8 +1,9 @@
-import {kafkaApi} from '../../../base/contracts/kafka-apis.ts'
 import {UsageError} from '../../../base/errors.ts'
+import {kafkaApi} from '../../../protocol/kafka/api-names.ts'
 import {KafkaError} from '../../../protocol/kafka/errors.ts'
-import {API_VERSIONS, decodeFrame, encodeFrame, type Struct} from '../../../protocol/kafka/frames.ts'
-import {API_CODECS} from '../../../protocol/kafka/generated/apis.ts'
+import {decodeFrame, encodeFrame, type Struct} from '../../../protocol/kafka/frames.ts'
+import {API_KEYS} from '../../../protocol/kafka/generated/api-keys.ts'
+import {APIS_BY_KEY} from '../../../protocol/kafka/generated/apis.ts'
 import type {RequestHeader} from '../../../protocol/kafka/request-header.ts'
 import type {Message, Rule} from '../interceptor.ts'
 import {kafkaError} from './error-names.ts'
@@ -66,7 +67,7 @@ function layoutsOf({api, error, topic, partition}: RequestFailure): (version: nu
   const {code} = kafkaError(error)
   if (partition !== undefined && topic === undefined) throw new UsageError('A partition needs a topic.')
   const scope = partition !== undefined ? 'partition' : topic !== undefined ? 'topic' : undefined
-  const codec = API_CODECS.get(key)
+  const codec = APIS_BY_KEY.get(key)
   const newest = codec && layoutOf(name, {version: codec.last, code, scope})
   if (!newest)
     throw new UsageError(`chronik cannot write an error response for ${name}.`, `chronik request drop ${key}`)
@@ -94,7 +95,7 @@ function failRequest(message: Message, request: Struct, layout: Layout, codeOf: 
   if (!errors) return
   if (!rest) {
     // Responses must keep the order of their requests, so a request without effects takes this one's place.
-    const substitute = encodeFrame('request', {...header, key: API_VERSIONS, version: 0}, {})
+    const substitute = encodeFrame('request', {...header, key: API_KEYS.ApiVersions, version: 0}, {})
     message.replace(substitute, () => encodeResponse(header, errors, layout))
     return
   }
@@ -109,6 +110,6 @@ function failRequest(message: Message, request: Struct, layout: Layout, codeOf: 
 function encodeResponse(header: RequestHeader, response: Struct, layout: Layout): Buffer {
   dropUnsetTags(response, layout.response)
   // KIP-511: a broker rejects a version of ApiVersions in version 0.
-  const isVersion0 = header.key === API_VERSIONS && response.errorCode === KafkaError.UNSUPPORTED_VERSION
+  const isVersion0 = header.key === API_KEYS.ApiVersions && response.errorCode === KafkaError.UNSUPPORTED_VERSION
   return encodeFrame('response', isVersion0 ? {...header, version: 0} : header, response)
 }

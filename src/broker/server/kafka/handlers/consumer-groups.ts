@@ -1,9 +1,8 @@
 import {messageOf} from '../../../../base/errors.ts'
 import {KafkaError} from '../../../../protocol/kafka/errors.ts'
-import * as describeRequests from '../../../../protocol/kafka/generated/consumer-group-describe-request.ts'
-import * as describeResponses from '../../../../protocol/kafka/generated/consumer-group-describe-response.ts'
-import * as beatRequests from '../../../../protocol/kafka/generated/consumer-group-heartbeat-request.ts'
-import * as beatResponses from '../../../../protocol/kafka/generated/consumer-group-heartbeat-response.ts'
+import * as ConsumerGroupDescribe from '../../../../protocol/kafka/generated/apis/consumer-group-describe.ts'
+import * as ConsumerGroupHeartbeat from '../../../../protocol/kafka/generated/apis/consumer-group-heartbeat.ts'
+import type * as describeResponses from '../../../../protocol/kafka/generated/consumer-group-describe-response.ts'
 import type {MetadataView} from '../../backend.ts'
 import {type Api, api} from '../api.ts'
 import {groupTimes} from '../configs/group-configs.ts'
@@ -25,14 +24,8 @@ const MEMBER_TYPE = {classic: 0, consumer: 1}
 
 /** The consumer group protocol (KIP-848). */
 export function consumerGroupApis(coordinator: GroupCoordinator): Api[] {
-  const heartbeat = api<AuthorizedHeartbeat, beatResponses.ConsumerGroupHeartbeatResponseInit>({
-    key: 68,
-    name: 'ConsumerGroupHeartbeat',
-    versions: beatRequests.consumerGroupHeartbeatRequestVersions,
-    flexible: beatRequests.consumerGroupHeartbeatRequestFlexible,
-    read: beatRequests.readConsumerGroupHeartbeatRequest,
-    write: beatResponses.writeConsumerGroupHeartbeatResponse,
-    async respond(request, {backend, clientId, remote, version}) {
+  const heartbeat = api(ConsumerGroupHeartbeat.server, {
+    async respond(request: AuthorizedHeartbeat, {backend, clientId, remote, version}) {
       await coordinator.patterns.ready(backend.io.re2)
       const wrong = invalid(request, version) ?? unsupported(coordinator, request)
       if (wrong) return {errorCode: wrong.error, errorMessage: wrong.message}
@@ -76,16 +69,7 @@ export function consumerGroupApis(coordinator: GroupCoordinator): Api[] {
     },
   })
 
-  const describe = api<
-    describeRequests.ConsumerGroupDescribeRequest,
-    describeResponses.ConsumerGroupDescribeResponseInit
-  >({
-    key: 69,
-    name: 'ConsumerGroupDescribe',
-    versions: describeRequests.consumerGroupDescribeRequestVersions,
-    flexible: describeRequests.consumerGroupDescribeRequestFlexible,
-    read: describeRequests.readConsumerGroupDescribeRequest,
-    write: describeResponses.writeConsumerGroupDescribeResponse,
+  const describe = api(ConsumerGroupDescribe.server, {
     async respond({groupIds, includeAuthorizedOperations}, {backend}) {
       const one = async (groupId: string): Promise<describeResponses.DescribedGroupInit> => {
         const current = await coordinator.readable(groupId)

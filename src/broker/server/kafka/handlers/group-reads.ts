@@ -1,8 +1,7 @@
 import {KafkaError} from '../../../../protocol/kafka/errors.ts'
-import * as describeRequests from '../../../../protocol/kafka/generated/describe-groups-request.ts'
-import * as describeResponses from '../../../../protocol/kafka/generated/describe-groups-response.ts'
-import * as listRequests from '../../../../protocol/kafka/generated/list-groups-request.ts'
-import * as listResponses from '../../../../protocol/kafka/generated/list-groups-response.ts'
+import * as DescribeGroups from '../../../../protocol/kafka/generated/apis/describe-groups.ts'
+import * as ListGroups from '../../../../protocol/kafka/generated/apis/list-groups.ts'
+import type * as describeResponses from '../../../../protocol/kafka/generated/describe-groups-response.ts'
 import {type Api, api} from '../api.ts'
 import type {GroupCoordinator} from '../coordinator/coordinator.ts'
 import {operationsOf} from '../guards/operations.ts'
@@ -12,13 +11,7 @@ const UNKNOWN_IS_ERROR = 6
 
 /** Requests that read consumer groups. They are linearizable (read index). */
 export function groupReads(coordinator: GroupCoordinator): Api[] {
-  const list = api<listRequests.ListGroupsRequest, listResponses.ListGroupsResponseInit>({
-    key: 16,
-    name: 'ListGroups',
-    versions: listRequests.listGroupsRequestVersions,
-    flexible: listRequests.listGroupsRequestFlexible,
-    read: listRequests.readListGroupsRequest,
-    write: listResponses.writeListGroupsResponse,
+  const list = api(ListGroups.server, {
     async respond({statesFilter, typesFilter}) {
       const groups = await coordinator.list()
       if (typeof groups === 'number') return {errorCode: groups}
@@ -36,13 +29,7 @@ export function groupReads(coordinator: GroupCoordinator): Api[] {
     },
   })
 
-  const describe = api<describeRequests.DescribeGroupsRequest, describeResponses.DescribeGroupsResponseInit>({
-    key: 15,
-    name: 'DescribeGroups',
-    versions: describeRequests.describeGroupsRequestVersions,
-    flexible: describeRequests.describeGroupsRequestFlexible,
-    read: describeRequests.readDescribeGroupsRequest,
-    write: describeResponses.writeDescribeGroupsResponse,
+  const describe = api(DescribeGroups.server, {
     async respond(request, {version}) {
       const authorizedOperations = operationsOf('group', request.includeAuthorizedOperations)
       const one = async (groupId: string): Promise<describeResponses.DescribedGroupInit> => {

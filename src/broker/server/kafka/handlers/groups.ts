@@ -1,18 +1,13 @@
 import {KafkaError} from '../../../../protocol/kafka/errors.ts'
-import * as findRequests from '../../../../protocol/kafka/generated/find-coordinator-request.ts'
-import * as findResponses from '../../../../protocol/kafka/generated/find-coordinator-response.ts'
-import * as beatRequests from '../../../../protocol/kafka/generated/heartbeat-request.ts'
-import * as beatResponses from '../../../../protocol/kafka/generated/heartbeat-response.ts'
-import * as joinRequests from '../../../../protocol/kafka/generated/join-group-request.ts'
-import * as joinResponses from '../../../../protocol/kafka/generated/join-group-response.ts'
-import * as leaveRequests from '../../../../protocol/kafka/generated/leave-group-request.ts'
-import * as leaveResponses from '../../../../protocol/kafka/generated/leave-group-response.ts'
-import * as commitRequests from '../../../../protocol/kafka/generated/offset-commit-request.ts'
-import * as commitResponses from '../../../../protocol/kafka/generated/offset-commit-response.ts'
-import * as fetchRequests from '../../../../protocol/kafka/generated/offset-fetch-request.ts'
-import * as fetchResponses from '../../../../protocol/kafka/generated/offset-fetch-response.ts'
-import * as syncRequests from '../../../../protocol/kafka/generated/sync-group-request.ts'
-import * as syncResponses from '../../../../protocol/kafka/generated/sync-group-response.ts'
+import * as FindCoordinator from '../../../../protocol/kafka/generated/apis/find-coordinator.ts'
+import * as Heartbeat from '../../../../protocol/kafka/generated/apis/heartbeat.ts'
+import * as JoinGroup from '../../../../protocol/kafka/generated/apis/join-group.ts'
+import * as LeaveGroup from '../../../../protocol/kafka/generated/apis/leave-group.ts'
+import * as OffsetCommit from '../../../../protocol/kafka/generated/apis/offset-commit.ts'
+import * as OffsetFetch from '../../../../protocol/kafka/generated/apis/offset-fetch.ts'
+import * as SyncGroup from '../../../../protocol/kafka/generated/apis/sync-group.ts'
+import type * as joinResponses from '../../../../protocol/kafka/generated/join-group-response.ts'
+import type * as commitRequests from '../../../../protocol/kafka/generated/offset-commit-request.ts'
 import type {Backend} from '../../backend.ts'
 import {type Api, api} from '../api.ts'
 import type {GroupCoordinator} from '../coordinator/coordinator.ts'
@@ -33,13 +28,7 @@ const NOTHING = new Uint8Array(0)
 
 /** The APIs of the classic group protocol, and those for the offsets of all groups. */
 export function groupApis(coordinator: GroupCoordinator, transactions: TransactionCoordinator): Api[] {
-  const find = api<findRequests.FindCoordinatorRequest, findResponses.FindCoordinatorResponseInit>({
-    key: 10,
-    name: 'FindCoordinator',
-    versions: findRequests.findCoordinatorRequestVersions,
-    flexible: findRequests.findCoordinatorRequestFlexible,
-    read: findRequests.readFindCoordinatorRequest,
-    write: findResponses.writeFindCoordinatorResponse,
+  const find = api(FindCoordinator.server, {
     async respond(request, {version}) {
       const keys = version >= 4 ? request.coordinatorKeys : [request.key]
       const coordinators = await Promise.all(
@@ -66,13 +55,7 @@ export function groupApis(coordinator: GroupCoordinator, transactions: Transacti
     },
   })
 
-  const join = api<joinRequests.JoinGroupRequest, joinResponses.JoinGroupResponseInit>({
-    key: 11,
-    name: 'JoinGroup',
-    versions: joinRequests.joinGroupRequestVersions,
-    flexible: joinRequests.joinGroupRequestFlexible,
-    read: joinRequests.readJoinGroupRequest,
-    write: joinResponses.writeJoinGroupResponse,
+  const join = api(JoinGroup.server, {
     async respond(request, {version, clientId, remote}) {
       const refuse = (errorCode: number, memberId = request.memberId): joinResponses.JoinGroupResponseInit => ({
         errorCode,
@@ -121,13 +104,7 @@ export function groupApis(coordinator: GroupCoordinator, transactions: Transacti
     },
   })
 
-  const sync = api<syncRequests.SyncGroupRequest, syncResponses.SyncGroupResponseInit>({
-    key: 14,
-    name: 'SyncGroup',
-    versions: syncRequests.syncGroupRequestVersions,
-    flexible: syncRequests.syncGroupRequestFlexible,
-    read: syncRequests.readSyncGroupRequest,
-    write: syncResponses.writeSyncGroupResponse,
+  const sync = api(SyncGroup.server, {
     async respond(request) {
       const group = await coordinator.current(request.groupId, 'known')
       if (typeof group === 'number') return {errorCode: group, assignment: NOTHING}
@@ -145,13 +122,7 @@ export function groupApis(coordinator: GroupCoordinator, transactions: Transacti
     },
   })
 
-  const heartbeat = api<beatRequests.HeartbeatRequest, beatResponses.HeartbeatResponseInit>({
-    key: 12,
-    name: 'Heartbeat',
-    versions: beatRequests.heartbeatRequestVersions,
-    flexible: beatRequests.heartbeatRequestFlexible,
-    read: beatRequests.readHeartbeatRequest,
-    write: beatResponses.writeHeartbeatResponse,
+  const heartbeat = api(Heartbeat.server, {
     async respond(request) {
       const group = await coordinator.current(request.groupId, 'known')
       if (typeof group === 'number') return {errorCode: group}
@@ -161,13 +132,7 @@ export function groupApis(coordinator: GroupCoordinator, transactions: Transacti
     },
   })
 
-  const leave = api<leaveRequests.LeaveGroupRequest, leaveResponses.LeaveGroupResponseInit>({
-    key: 13,
-    name: 'LeaveGroup',
-    versions: leaveRequests.leaveGroupRequestVersions,
-    flexible: leaveRequests.leaveGroupRequestFlexible,
-    read: leaveRequests.readLeaveGroupRequest,
-    write: leaveResponses.writeLeaveGroupResponse,
+  const leave = api(LeaveGroup.server, {
     async respond(request, {version}) {
       const group = await coordinator.current(request.groupId, 'known')
       if (typeof group === 'number') return {errorCode: group}
@@ -185,13 +150,7 @@ export function groupApis(coordinator: GroupCoordinator, transactions: Transacti
     },
   })
 
-  const commit = api<commitRequests.OffsetCommitRequest, commitResponses.OffsetCommitResponseInit>({
-    key: 8,
-    name: 'OffsetCommit',
-    versions: commitRequests.offsetCommitRequestVersions,
-    flexible: commitRequests.offsetCommitRequestFlexible,
-    read: commitRequests.readOffsetCommitRequest,
-    write: commitResponses.writeOffsetCommitResponse,
+  const commit = api(OffsetCommit.server, {
     async respond(request, {version, backend}) {
       const nameOf = (t: commitRequests.OffsetCommitRequestTopic): string | undefined =>
         version >= BY_ID ? backend.metadata.topicById(t.topicId)?.name : t.name
@@ -217,13 +176,7 @@ export function groupApis(coordinator: GroupCoordinator, transactions: Transacti
     },
   })
 
-  const fetch = api<fetchRequests.OffsetFetchRequest, fetchResponses.OffsetFetchResponseInit>({
-    key: 9,
-    name: 'OffsetFetch',
-    versions: fetchRequests.offsetFetchRequestVersions,
-    flexible: fetchRequests.offsetFetchRequestFlexible,
-    read: fetchRequests.readOffsetFetchRequest,
-    write: fetchResponses.writeOffsetFetchResponse,
+  const fetch = api(OffsetFetch.server, {
     async respond(request, {version, backend}) {
       const nameOf =
         version >= BY_ID ? (t: Asked) => backend.metadata.topicById(t.topicId ?? '')?.name : (t: Asked) => t.name

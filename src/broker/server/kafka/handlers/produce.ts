@@ -1,7 +1,8 @@
 import {isInternalTopic} from '../../../../base/ids.ts'
 import {KafkaError} from '../../../../protocol/kafka/errors.ts'
-import * as requests from '../../../../protocol/kafka/generated/produce-request.ts'
-import * as responses from '../../../../protocol/kafka/generated/produce-response.ts'
+import * as Produce from '../../../../protocol/kafka/generated/apis/produce.ts'
+import type * as requests from '../../../../protocol/kafka/generated/produce-request.ts'
+import type * as responses from '../../../../protocol/kafka/generated/produce-response.ts'
 import {readBatchHeader, stampAppendTime} from '../../../../protocol/kafka/record-batch.ts'
 import type {AppendOptions, Backend, TopicView} from '../../backend.ts'
 import {batchPolicy, validateAndAppend} from '../accepted-batch.ts'
@@ -20,15 +21,9 @@ type PartitionResult = responses.PartitionProduceResponseInit
 
 /** The log starts with the first version for record batches (KIP-98); older message formats are not accepted. */
 export const produceApi = (verification: Verification): Api =>
-  api<requests.ProduceRequest, responses.ProduceResponseInit>({
-    key: 0,
-    name: 'Produce',
-    versions: requests.produceRequestVersions,
+  api(Produce.server, {
     // librdkafka switches gzip, snappy and lz4 off when it does not see versions that it never uses (KAFKA-18659).
     advertisedFirst: 0,
-    flexible: requests.produceRequestFlexible,
-    read: requests.readProduceRequest,
-    write: responses.writeProduceResponse,
     async respond(request, {backend, version}) {
       const {acks} = request
       const byId = version >= BY_ID

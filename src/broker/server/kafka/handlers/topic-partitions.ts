@@ -1,6 +1,6 @@
 import {KafkaError} from '../../../../protocol/kafka/errors.ts'
-import * as requests from '../../../../protocol/kafka/generated/describe-topic-partitions-request.ts'
-import * as responses from '../../../../protocol/kafka/generated/describe-topic-partitions-response.ts'
+import * as DescribeTopicPartitions from '../../../../protocol/kafka/generated/apis/describe-topic-partitions.ts'
+import type * as responses from '../../../../protocol/kafka/generated/describe-topic-partitions-response.ts'
 import {api} from '../api.ts'
 import {operationsOf} from '../guards/operations.ts'
 import type {AuthorizedDescribe} from '../guards/topics.ts'
@@ -11,14 +11,8 @@ import {topicMetadata} from './metadata.ts'
 const PARTITIONS_MAX = 2_000
 
 /** KIP-966: topic metadata, sorted by name and paginated. It creates no topics. */
-export const describeTopicPartitions = api<AuthorizedDescribe, responses.DescribeTopicPartitionsResponseInit>({
-  key: 75,
-  name: 'DescribeTopicPartitions',
-  versions: requests.describeTopicPartitionsRequestVersions,
-  flexible: requests.describeTopicPartitionsRequestFlexible,
-  read: requests.readDescribeTopicPartitionsRequest,
-  write: responses.writeDescribeTopicPartitionsResponse,
-  async respond({cursor, responsePartitionLimit, sees = () => true, topics: asked}, {backend}) {
+export const describeTopicPartitions = api(DescribeTopicPartitions.server, {
+  async respond({cursor, responsePartitionLimit, sees = () => true, topics: asked}: AuthorizedDescribe, {backend}) {
     const {metadata} = backend
     const named = [...new Set(asked.map(t => t.name))]
     if (cursor && (cursor.partitionIndex < 0 || (named.length > 0 && !named.includes(cursor.topicName))))

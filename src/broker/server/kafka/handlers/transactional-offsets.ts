@@ -1,7 +1,6 @@
 import {OFFSETS_TOPIC} from '../../../../base/ids.ts'
 import {KafkaError} from '../../../../protocol/kafka/errors.ts'
-import * as requests from '../../../../protocol/kafka/generated/txn-offset-commit-request.ts'
-import * as responses from '../../../../protocol/kafka/generated/txn-offset-commit-response.ts'
+import * as TxnOffsetCommit from '../../../../protocol/kafka/generated/apis/txn-offset-commit.ts'
 import {type Api, api} from '../api.ts'
 import type {GroupCoordinator} from '../coordinator/coordinator.ts'
 import {partitionOf} from '../coordinator/shards.ts'
@@ -10,17 +9,12 @@ import type {Verification} from '../transactions/verification.ts'
 /** From this version on, the offsets add their group to the transaction (KIP-890). */
 const ADDS_ITSELF = 5
 /** Later versions name topics by their ids. */
-const VERSIONS = {...requests.txnOffsetCommitRequestVersions, last: 5}
+const LAST_VERSION = 5
 
 /** Offsets that a consumer group commits as a part of a producer's transaction. */
 export function txnOffsetCommit(groups: GroupCoordinator, verification: Verification): Api {
-  return api<requests.TxnOffsetCommitRequest, responses.TxnOffsetCommitResponseInit>({
-    key: 28,
-    name: 'TxnOffsetCommit',
-    versions: VERSIONS,
-    flexible: requests.txnOffsetCommitRequestFlexible,
-    read: requests.readTxnOffsetCommitRequest,
-    write: responses.writeTxnOffsetCommitResponse,
+  return api(TxnOffsetCommit.server, {
+    last: LAST_VERSION,
     async respond(request, {backend, version}) {
       const {groupId, producerEpoch, producerId, transactionalId} = request
       const offsets = request.topics.flatMap(t =>

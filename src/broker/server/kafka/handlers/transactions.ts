@@ -1,15 +1,13 @@
 import {groupName, OFFSETS_TOPIC} from '../../../../base/ids.ts'
 import {KafkaError} from '../../../../protocol/kafka/errors.ts'
-import * as offsetsRequests from '../../../../protocol/kafka/generated/add-offsets-to-txn-request.ts'
-import * as offsetsResponses from '../../../../protocol/kafka/generated/add-offsets-to-txn-response.ts'
-import * as addRequests from '../../../../protocol/kafka/generated/add-partitions-to-txn-request.ts'
-import * as addResponses from '../../../../protocol/kafka/generated/add-partitions-to-txn-response.ts'
-import * as endRequests from '../../../../protocol/kafka/generated/end-txn-request.ts'
-import * as endResponses from '../../../../protocol/kafka/generated/end-txn-response.ts'
-import * as initRequests from '../../../../protocol/kafka/generated/init-producer-id-request.ts'
-import * as initResponses from '../../../../protocol/kafka/generated/init-producer-id-response.ts'
-import * as markerRequests from '../../../../protocol/kafka/generated/write-txn-markers-request.ts'
-import * as markerResponses from '../../../../protocol/kafka/generated/write-txn-markers-response.ts'
+import type * as addRequests from '../../../../protocol/kafka/generated/add-partitions-to-txn-request.ts'
+import * as AddOffsetsToTxn from '../../../../protocol/kafka/generated/apis/add-offsets-to-txn.ts'
+import * as AddPartitionsToTxn from '../../../../protocol/kafka/generated/apis/add-partitions-to-txn.ts'
+import * as EndTxn from '../../../../protocol/kafka/generated/apis/end-txn.ts'
+import * as InitProducerId from '../../../../protocol/kafka/generated/apis/init-producer-id.ts'
+import * as WriteTxnMarkers from '../../../../protocol/kafka/generated/apis/write-txn-markers.ts'
+import type * as initResponses from '../../../../protocol/kafka/generated/init-producer-id-response.ts'
+import type * as markerRequests from '../../../../protocol/kafka/generated/write-txn-markers-request.ts'
 import type {Backend} from '../../backend.ts'
 import {type Api, api} from '../api.ts'
 import type {GroupCoordinator} from '../coordinator/coordinator.ts'
@@ -34,13 +32,7 @@ export function transactionApis(
   groups: GroupCoordinator,
   markers: Markers,
 ): Api[] {
-  const init = api<initRequests.InitProducerIdRequest, initResponses.InitProducerIdResponseInit>({
-    key: 22,
-    name: 'InitProducerId',
-    versions: initRequests.initProducerIdRequestVersions,
-    flexible: initRequests.initProducerIdRequestFlexible,
-    read: initRequests.readInitProducerIdRequest,
-    write: initResponses.writeInitProducerIdResponse,
+  const init = api(InitProducerId.server, {
     async respond(request, {backend, version}) {
       const {producerEpoch, producerId, transactionalId, transactionTimeoutMs} = request
       const refuse = (errorCode: number): initResponses.InitProducerIdResponseInit => ({
@@ -87,13 +79,7 @@ export function transactionApis(
   const placesOf = (topics: ReadonlyArray<{name: string; partitions: readonly number[]}>): string[] =>
     topics.flatMap(t => t.partitions.map(p => groupName(t.name, p)))
 
-  const addPartitions = api<addRequests.AddPartitionsToTxnRequest, addResponses.AddPartitionsToTxnResponseInit>({
-    key: 24,
-    name: 'AddPartitionsToTxn',
-    versions: addRequests.addPartitionsToTxnRequestVersions,
-    flexible: addRequests.addPartitionsToTxnRequestFlexible,
-    read: addRequests.readAddPartitionsToTxnRequest,
-    write: addResponses.writeAddPartitionsToTxnResponse,
+  const addPartitions = api(AddPartitionsToTxn.server, {
     async respond(request, {backend, version}) {
       const one = async (t: addRequests.AddPartitionsToTxnRequest['transactions'][number]) => {
         const errors = await add(backend, t.transactionalId, t, placesOf(t.topics), t.verifyOnly)
@@ -123,13 +109,7 @@ export function transactionApis(
     },
   })
 
-  const addOffsets = api<offsetsRequests.AddOffsetsToTxnRequest, offsetsResponses.AddOffsetsToTxnResponseInit>({
-    key: 25,
-    name: 'AddOffsetsToTxn',
-    versions: offsetsRequests.addOffsetsToTxnRequestVersions,
-    flexible: offsetsRequests.addOffsetsToTxnRequestFlexible,
-    read: offsetsRequests.readAddOffsetsToTxnRequest,
-    write: offsetsResponses.writeAddOffsetsToTxnResponse,
+  const addOffsets = api(AddOffsetsToTxn.server, {
     async respond(request, {backend, version}) {
       const {groupId, transactionalId} = request
       if (groupId === '') return {errorCode: KafkaError.INVALID_GROUP_ID}
@@ -141,13 +121,7 @@ export function transactionApis(
     },
   })
 
-  const end = api<endRequests.EndTxnRequest, endResponses.EndTxnResponseInit>({
-    key: 26,
-    name: 'EndTxn',
-    versions: endRequests.endTxnRequestVersions,
-    flexible: endRequests.endTxnRequestFlexible,
-    read: endRequests.readEndTxnRequest,
-    write: endResponses.writeEndTxnResponse,
+  const end = api(EndTxn.server, {
     async respond(request, {version}) {
       if (version >= OWN_EPOCH) {
         const next = await coordinator.endWithEpoch(request.transactionalId, request, request.committed)
@@ -158,13 +132,7 @@ export function transactionApis(
     },
   })
 
-  const writeMarkers = api<markerRequests.WriteTxnMarkersRequest, markerResponses.WriteTxnMarkersResponseInit>({
-    key: 27,
-    name: 'WriteTxnMarkers',
-    versions: markerRequests.writeTxnMarkersRequestVersions,
-    flexible: markerRequests.writeTxnMarkersRequestFlexible,
-    read: markerRequests.readWriteTxnMarkersRequest,
-    write: markerResponses.writeWriteTxnMarkersResponse,
+  const writeMarkers = api(WriteTxnMarkers.server, {
     async respond(request) {
       const one = async (m: markerRequests.WriteTxnMarkersRequest['markers'][number]) => {
         const {coordinatorEpoch, producerEpoch, producerId, transactionResult: committed} = m

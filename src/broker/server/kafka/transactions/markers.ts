@@ -1,24 +1,14 @@
 import {OFFSETS_TOPIC, splitGroupName, TRANSACTIONS_TOPIC} from '../../../../base/ids.ts'
 import {KafkaError} from '../../../../protocol/kafka/errors.ts'
-import {
-  type WriteTxnMarkersRequestInit,
-  writeTxnMarkersRequestFlexible,
-  writeWriteTxnMarkersRequest,
-} from '../../../../protocol/kafka/generated/write-txn-markers-request.ts'
-import {readWriteTxnMarkersResponse} from '../../../../protocol/kafka/generated/write-txn-markers-response.ts'
+import * as WriteTxnMarkers from '../../../../protocol/kafka/generated/apis/write-txn-markers.ts'
+import type {WriteTxnMarkersRequestInit} from '../../../../protocol/kafka/generated/write-txn-markers-request.ts'
 import {encodeMarker, type TransactionMarker} from '../../../../protocol/kafka/transaction-marker.ts'
 import type {Backend, BrokerView} from '../../backend.ts'
 import type {GroupCoordinator} from '../coordinator/coordinator.ts'
 import {callBroker} from '../forwarding.ts'
 import {byTopic} from './records.ts'
 
-const WRITE_MARKERS = {
-  key: 27,
-  version: 1,
-  flexible: writeTxnMarkersRequestFlexible,
-  write: writeWriteTxnMarkersRequest,
-  read: readWriteTxnMarkersResponse,
-}
+const WRITE_MARKERS = {...WriteTxnMarkers.client, version: 1}
 const RESPONSE_TIMEOUT_MS = 5_000
 
 /** Is there such a partition, as far as this node knows? */

@@ -1,24 +1,14 @@
 import {groupName} from '../../../../base/ids.ts'
 import {pause} from '../../../../base/io/pause.ts'
 import {KafkaError} from '../../../../protocol/kafka/errors.ts'
-import {
-  type AddPartitionsToTxnRequestInit,
-  addPartitionsToTxnRequestFlexible,
-  writeAddPartitionsToTxnRequest,
-} from '../../../../protocol/kafka/generated/add-partitions-to-txn-request.ts'
-import {readAddPartitionsToTxnResponse} from '../../../../protocol/kafka/generated/add-partitions-to-txn-response.ts'
+import type {AddPartitionsToTxnRequestInit} from '../../../../protocol/kafka/generated/add-partitions-to-txn-request.ts'
+import * as AddPartitionsToTxn from '../../../../protocol/kafka/generated/apis/add-partitions-to-txn.ts'
 import type {Backend, Partition, PartitionRefusal} from '../../backend.ts'
 import type {Permit, PermitRequest} from '../../partition/producers.ts'
 import {callBroker} from '../forwarding.ts'
 import type {TransactionCoordinator} from './coordinator.ts'
 
-const ADD_PARTITIONS = {
-  key: 24,
-  version: 4,
-  flexible: addPartitionsToTxnRequestFlexible,
-  write: writeAddPartitionsToTxnRequest,
-  read: readAddPartitionsToTxnResponse,
-}
+const ADD_PARTITIONS = {...AddPartitionsToTxn.client, version: 4}
 const WITHIN_MS = 5_000
 const RETRY_MS = 50
 /** Transient errors: the coordinator is moving, loading, or ending the previous transaction. */
