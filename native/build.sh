@@ -16,7 +16,7 @@ flags='-O2 -Wall -Wextra -Werror'
 $ZIG cc -target x86_64-linux-musl $flags -c -fPIC -fno-stack-protector -fno-unwind-tables -mgeneral-regs-only -o "$objects/vdso.obj" clock-vdso.c
 $ZIG ld.lld -shared -s --no-undefined --hash-style=both -soname=linux-vdso.so.1 -T clock-vdso.lds -o "$objects/vdso" "$objects/vdso.obj"
 od -An -v -tu1 "$objects/vdso" | sed 's/[0-9][0-9]*/&,/g' > "$objects/clock-vdso.bytes"
-clock='clock-file.c clock-waits.c clock-exec.c clock-tracing.c clock-threads.c clock-governor.c'
+clock='clock-file.c clock-waits.c clock-exec.c clock-tracing.c clock-threads.c clock-sockets.c clock-governor.c'
 for cpu in x64:x86_64 arm64:aarch64; do
   target="-target ${cpu#*:}-linux-gnu.2.17"
   for source in $shared own-stack.c jvm.c preload.c; do
@@ -26,7 +26,7 @@ for cpu in x64:x86_64 arm64:aarch64; do
   # Not by `cc`, which would add and export its own memcpy and maths functions.
   $ZIG ld.lld -shared -s -z now --eh-frame-hdr -o "$objects/library" "$objects"/*.o
   [ "${cpu%:*}" = x64 ] || clock=
-  $ZIG cc -target "${cpu#*:}-linux-musl" $flags -static -s -DTRACER -I "$objects" -o "$objects/tracer" $shared $clock filter.c registers.c resume.c metadata.c unix-peers.c python.c reaper.c tracer.c launch.c
+  $ZIG cc -target "${cpu#*:}-linux-musl" $flags -static -s -DTRACER -I "$objects" -o "$objects/tracer" $shared $clock filter.c registers.c resume.c metadata.c unix-peers.c python.c pid-file.c reaper.c tracer.c launch.c
   # Moved into place: a broker may be running with the ones before.
   mv "$objects/library" "unsynced-${cpu%:*}.so"
   mv "$objects/tracer" "tracer-${cpu%:*}"

@@ -131,7 +131,12 @@ int install_vdso(int process) {
   if (it.end_status) return it.end_status;
   /* This fails if the process is being killed, which may also be why the installation has failed. */
   int is_alive = sys(SYS_ptrace, PTRACE_SETSIGMASK, process, sizeof blocked, &blocked) == 0;
-  if (is_alive && !is_installed) require_real_time(process, "could not be given the clock");
+  shared_clock->threads[process].has_kernel_time = !is_installed;
+  if (is_alive && !is_installed) {
+    require_real_time(process, "could not be given the clock");
+    /* It may be started again. Its time would then be behind the others' by all that was skipped in between. */
+    shared_clock->cannot_skip = 1;
+  }
   if (it.postponed_signal) kill(process, it.postponed_signal);
   return 0;
 }

@@ -10,7 +10,8 @@
 
 _Static_assert(offsetof(struct shared_clock, obstacle) == 16 && offsetof(struct shared_clock, threads) == 317704 &&
                  offsetof(struct shared_clock, clusters) == 256 && sizeof(struct cluster_clock) == 24 &&
-                 offsetof(struct clock_thread, needs_real_time) == 4 && sizeof(struct clock_thread) == 40,
+                 offsetof(struct shared_clock, may_skip) == 13 && offsetof(struct clock_thread, needs_real_time) == 4 &&
+                 offsetof(struct clock_thread, has_kernel_time) == 12 && sizeof(struct clock_thread) == 40,
                "update src/base/io/node/shared-clock.ts");
 
 /* build.sh writes this file. */
@@ -86,7 +87,7 @@ void add_thread(int thread) {
   int process = number_after(status, "\nTgid:");
   if (!process) return;
   int origin = process == thread ? number_after(status, "\nPPid:") : process;
-  all[thread] = (struct clock_thread){.process = process, .node = all[origin].node};
+  all[thread] = (struct clock_thread){.process = process, .node = all[origin].node, .has_kernel_time = all[origin].has_kernel_time};
   uint32_t place = __atomic_fetch_add(&shared_clock->started_count, 1, __ATOMIC_RELAXED) % STARTED_THREADS;
   __atomic_store_n(shared_clock->started + place, thread, __ATOMIC_RELEASE);
 }

@@ -1,6 +1,7 @@
 #define _GNU_SOURCE
 #include "clock-governor.h"
 #include "clock-file.h"
+#include "clock-sockets.h"
 #include "clock-threads.h"
 #include "clock-tracing.h"
 #include "system.h"
@@ -12,7 +13,7 @@
 #define MS 1000000L
 /** A skip goes this far beyond the first timeout, so that one step ends several waits. */
 #define SLACK_NS (2 * MS)
-/** Limits the damage if a thread only seems idle, as when it waits for a timer of TCP. */
+/** Limits the damage if a thread only seems idle, as when it waits for a process that is not on the clock. */
 #define SKIP_NS_MAX (25 * MS)
 /** A cluster that skips alone competes for the CPUs with the other processes, so it takes few, long steps. */
 #define CLUSTER_STEP_NS (50 * MS)
@@ -28,8 +29,6 @@
 #define SEARCH_NS_MIN (5 * MS)
 #define SEARCH_COST_FACTOR 20
 
-static int skips;
-
 static int succeeds_in_child(int (*test)(void)) {
   int status, child = fork();
   if (child == 0) _exit(!test());
@@ -42,8 +41,7 @@ static int reads_time_without_call(void) {
   return filter_clock_calls() == 0 && clock_gettime(CLOCK_MONOTONIC, &time) == 0;
 }
 
-const char *prepare_clock(int skips_idle_time) {
-  skips = skips_idle_time;
+const char *prepare_clock(void) {
   if (access("/proc/self/schedstat", R_OK) != 0 || access("/proc/self/syscall", R_OK) != 0) return "/proc does not show what threads wait for";
   if (!succeeds_in_child(reads_time_without_call)) return "the kernel's clock source needs system calls, or seccomp is not permitted";
   if (create_clock() != 0) return "executable files in memory are not permitted";
@@ -59,10 +57,30 @@ static void prepare_process(void) {
   prctl(PR_SET_TIMERSLACK, 1 * US, 0L, 0L, 0L);
 }
 
+static int is_skipping(void) {
+  static int is_checked;
+  if (shared_clock->may_skip && !is_checked && !can_list_sockets()) {
+    strcpy(shared_clock->obstacle, "the kernel does not list its TCP sockets");
+    shared_clock->cannot_skip = 1;
+  }
+  is_checked = shared_clock->may_skip;
+  return shared_clock->may_skip && !shared_clock->cannot_skip;
+}
+
+/** The list of sockets costs more than a step. It is read so often that a wait for TCP grows by at most one long step. */
+static int may_overtake_tcp(int64_t step_ns) {
+  static int64_t unchecked_ns;
+  unchecked_ns += step_ns;
+  if (unchecked_ns < SKIP_NS_MAX) return 0;
+  if (waits_for_tcp_timer()) return 1;
+  unchecked_ns = 0;
+  return 0;
+}
+
 static int skip_to_first_timeout(void) {
-  int64_t left_ns = ns_until_first_timeout();
-  if (left_ns <= 0 || has_any_thread_run()) return 0;
-  shared_clock->skipped_ns += left_ns < SKIP_NS_MAX ? left_ns + SLACK_NS : SKIP_NS_MAX;
+  int64_t left_ns = ns_until_first_timeout(), step_ns = left_ns < SKIP_NS_MAX ? left_ns + SLACK_NS : SKIP_NS_MAX;
+  if (left_ns <= 0 || may_overtake_tcp(step_ns) || has_any_thread_run()) return 0;
+  shared_clock->skipped_ns += step_ns;
   return 1;
 }
 
@@ -73,7 +91,7 @@ static int skip_in_clusters(void) {
     struct cluster_clock *it = shared_clock->clusters + number;
     if (it->allowed_ns - it->skipped_ns < CLUSTER_STEP_NS) continue;
     is_allowed = 1;
-    if (is_cluster_idle(number)) it->skipped_ns += CLUSTER_STEP_NS;
+    if (is_cluster_idle(number) && !waits_for_tcp_timer()) it->skipped_ns += CLUSTER_STEP_NS;
   }
   return is_allowed;
 }
@@ -82,6 +100,7 @@ int64_t govern(void) {
   static int64_t pause_ns, next_search_ns, skipped_at_ns;
   prepare_process();
   update_threads();
+  int skips = is_skipping();
   if (!skips && !shared_clock->has_drift_or_jump) return REST_NS;
   int64_t began_ns = kernel_ns(CLOCK_MONOTONIC), cpu_ns = kernel_ns(CLOCK_THREAD_CPUTIME_ID);
   int is_complete = began_ns >= next_search_ns;

@@ -3,6 +3,6 @@
 #include <stdint.h>
 
 /** Creates the clock. Returns why there can be none on this machine, or null. */
-const char *prepare_clock(int skips_idle_time);
+const char *prepare_clock(void);
 /** Does one step. Returns the real time until the next. */
 int64_t govern(void);

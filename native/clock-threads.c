@@ -157,7 +157,7 @@ static void observe(struct thread *it) {
   it->turns = turns;
   it->call = call;
   if (!is_wait || wait.form == OF_SOCKET) it->is_busy |= waits_for_disk(it->id);
-  if (is_wait && !it->is_busy) begin_wait(it, &wait, arguments);
+  if (is_wait && !it->is_busy && !shared_clock->threads[it->id].has_kernel_time) begin_wait(it, &wait, arguments);
 }
 
 static int is_any_busy(struct process *process, int is_complete) {
@@ -191,6 +191,12 @@ int has_any_thread_run(void) {
   for (struct process *it = processes; it; it = it->next)
     if (cpu_ns_of(it) != it->cpu_ns) return 1;
   return __atomic_load_n(&shared_clock->started_count, __ATOMIC_ACQUIRE) != started_count;
+}
+
+int is_any_process(int (*test)(int process, long value), long value) {
+  for (struct process *it = processes; it; it = it->next)
+    if (test(it->id, value)) return 1;
+  return 0;
 }
 
 static int is_node_of(const struct process *it, int cluster) { return shared_clock->nodes[shared_clock->threads[it->id].node].cluster == cluster; }

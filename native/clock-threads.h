@@ -11,6 +11,8 @@ void update_threads(void);
 int observe_threads(int is_complete);
 /** Whether a thread has run since `observe_threads` looked at its process. It may have woken one that was seen asleep. */
 int has_any_thread_run(void);
+/** Whether some process on the clock passes this test. */
+int is_any_process(int (*test)(int process, long value), long value);
 /** Whether the nodes and the supervisor of one cluster are idle, whatever the other processes do. */
 int is_cluster_idle(int cluster);
 /** How much of the run's time passes until the first wait ends; INT64_MAX if none does. */

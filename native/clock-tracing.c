@@ -109,14 +109,14 @@ static struct timespec for_kernel(int node, clockid_t clock, int64_t at_ns) {
   return timespec_of(kernel_ns(clock) + (left_ns > 0 ? left_ns : 0));
 }
 
-static int is_unchanged(int node) { return shared_clock->skipped_ns == 0 && has_run_time(node); }
+static int is_unchanged(const struct clock_thread *it) { return it->has_kernel_time || (shared_clock->skipped_ns == 0 && has_run_time(it->node)); }
 
 static int begin_wait(struct stop *it) {
   struct wait wait;
   int node = it->record->node;
   if (!describe_wait(it->registers.orig_rax, it->arguments, &wait)) return resume(it, PTRACE_CONT);
   int64_t at_ns = it->record->deadline_ns = timeout_ns(it->thread, &wait, it->arguments);
-  if (at_ns == NO_TIMEOUT || is_unchanged(node)) return resume(it, PTRACE_CONT);
+  if (at_ns == NO_TIMEOUT || is_unchanged(it->record)) return resume(it, PTRACE_CONT);
   struct timespec deadline = for_kernel(node, wait.clock, at_ns);
   return replace_argument(it, wait.argument, &deadline, sizeof deadline);
 }
@@ -126,7 +126,7 @@ static int set_timer(struct stop *it, const char *why) {
   struct itimerspec timer;
   if (!read_thread(it->thread, it->arguments[2], &timer, sizeof timer) || ns_of(timer.it_value) == 0) return resume(it, PTRACE_CONT);
   require_real_time(it->thread, why);
-  if (!(it->arguments[1] & TIMER_ABSTIME) || is_unchanged(it->record->node)) return resume(it, PTRACE_CONT);
+  if (!(it->arguments[1] & TIMER_ABSTIME) || is_unchanged(it->record)) return resume(it, PTRACE_CONT);
   clockid_t clock = timer.it_value.tv_sec > YEAR_2001_SECONDS ? CLOCK_REALTIME : CLOCK_MONOTONIC;
   timer.it_value = for_kernel(it->record->node, clock, ns_of(timer.it_value));
   return replace_argument(it, 2, &timer, sizeof timer);
@@ -142,8 +142,9 @@ static int tell_time(struct stop *it) {
   long call = it->registers.orig_rax;
   clockid_t clock = call == SYS_clock_gettime ? (clockid_t)it->arguments[0] : CLOCK_REALTIME;
   uint64_t out = it->arguments[call == SYS_clock_gettime];
-  if (!is_shifted(clock)) return resume(it, PTRACE_CONT);
-  int node = call == SYS_clock_gettime && it->arguments[2] == RUN_TIME ? 0 : it->record->node;
+  int wants_run_time = call == SYS_clock_gettime && it->arguments[2] == RUN_TIME;
+  if (!is_shifted(clock) || (it->record->has_kernel_time && !wants_run_time)) return resume(it, PTRACE_CONT);
+  int node = wants_run_time ? 0 : it->record->node;
   struct timespec now = timespec_of(time_ns(node, clock));
   long parts[] = {now.tv_sec, call == SYS_gettimeofday ? now.tv_nsec / 1000 : now.tv_nsec};
   if (out && !write_thread(it->thread, out, parts, call == SYS_time ? sizeof *parts : sizeof parts)) return answer(it, -EFAULT, PTRACE_CONT);

@@ -53,6 +53,7 @@ struct clock_thread {
   uint16_t node;
   int16_t interrupted_call;  /* the call that a restart_syscall continues */
   int16_t ended_call;        /* the governor asks to end this call, if its timeout is at most `ended_timeout_ns` */
+  uint8_t has_kernel_time;   /* its program could not be given the vDSO, so its times and waits are left alone */
   int64_t ended_timeout_ns;
   int64_t deadline_ns; /* of its last wait for a point in time, on its node's clock */
   int64_t replaced_value;
@@ -62,7 +63,10 @@ struct clock_thread {
 struct shared_clock {
   volatile int64_t skipped_ns;
   int32_t governor;
-  volatile int32_t has_drift_or_jump; /* some node has had a clock fault */
+  volatile uint8_t has_drift_or_jump; /* some node has had a clock fault */
+  volatile uint8_t may_skip;          /* the suite host sets this, once it knows that its lab permits it */
+  volatile uint8_t cannot_skip;       /* for the reason in `obstacle`, and for good */
+  uint8_t unused;
   char obstacle[OBSTACLE_BYTES];      /* the first reason for which a process has needed real time */
   struct cluster_clock clusters[CLUSTER_CLOCKS];
   struct node_clock nodes[NODE_CLOCKS];

@@ -1,5 +1,6 @@
 #define _GNU_SOURCE
 #include "faults.h"
+#include "pid-file.h"
 #include "system.h"
 #include "watched.h"
 #include <signal.h>
@@ -112,5 +113,6 @@ int is_delayed(const struct fault *fault) {
 void kill_by_rule(int thread) {
   __atomic_add_fetch(&control()->kills, 1, __ATOMIC_RELEASE);
   /* A shell would go on after the death of one process. */
-  sys(SYS_kill, control()->is_command ? 0 : thread, SIGKILL);
+  if (control()->is_command) kill_own_group();
+  else sys(SYS_kill, thread, SIGKILL);
 }

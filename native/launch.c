@@ -2,8 +2,7 @@
  * tracer PROGRAM [ARGUMENT...]   runs the program, and journals its changes below CHRONIK_UNSYNCED_ROOT
  * tracer --no-sync PROGRAM ...   runs it without a journal, on a disk that will be discarded: its syncs do nothing
  * tracer --reap PROGRAM ...      runs it without tracing, below a process that reaps its orphans (reaper.h)
- * tracer --clock PROGRAM ...     the same on a new clock (clock.h), on which nodes can have clock faults
- * tracer --skip PROGRAM ...      the same on a new clock that also skips idle time
+ * tracer --clock PROGRAM ...     the same on a new clock (clock.h), which gives nodes clock faults, and may skip idle time
  * tracer --set-clock FILE PID JUMP_MS DRIFT   sets the clock faults of a node, and prints its wall clock in ms
  * tracer                         only tests whether tracing is permitted
  * tracer --print-attributes      see metadata.h
@@ -11,6 +10,7 @@
  * tracer --print-unix-peers      see unix-peers.h
  * tracer --print-data-end        see holes.h
  *
+ * The first two forms may begin with --pid-file FILE (pid-file.h).
  * With CHRONIK_ROUTES_FILE, it also redirects the program's connections (routes.h). Only the calls that it needs stop.
  *
  * The program takes the place of this process, so it keeps its pid, parent, signals and exit status. The tracer runs
@@ -24,6 +24,7 @@
 #include "filter.h"
 #include "holes.h"
 #include "metadata.h"
+#include "pid-file.h"
 #include "reaper.h"
 #include "routes.h"
 #include "slots.h"
@@ -96,6 +97,7 @@ static _Noreturn void run_tracer(int program, int channel, char **words, int kee
   /* A SIGTERM to the process group must leave the program time to shut down. */
   sigfillset(&all);
   sigprocmask(SIG_SETMASK, &all, 0);
+  create_pid_file();
   /* A search for the program's command line must not find the tracer. */
   for (char **word = words + 1; *word; word++) memset(*word, 0, strlen(*word));
   prctl(PR_SET_NAME, NAME, 0L, 0L, 0L);
@@ -105,9 +107,10 @@ static _Noreturn void run_tracer(int program, int channel, char **words, int kee
   tell(channel, getpid());
   int former_tracer = hear(channel);
   int error = join_clock(keeps_clock, former_tracer) == 0 && attach(program) == 0 ? 0 : errno;
+  if (error) remove_pid_file();
   tell(channel, error);
   close(channel);
-  if (!error) trace();
+  if (!error) trace(), remove_pid_file();
   _exit(0);
 }
 
@@ -143,9 +146,9 @@ static _Noreturn void run_in_real_time(char **words, const char *why) {
 }
 
 #ifdef HAS_CLOCK
-static _Noreturn void run_on_clock(char **words, int skips_idle_time) {
+static _Noreturn void run_on_clock(char **words) {
   char path[PROC_BYTES];
-  const char *why_not = prepare_clock(skips_idle_time);
+  const char *why_not = prepare_clock();
   continue_below_reaper(words, why_not ? 0 : govern);
   if (why_not) run_in_real_time(words, why_not);
   int tracer = start_tracer(words, 1);
@@ -163,8 +166,7 @@ static int set_clock(char **words) {
   return 0;
 }
 #else
-static _Noreturn void run_on_clock(char **words, int skips_idle_time) {
-  (void)skips_idle_time;
+static _Noreturn void run_on_clock(char **words) {
   continue_below_reaper(words, 0);
   run_in_real_time(words, "the clock needs an x64 processor");
 }
@@ -187,8 +189,13 @@ int main(int count, char **words) {
 #ifdef HAS_CLOCK
   if (count == 6 && strcmp(words[1], "--set-clock") == 0) return set_clock(words + 2);
 #endif
-  if (count > 2 && strcmp(words[1], "--clock") == 0) run_on_clock(words, 0);
-  if (count > 2 && strcmp(words[1], "--skip") == 0) run_on_clock(words, 1);
+  if (count > 2 && strcmp(words[1], "--clock") == 0) run_on_clock(words);
+  if (count > 3 && strcmp(words[1], "--pid-file") == 0) {
+    use_pid_file(words[2]);
+    /* It may name a node's directory, which a search for the node's command line must not find here. */
+    memset(words[2], 0, strlen(words[2]));
+    words += 2, count -= 2;
+  }
   int only_reaps = count > 2 && strcmp(words[1], "--reap") == 0;
   if (only_reaps || count < 2) continue_below_reaper(words, 0);
   if (only_reaps) run(words + 2);

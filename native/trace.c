@@ -3,9 +3,9 @@
 #include "attributes.h"
 #include "files.h"
 #include "outside.h"
+#include "pid-file.h"
 #include "system.h"
 #include "watched.h"
-#include <signal.h>
 #include <sys/stat.h>
 #include <sys/uio.h>
 
@@ -23,7 +23,7 @@ void cannot_record(enum unrecorded why, const char *path) {
   size_t bytes = strlen(path), room = sizeof it->unrecorded_path - 1;
   *text(it->unrecorded_path, bytes > room ? path + bytes - room : path) = 0;
   __atomic_store_n(&it->unrecorded, why, __ATOMIC_RELEASE);
-  if (it->needs_whole_trace) sys(SYS_kill, 0, SIGKILL);
+  if (it->needs_whole_trace) kill_own_group();
 }
 
 LARGE_FRAME void cannot_record_file(enum unrecorded why, int fd) {

@@ -8,10 +8,12 @@ export const CLOCK_UNAVAILABLE = 'CHRONIK_CLOCK_UNAVAILABLE'
 
 /** Offsets in the file, which native/clock.h defines. */
 const SKIPPED_AT = 4_096
+const MAY_SKIP_AT = SKIPPED_AT + 13
 const OBSTACLE = {at: SKIPPED_AT + 16, bytes: 240}
 const CLUSTERS = {at: SKIPPED_AT + 256, bytes: 24, count: 256, allowedAt: 8, supervisorAt: 16}
 const THREADS = {at: SKIPPED_AT + 317_704, bytes: 40}
 const NEEDS_REAL_TIME_AT = 4
+const HAS_KERNEL_TIME_AT = 12
 
 const descriptor = once((): number | undefined => {
   const path = process.env[CLOCK_FILE]
@@ -36,8 +38,25 @@ export function skippedMs(): number {
   return Number(read(SKIPPED_AT, 8).readBigInt64LE()) / 1e6
 }
 
+/** A new clock keeps real time until this call. */
+export function beginSkipping(): void {
+  write(MAY_SKIP_AT, Buffer.of(1))
+}
+
+/** Whether any time has been skipped, also by one cluster alone. */
+export function hasSkipped(): boolean {
+  const table = read(CLUSTERS.at, CLUSTERS.count * CLUSTERS.bytes)
+  const ofClusters = Array.from({length: CLUSTERS.count}, (_, at) => table.readBigInt64LE(at * CLUSTERS.bytes))
+  return skippedMs() > 0 || ofClusters.some(ns => ns > 0n)
+}
+
 export function isOnClock(pid: number): boolean {
   return read(THREADS.at + pid * THREADS.bytes, 4).readInt32LE() !== 0
+}
+
+/** The process was started on the clock, but its program could not be made to read it. */
+export function hasKernelTime(pid: number): boolean {
+  return read(THREADS.at + pid * THREADS.bytes + HAS_KERNEL_TIME_AT, 1)[0] !== 0
 }
 
 /** Why some or all of the idle time could not be skipped; undefined if nothing has prevented that. */

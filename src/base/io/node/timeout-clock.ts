@@ -55,6 +55,7 @@ export class TimeoutClock {
   #waitedShare = 0
   #withheldMs = 0
   #ranMs = 0
+  #idleMs = 0
   /** The number of waits that reached their limit in wall time after significant CPU starvation. */
   #starvedWaits = 0
 
@@ -114,6 +115,11 @@ export class TimeoutClock {
   /** The CPU time that the watched processes have used so far. */
   get ranMs(): number {
     return this.#ranMs
+  }
+
+  /** The real time in which none of them has run or waited for a CPU. It is too low where several ran at once. */
+  get idleMs(): number {
+    return this.#idleMs
   }
 
   /** Also watches this process and its descendants, although it is not a child of ours. */
@@ -219,6 +225,7 @@ export class TimeoutClock {
     const withheldMs = Math.max(lateMs, waitedMs * fits)
     this.#withheldMs += withheldMs
     this.#ranMs += ranMs
+    this.#idleMs += Math.max(0, realMs - ranMs - withheldMs)
     this.#waitedShare = Math.min(1, withheldMs / (realMs || 1))
     this.#addSample(wallMs)
     this.#idleSamples = this.#waits > 0 ? 0 : this.#idleSamples + 1

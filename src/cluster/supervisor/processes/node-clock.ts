@@ -5,6 +5,7 @@ import {ChronikError, EXIT} from '../../../base/errors.ts'
 import {
   CLOCK_FILE,
   CLOCK_UNAVAILABLE,
+  hasKernelTime,
   inRealTime,
   isOnClock,
   requireRealTime,
@@ -14,6 +15,8 @@ import {hasListener, portOwner} from './port-owner.ts'
 
 /** The tracer gives a process with this variable, and its descendants, a clock that can have faults. */
 export const NODE_CLOCK = {CHRONIK_NODE_CLOCK: '1'}
+
+const WITHOUT_CLOCK = "the node's program could not be given chronik's clock"
 
 /** Undefined if this supervisor and its nodes share a clock. */
 export function whyNoNodeClocks(): string | undefined {
@@ -30,7 +33,7 @@ export class NodeClock {
   /** Replaces the faults. The wall clock is then `byMs` ahead, and all clocks run at `rate`. Returns the wall clock. */
   async set(pid: number, {byMs, rate}: {byMs: number; rate: number}): Promise<number> {
     if (byMs === 0 && rate === 1 && this.#changedPid !== pid) return Date.now()
-    const whyNot = whyNoNodeClocks() ?? this.#whyNotShared
+    const whyNot = whyNoNodeClocks() ?? this.#whyNotShared ?? (hasKernelTime(pid) && WITHOUT_CLOCK)
     if (whyNot) throw new ChronikError('CHRONIK_NOT_APPLICABLE', EXIT.labState, `Not supported: ${whyNot}.`)
     const driftPerThousand = Math.round((rate - 1) * 1_000)
     const values = [process.env[CLOCK_FILE], pid, byMs, driftPerThousand].map(String)
