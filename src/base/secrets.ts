@@ -1,81 +1,149 @@
 // Finds secrets in settings, variables and command lines by their names and structure, and redacts them.
-import {unescape as unescapeUrl} from 'node:querystring'
 
 export const REDACTED = '[redacted]'
 
+export interface Secret {
+  /** That of its setting, variable, header or flag. */
+  name: string
+  value: string
+}
+
 /** Names that mean a secret wherever they appear. */
 const SECRET_NAME =
-  /passw(or)?d|passphrase|secret|credential|jaas|user\.info|(api|access|private|signing|encryption|license|account|auth)[._-]?key|(token|authorization|cookie|[._-]pwd|(^|[._-])(pass|auth|ek|jwt))$/i
+  /passw(or)?d|passphrase|secret|credential|jaas|user\.info|(api|access|private|signing|encryption|license|account|auth|master)[._-]?key|(token|authorization|cookie|[._-]pwd|requirepass|masterauth|(^|[._-])(pass|auth|ek|jwt))$/i
 /** Only as the name of a setting or variable: in running text, `key` is usually that of a record. */
-const SECRET_SETTING = /(^|[._-])(key|seed|accounts|users|resolver_preload)$|(^|\.)(accounts|authorization)\./i
+const SECRET_SETTING = /(^|[._-])(key|seed|accounts|users|encrypt|resolver_preload)$|(^|\.)(accounts|authorization)\./i
+/** Switches, and names that say where or how a secret is kept. */
+const ABOUT_A_SECRET =
+  /^-+(no|enable|disable|skip|use|require)-|(file|path|[._-]dir|directory|location|ttl|length|timeout|enabled|required|policy|provider|algorithm|encryption|[._-](type|name|ms|stdin))$/i
 
 /** In each of these patterns, group 1 is a secret. */
-const SECRET_SHAPES: readonly RegExp[] = [
+const SECRET_SHAPES: ReadonlyArray<readonly [name: string, shape: RegExp]> = [
   // user:password@ in a URL. The user may be empty, and the password may contain an @.
-  /:\/\/[^/:@\s]*:([^/\s]+)@/dg,
+  ['URL_PASSWORD', /:\/\/[^/:@\s]*:([^/\s]+)@/dg],
   // A token instead of a user.
-  /\b(?:https?|nats|tls|wss?|rediss?):\/\/([^/:@\s]+)@/dgi,
-  /\bjdbc:oracle:\w+:[^/@\s]+\/([^@\s]+)@/dgi,
-  /[?&](?:key|pwd|sig|[\w-]*signature)=([^&#\s"']+)/dgi,
-  /;\s*pwd=([^;\s"']+)/dgi,
-  /\b(?:Bearer|Basic) ([\w.~+/=-]{8,})/dg,
-  /\bcurl\s(?:[^|;&]*?\s)?(?:-u|--user)[ =]?["']?[^:\s]*:([^\s"']+)/dg,
+  ['URL_TOKEN', /\b(?:https?|nats|tls|wss?|rediss?):\/\/([^/:@\s]+)@/dgi],
+  ['URL_PASSWORD', /\bjdbc:oracle:\w+:[^/@\s]+\/([^@\s]+)@/dgi],
+  // Go's driver for MySQL.
+  ['URL_PASSWORD', /(?<![\w.-])[\w.-]+:([^\s/]{1,100})@(?:tcp|unix)\(/dg],
+  ['URL_KEY', /[?&](?:key|pwd|sig|[\w-]*signature)=([^&#\s"']+)/dgi],
+  ['DB_PASSWORD', /;\s*pwd=([^;\s"']+)/dgi],
+  ['AUTH_TOKEN', /\b(?:Bearer|Basic) (?![a-z]+(?![\w+/=-]))([\w.~+/=-]{8,})/dg],
+  ['CURL_PASSWORD', /\bcurl\s(?:[^|;&]*?\s)?(?:-u|--user)[ =]?["']?[^:\s]*:([^\s"']+)/dg],
   // The encryption key in a NATS block, and the users of a JAAS entry.
-  /\bjetstream\b[^}]*?[\s,{](?:key|prev_key)["']?\s*[:=]\s*["']?([^\s,}"']+)/dg,
-  /\buser_\w+="([^"]+)"/dg,
-  /(-----BEGIN [A-Z ]*PRIVATE KEY-----[^-]+-----END [A-Z ]*PRIVATE KEY-----)/dg,
+  ['JETSTREAM_KEY', /\bjetstream\b[^}]*?[\s,{](?:key|prev_key)["']?\s*[:=]\s*["']?([^\s,}"']+)/dg],
+  ['JAAS_PASSWORD', /\buser_\w+="([^"]+)"/dg],
+  ['PRIVATE_KEY', /(-----BEGIN [A-Z ]*PRIVATE KEY-----[^-]+-----END [A-Z ]*PRIVATE KEY-----)/dg],
 ]
 /** `name=value`, `"name": "value"` or `--name value`. The value is not consumed, because it may hold further pairs. */
-const NAMED_VALUE =
-  /(?<![\w.-])(?:(--[\w.-]+) +(?!-)|([\w.-]+)["']? *[:=] *)(?=(?:"([^"]+)"|'([^']+)'|(?:Bearer |Basic )?([^\s,;&}"'{[][^\s,;&}"']*)))/dg
+const NAMED_VALUE = new RegExp(
+  `${/(?<![\w.-])(?:(?<flag>--?[A-Za-z][\w.-]*) +(?!-)|(?<key>[\w.-]+)(?:\\?["'])? *(?<sign>[:=]) *)/.source}(?=${[
+    /"(?<doubleQuoted>(?:[^"\\]|\\.)+)"/.source,
+    /\\"(?<escapedQuoted>[^"]+)\\"/.source,
+    /'(?<singleQuoted>[^']+)'/.source,
+    /(?:Bearer |Basic )?(?<bare>[^\s,;&|<>}"'{[=:][^\s,;&|<>}"']*(?<![)`\\]))/.source,
+  ].join('|')})`,
+  'dg',
+)
 /** A placeholder of `verify app`, or a reference to a variable. */
 const REFERENCE = /^(\{\w+\}|\$\{?[A-Z_][A-Z\d_]*\}?)$/
+/** What a shell replaces with a value from elsewhere. */
+const EXPANSION = /^(`|\$[({]|\$\w+$)/
+const NO_VALUE = /^(true|false|none|null|nil|undefined)$/i
+/** How a message goes on after a colon or a flag, as in `invalid token: expired`. */
+const PROSE = /^([A-Za-z][a-z']{0,13}|[A-Z]{1,6}|\d{1,5})[.!?]?$|:$/
 
 /** Does the name of a setting, variable or header suggest that its value is a secret? */
 export function isSecret(name: string): boolean {
+  return suggestsSecret(name) && !ABOUT_A_SECRET.test(name)
+}
+
+/** Unlike `isSecret`, it includes names such as `password.file`. */
+export function suggestsSecret(name: string): boolean {
   return SECRET_NAME.test(name) || SECRET_SETTING.test(name)
+}
+
+function isSecretInText(name: string): boolean {
+  return SECRET_NAME.test(name) && !ABOUT_A_SECRET.test(name)
 }
 
 /** A text without its secrets, and those secrets. */
 export interface Redaction<T = string> {
   shown: T
-  secrets: string[]
+  secrets: Secret[]
+}
+
+/** A secret at its place in a text. `to` is exclusive. */
+export interface SecretSpan extends Secret {
+  from: number
+  to: number
+}
+
+/** `isOutput`: a program has printed the text, so it may have sentences and the names of loggers. */
+export function secretSpans(text: string, {isOutput = false} = {}): SecretSpan[] {
+  const spans: SecretSpan[] = []
+  const add = (name: string, [from, to]: [number, number] = [0, 0]): void => {
+    const value = text.slice(from, to)
+    const isRedacted = /^['"\\]*$/.test(value.replace(REDACTED, ''))
+    const isExpanded = EXPANSION.test(value) && text[from - 1] !== "'"
+    if (isRedacted || isExpanded || REFERENCE.test(value) || NO_VALUE.test(value)) return
+    spans.push({name, value, from, to})
+  }
+  for (const [name, shape] of SECRET_SHAPES) for (const match of text.matchAll(shape)) add(name, match.indices?.[1])
+  for (const {groups = {}, indices, index} of text.matchAll(NAMED_VALUE)) {
+    const {flag, key, sign, bare} = groups
+    const name = flag ?? key
+    const isHost = text.endsWith('//', index)
+    if (isHost || !isSecretInText(name)) continue
+    const isLogger = sign === ':' && !isSecretInText(name.slice(name.lastIndexOf('.') + 1))
+    if (isOutput && bare !== undefined && sign !== '=' && (isLogger || PROSE.test(bare))) continue
+    const places = indices?.groups ?? {}
+    add(name, places.doubleQuoted ?? places.escapedQuoted ?? places.singleQuoted ?? places.bare)
+  }
+  return spans
+}
+
+/** The spans in the order of the text. Those that overlap become one. */
+export function mergedSpans<Span extends {from: number; to: number}>(spans: readonly Span[]): Span[] {
+  const merged: Span[] = []
+  for (const span of spans.toSorted((a, b) => a.from - b.from || b.to - a.to)) {
+    const last = merged.at(-1)
+    if (last && span.from < last.to) last.to = Math.max(last.to, span.to)
+    else merged.push({...span})
+  }
+  return merged
+}
+
+/** Replaces each span with the marker. The text keeps its number of lines. */
+export function withoutSpans(text: string, spans: ReadonlyArray<{from: number; to: number}>): string {
+  let shown = ''
+  let at = 0
+  for (const {from, to} of mergedSpans(spans)) {
+    shown += text.slice(at, from) + REDACTED + text.slice(from, to).replace(/[^\n]+/g, '')
+    at = to
+  }
+  return shown + text.slice(at)
 }
 
 /** Redacts the secrets inside a URL, connection string, configuration block or shell command. */
 export function redactText(text: string): Redaction {
-  const matches = SECRET_SHAPES.flatMap(shape => [...text.matchAll(shape)])
-  const spans = matches.map(match => match.indices?.[1]).filter(span => span !== undefined)
-  for (const match of text.matchAll(NAMED_VALUE)) {
-    const span = match.indices?.slice(3).find(Boolean)
-    const isHost = text.endsWith('//', match.index)
-    if (span && !isHost && SECRET_NAME.test(match[1] ?? match[2])) spans.push(span)
-  }
-  const secrets: string[] = []
-  let shown = ''
-  let at = 0
-  for (const [start, end] of spans.sort((a, b) => a[0] - b[0] || b[1] - a[1])) {
-    const secret = text.slice(start, end)
-    if (REFERENCE.test(secret) || secret === REDACTED) continue
-    secrets.push(secret)
-    if (start >= at) shown += `${text.slice(at, start)}${REDACTED}`
-    at = Math.max(at, end)
-  }
-  return {shown: shown + text.slice(at), secrets}
+  const spans = secretSpans(text)
+  return {shown: withoutSpans(text, spans), secrets: spans.map(({name, value}) => ({name, value}))}
 }
 
 /** Redacts the value of a setting, variable or header. */
 export function redactValue(name: string, value: string): Redaction {
-  const inner = redactText(`${name} ${value}`)
-  if (!isSecret(name) || value === '' || REFERENCE.test(value))
+  // A block, such as that of `jetstream`, is recognised by its name.
+  const inner = redactText(`${name}\n${value}`)
+  if (!isSecret(name) || value === '' || REFERENCE.test(value) || NO_VALUE.test(value))
     return {shown: inner.shown.slice(name.length + 1), secrets: inner.secrets}
-  return {shown: REDACTED, secrets: [value, ...inner.secrets]}
+  return {shown: REDACTED, secrets: [{name, value}, ...inner.secrets]}
 }
 
 /** Redacts one argument: NAME=VALUE, `--flag=VALUE`, `Header: VALUE` or any other text. */
 export function redactWord(word: string): Redaction {
   const [, flag, rest] = /^(--[\w.-]+=)(.*)$/s.exec(word) ?? []
-  if (flag && !SECRET_NAME.test(flag.slice(0, -1))) {
+  if (flag && !isSecretInText(flag.slice(0, -1))) {
     const {shown, secrets} = redactWord(rest)
     return {shown: flag + shown, secrets}
   }
@@ -89,46 +157,12 @@ export function redactWord(word: string): Redaction {
 export function redactArguments(words: readonly string[]): Redaction<string[]> {
   const parts = words.map((word, at): Redaction => {
     const flag = /^--?[\w.-]+$/.exec(words[at - 1] ?? '')?.[0]
-    const isValue = flag !== undefined && SECRET_NAME.test(flag) && !word.startsWith('--') && !REFERENCE.test(word)
-    return isValue ? {shown: REDACTED, secrets: [word]} : redactWord(word)
+    const isValue = flag !== undefined && isSecretInText(flag) && !word.startsWith('--')
+    return isValue ? redactValue(flag, word) : redactWord(word)
   })
   return {shown: parts.map(part => part.shown), secrets: parts.flatMap(part => part.secrets)}
 }
 
 export function redacted(name: string, value: string): string {
   return redactValue(name, value).shown
-}
-
-/** Returns NAME=VALUE with the value redacted if it is a secret. */
-export function redactedPair(pair: string): string {
-  return redactWord(pair).shown
-}
-
-/** Shorter values occur in ordinary output by chance. */
-const ECHO_LENGTH_MIN = 4
-/** Shorter values are matched only as whole words. */
-const ANYWHERE_LENGTH_MIN = 10
-
-/**
- * Returns a function that redacts these secrets wherever a program has printed them: as they are, or encoded for JSON,
- * a URL or base64. Undefined if there is nothing to redact.
- */
-export function echoRedactor(secrets: readonly string[]): ((text: string) => string) | undefined {
-  const known = secrets.filter(secret => secret.length >= ECHO_LENGTH_MIN && !/^(true|false|none|null)$/i.test(secret))
-  const forms = [...new Set(known.flatMap(encodingsOf))].sort((a, b) => b.length - a.length)
-  if (forms.length === 0) return undefined
-  const patterns = forms.map(form => {
-    const literal = form.replace(/[\\^$.*+?()[\]{}|]/g, '\\$&')
-    return form.length >= ANYWHERE_LENGTH_MIN ? literal : `(?<![A-Za-z\\d])${literal}(?![A-Za-z\\d])`
-  })
-  // An existing marker is matched first, so that a secret such as "redacted" does not nest.
-  const any = new RegExp(['\\[redacted\\]', ...patterns].join('|'), 'g')
-  return text => text.replace(any, REDACTED)
-}
-
-function encodingsOf(secret: string): string[] {
-  const bytes = Buffer.from(secret)
-  const lines = secret.split('\n').filter(line => line.length >= ANYWHERE_LENGTH_MIN)
-  const forms = [secret, JSON.stringify(secret).slice(1, -1), encodeURIComponent(bytes.toString()), unescapeUrl(secret)]
-  return [...forms, bytes.toString('base64'), ...lines].filter(form => form.length >= ECHO_LENGTH_MIN)
 }

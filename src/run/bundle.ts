@@ -14,7 +14,7 @@ import {decompressedMembers, gzipMember} from '../lab/evidence/gzip-members.ts'
 import {LOG_CAPTURES_FILE} from '../lab/evidence/log-captures/file.ts'
 import {EVIDENCE_FILE} from '../lab/evidence/stored-evidence.ts'
 import {piecesOf, wholeLines} from '../lab/evidence/text-files.ts'
-import {partOfFinding} from './runs.ts'
+import {partOfFinding, readReport} from './runs.ts'
 
 /** The limit on the extracted data. A run of a few seconds has up to some tens of megabytes. */
 const BUNDLE_BYTES_MAX = 512 << 20
@@ -101,6 +101,7 @@ interface Contents {
 
 function contentsOf(runDir: string): Contents {
   const found: Contents = {files: [], emptyFolders: []}
+  const withSecrets = new Set(readReport(runDir)?.filesWithSecrets)
   const walk = (folder: string): void => {
     const names = readdirSync(join(runDir, folder)).sort()
     if (names.length === 0 && partOfFinding(folder) === 'disk') found.emptyFolders.push(folder)
@@ -110,7 +111,7 @@ function contentsOf(runDir: string): Contents {
       const stat = lstatSync(join(runDir, path))
       // Symbolic links and sockets are skipped.
       if (stat.isDirectory()) walk(path)
-      if (!stat.isFile()) continue
+      if (!stat.isFile() || withSecrets.has(path)) continue
       const bytes = Math.min(stat.size, allocatedBytes(stat))
       found.files.push({path, size: stat.size, bytes, mode: 0o600 | (stat.mode & 0o100)})
     }

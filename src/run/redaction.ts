@@ -1,118 +1,92 @@
-// Keeps the secrets of a run out of its events and files, where a node, a service or a lab has printed them.
+// Keeps the secrets of a run out of its files, where a node, a service or a lab has printed them.
 
-import {closeSync, existsSync, lstatSync, openSync, readdirSync, renameSync, writeFileSync} from 'node:fs'
+import {closeSync, lstatSync, openSync, readdirSync, readFileSync, renameSync, writeFileSync} from 'node:fs'
 import {join} from 'node:path'
-import {echoRedactor, redactArguments, redactText, redactValue} from '../base/secrets.ts'
-import {readSpecFile, specPath} from '../cluster/supervisor/files/spec.ts'
+import {CRASH_STATES_DIR} from '../base/contracts/crash-search.ts'
+import {FINDINGS_DIR} from '../base/contracts/finding.ts'
+import {redactData} from '../base/redaction/data.ts'
+import {knownSecrets} from '../base/redaction/known-secrets.ts'
 import {decompressedMembers, gzipMember} from '../lab/evidence/gzip-members.ts'
-import {EVIDENCE_FILE} from '../lab/evidence/stored-evidence.ts'
 import {piecesOf, wholeLines} from '../lab/evidence/text-files.ts'
-import {redactRequest} from '../lab/request.ts'
-import type {ResolvedRun} from './resolved-run.ts'
-import {partOfFinding} from './runs.ts'
 
-/** Programs compare the values of these fields, so a password such as "pass" must not change them. */
-const IDENTIFIERS: ReadonlySet<string> = new Set(
-  'say result check code id kind type what op do state role number suite engine lacks group outcome harm fault'.split(
-    ' ',
-  ),
-)
-const JSON_LINES = ['events.jsonl', 'history.jsonl', 'app.json']
+/** Copies of data directories are evidence byte for byte. */
+const DISK = new RegExp(`^(nodes/[^/]+|service-state|(${CRASH_STATES_DIR}|${FINDINGS_DIR})/[^/]+/n\\d+)/`)
+/** Generated code, and the configuration that it starts a node with, have variables in place of secrets. */
+const CODE = /\.(ts|mjs|sh)$|\/config\//
+/** The folders of other runs, which redact their own. */
+const OTHER_RUNS = 'runs'
+/** Larger files of a disk are not searched, because a run may have gigabytes of preallocated logs. */
+const SEARCHED_BYTES_MAX = 4 << 20
 
-type Redact = (text: string) => string
+type Change = (text: string) => string
 
-export class RunRedactor {
-  /** Undefined: the run has no secrets. */
-  readonly #redact: Redact | undefined
-
-  /** `hostEnv`: the environment of the suite host, which its nodes may inherit. */
-  constructor(run: ResolvedRun, hostEnv: NodeJS.ProcessEnv) {
-    this.#redact = echoRedactor(secretsOf(run, hostEnv))
-  }
-
-  /** A copy of JSON data with its texts redacted. */
-  data<T>(value: T): T {
-    return this.#redact ? (redactData(value, this.#redact) as T) : value
-  }
-
-  /** Rewrites the logs and evidence of a run that has ended. Data directories are left as they are. */
-  folder(dir: string): void {
-    const redact = this.#redact
-    if (!redact) return
-    const jsonLines: Redact = text => (redact(text) === text ? text : text.replace(/[^\n]+/g, jsonLine))
-    const jsonLine: Redact = line => {
-      if (redact(line) === line) return line
-      try {
-        return JSON.stringify(redactData(JSON.parse(line), redact))
-      } catch {
-        // The host was killed while it wrote this line.
-        return redact(line)
-      }
-    }
-    const logs = [...filesIn(dir, 'nodes').filter(path => path.endsWith('.log')), ...filesIn(dir, 'service')]
-    for (const path of ['suite-host.log', ...logs]) rewrite(join(dir, path), redact)
-    for (const path of JSON_LINES) rewrite(join(dir, path), jsonLines)
-    for (const path of textsOfFindings(dir)) rewrite(join(dir, path), path.endsWith('.jsonl') ? jsonLines : redact)
-    rewrite(join(dir, EVIDENCE_FILE), jsonLines, {isGzip: true})
+/** Rewrites the logs and the evidence of a run that has ended. */
+export function redactFolder(dir: string): void {
+  if (knownSecrets.all.length === 0) return
+  for (const path of filesIn(dir)) {
+    if (DISK.test(path) || CODE.test(path)) continue
+    const file = join(dir, path)
+    if (path.endsWith('.log') || path.startsWith('service/')) rewrite(file, text => knownSecrets.redactOutput(text))
+    else if (/\.jsonl(\.gz)?$/.test(path)) rewrite(file, jsonLines)
+    else if (path.endsWith('.json')) rewrite(file, json, () => [readFileSync(file, 'utf8')])
+    else rewrite(file, text => knownSecrets.redact(text))
   }
 }
 
-export function secretsOf(
-  {request, cluster, engineOptions, app, commandEnv}: ResolvedRun,
-  hostEnv: NodeJS.ProcessEnv,
-): string[] {
-  const properties = (cluster ? readSpecFile(specPath(cluster.dir))?.engineOptions : engineOptions)?.properties
-  // The service's options may come from its configuration file instead of the request.
-  const named = [
-    hostEnv,
-    commandEnv,
-    properties,
-    app?.env,
-    app?.extraEnv,
-    ...(app?.kinds.map(kind => kind.headers) ?? []),
-  ]
-  const texts = [app?.feed, app?.done, app?.sent, app?.reset, app?.registry]
-  return [
-    redactRequest(request),
-    redactArguments(app?.command ?? []),
-    ...named.flatMap(values => Object.entries(values ?? {}).map(([name, value = '']) => redactValue(name, value))),
-    ...texts.map(text => redactText(text ?? '')),
-  ].flatMap(found => found.secrets)
+/** The files of the copied data directories that hold a secret. */
+export function diskFilesWithSecrets(dir: string): string[] {
+  if (knownSecrets.all.length === 0) return []
+  return filesIn(dir).filter(path => {
+    const file = join(dir, path)
+    return DISK.test(path) && lstatSync(file).size <= SEARCHED_BYTES_MAX && hasSecret(readFileSync(file, 'utf8'))
+  })
 }
 
-function redactData(value: unknown, redact: Redact): unknown {
-  if (typeof value === 'string') return redact(value)
-  if (Array.isArray(value)) return value.map(item => redactData(item, redact))
-  if (typeof value !== 'object' || value === null) return value
-  return Object.fromEntries(
-    Object.entries(value).map(([name, field]) => {
-      const isIdentifier = IDENTIFIERS.has(name) && typeof field === 'string' && /^[\w./ -]{1,24}$/.test(field)
-      return [name, isIdentifier ? field : redactData(field, redact)]
-    }),
-  )
+function hasSecret(text: string): boolean {
+  return knownSecrets.spansIn(text).length > 0
 }
 
-function filesIn(dir: string, folder: string): string[] {
-  if (!existsSync(join(dir, folder))) return []
-  return readdirSync(join(dir, folder)).map(name => join(folder, name))
+function jsonLines(text: string): string {
+  return hasSecret(text) ? text.replace(/[^\n]+/g, json) : text
 }
 
-function textsOfFindings(dir: string, folder = ''): string[] {
-  return filesIn(dir, folder)
-    .filter(path => partOfFinding(path) === 'text')
-    .flatMap(path => (lstatSync(join(dir, path)).isDirectory() ? textsOfFindings(dir, path) : path))
-}
-
-function rewrite(path: string, change: Redact, {isGzip = false} = {}): void {
-  const stat = lstatSync(path, {throwIfNoEntry: false})
-  if (!stat?.isFile()) return
-  const temporary = `${path}.tmp`
-  const fd = openSync(temporary, 'w', stat.mode & 0o700)
+function json(text: string): string {
+  if (!hasSecret(text)) return text
   try {
-    for (const text of wholeLines(isGzip ? decompressedMembers(path) : piecesOf(path)))
-      writeFileSync(fd, isGzip ? gzipMember(change(text)) : change(text))
+    return JSON.stringify(redactData(JSON.parse(text)))
+  } catch {
+    // The host was killed while it wrote this.
+    return knownSecrets.redact(text)
+  }
+}
+
+/** Symbolic links are not followed. */
+function filesIn(dir: string, folder = ''): string[] {
+  return readdirSync(join(dir, folder), {withFileTypes: true}).flatMap(entry => {
+    const path = join(folder, entry.name)
+    if (entry.isDirectory()) return path === OTHER_RUNS ? [] : filesIn(dir, path)
+    return entry.isFile() ? path : []
+  })
+}
+
+function chunksOf(file: string): Iterable<string> {
+  return wholeLines(file.endsWith('.gz') ? decompressedMembers(file) : piecesOf(file))
+}
+
+/** A file without secrets keeps its bytes, which need not be text. */
+function rewrite(file: string, change: Change, read = chunksOf): void {
+  if (!changes(read(file), change)) return
+  const temporary = `${file}.tmp`
+  const fd = openSync(temporary, 'w', lstatSync(file).mode & 0o700)
+  try {
+    for (const text of read(file)) writeFileSync(fd, file.endsWith('.gz') ? gzipMember(change(text)) : change(text))
   } finally {
     closeSync(fd)
   }
-  renameSync(temporary, path)
+  renameSync(temporary, file)
+}
+
+function changes(chunks: Iterable<string>, change: Change): boolean {
+  for (const text of chunks) if (change(text) !== text) return true
+  return false
 }

@@ -7,57 +7,26 @@ import {
   readlinkSync,
   realpathSync,
   renameSync,
+  rmdirSync,
   rmSync,
   statSync,
   symlinkSync,
 } from 'node:fs'
 import {basename, dirname, join, resolve, sep} from 'node:path'
-import {CRASH_STATES_DIR, PROGRESS_FILE} from '../base/contracts/crash-search.ts'
-import {FINDINGS_DIR} from '../base/contracts/finding.ts'
-import {ChronikError, EXIT, UsageError} from '../base/errors.ts'
+import {CRASH_STATES_DIR} from '../base/contracts/crash-search.ts'
+import {ChronikError, EXIT, systemCode, UsageError} from '../base/errors.ts'
 import {makeFolder} from '../base/io/node/make-folder.ts'
 import {oneLine} from '../base/one-line.ts'
 import {savedText} from '../base/saved-text.ts'
 import {runsRoot} from '../cluster/supervisor/registry.ts'
-import {LOG_CAPTURES_FILE} from '../lab/evidence/log-captures/file.ts'
-import type {NumberedVerdict, StepReport} from '../lab/results.ts'
 import {migrateReport} from '../report/migration.ts'
 import type {Report, SummaryReport} from '../report/report.ts'
+import type {StoredReport, StoredVerdict} from '../report/stored-form.ts'
+import {removeEntries} from './folder/entries.ts'
+import {openInventory, ownEntries} from './folder/inventory.ts'
+import {entriesOfRun, placeOf} from './folder/layout.ts'
 
 const KEPT_PASSED = 20
-
-export const SHARD_FILE = 'shard.json'
-/** What a run of `explore` did, as data and as a lab. */
-export const SCHEDULE_FILE = 'schedule.json'
-export const SCHEDULE_LAB = 'schedule.ts'
-/** Every run folder has one of these, even if its run was killed. */
-const MARKERS = ['report.json', 'plan.json', SHARD_FILE]
-
-/** Everything that a run may leave in its folder. */
-const RUN_FILES = new Set([
-  'report.json',
-  'report.xml',
-  'report.md',
-  'report.html',
-  'history.jsonl',
-  'events.jsonl',
-  LOG_CAPTURES_FILE,
-  'evidence.jsonl.gz',
-  'plan.json',
-  'app.json',
-  'service',
-  'service-state',
-  SHARD_FILE,
-  SCHEDULE_FILE,
-  SCHEDULE_LAB,
-  CRASH_STATES_DIR,
-  FINDINGS_DIR,
-  PROGRESS_FILE,
-  `${PROGRESS_FILE}.tmp`,
-  'suite-host.log',
-  'nodes',
-  'runs',
-])
 
 /** What a path of a run folder is to a finding of the crash search: part of a node's disk, or a text about it. */
 export function partOfFinding(path: string): 'disk' | 'text' | undefined {
@@ -78,12 +47,19 @@ export function stampOf(when: string | number): string {
     .replace(/\.\d+Z$/, 'Z')
 }
 
-/** Makes the folder of a run: RUNS/{time}-{suite}, or the one that was asked for. */
+/**
+ * Makes the folder of a run: RUNS/{time}-{suite}, or the one that was asked for. The caller closes its inventory after
+ * it has written the last file.
+ */
 export function makeRunDir(suite: string, o: {out?: string; atWallMs: number; root?: string}): string {
-  if (o.out !== undefined) return emptyOut(resolve(o.out))
-  const root = o.root ?? runsRoot()
+  const dir = o.out === undefined ? newRunDir(suite, o.atWallMs, o.root) : emptyOut(resolve(o.out))
+  openInventory(dir)
+  return dir
+}
+
+function newRunDir(suite: string, atWallMs: number, root = runsRoot()): string {
   makeFolder(root)
-  const stamp = stampOf(o.atWallMs)
+  const stamp = stampOf(atWallMs)
   for (let n = 1; ; n++) {
     const dir = join(root, n === 1 ? `${stamp}-${suite}` : `${stamp}-${suite}-${n}`)
     try {
@@ -95,17 +71,22 @@ export function makeRunDir(suite: string, o: {out?: string; atWallMs: number; ro
   }
 }
 
-/** `--out DIR` may be new, empty, or hold an earlier chronik report, which is deleted. Nothing else is touched. */
+/** `--out DIR` may be new, empty, or hold only what an earlier run has written, which is deleted. */
 function emptyOut(dir: string): string {
-  const names = existsSync(dir) ? readdirSync(dir) : []
-  const foreign = names.filter(name => !RUN_FILES.has(name))
-  if (foreign.length > 0 || (names.length > 0 && !MARKERS.some(name => names.includes(name))))
-    throw new UsageError(
-      `${dir} is not empty and is not a chronik report folder (it contains ${foreign[0] ?? names[0]}). Pass a new folder to --out`,
-    )
-  for (const name of names) rmSync(join(dir, name), {recursive: true, force: true})
+  if (existsSync(dir) && !statSync(dir).isDirectory())
+    throw new UsageError(oneLine(`Nothing was changed: ${dir} is a file. Pass a folder to --out.`))
   makeFolder(dir)
+  removeEntries(ownEntries(dir, 'Pass a new or empty folder to --out.'))
   return dir
+}
+
+/** Throws if `--out` holds one of a command's inputs, which would be deleted with the earlier run. */
+export function requireOutside(out: string | undefined, inputs: readonly string[]): void {
+  const input = out === undefined ? undefined : inputs.find(path => overlaps(path, out))
+  if (input !== undefined)
+    throw new UsageError(
+      oneLine(`Nothing was changed: --out ${out} overlaps the input ${input}. Use a separate folder.`),
+    )
 }
 
 /** Is one of these folders the other, or within it? */
@@ -136,8 +117,8 @@ export function hasFoundNothing({result, partial, loss}: Report): boolean {
 
 /** A run that has found nothing keeps all but the nodes' data and logs. */
 export function trim(dir: string): void {
-  for (const name of ['nodes', 'service-state']) rmSync(join(dir, name), {recursive: true, force: true})
-  rmSync(join(dir, 'suite-host.log'), {force: true})
+  const isTrimmed = /^(nodes|service-state|suite-host\.log)(\/|$)/
+  removeEntries(entriesOfRun(dir).filter(entry => isTrimmed.test(entry.path) && placeOf(entry)))
 }
 
 export interface RunEntry {
@@ -156,13 +137,14 @@ export function listRuns(root = runsRoot()): RunEntry[] {
     .map(id => ({id, dir: join(root, id), report: readReport(join(root, id))}))
 }
 
-/** Deletes one run. A folder that holds any other file is left unchanged. */
-export function removeRun(dir: string, root = runsRoot()): void {
-  const foreign = readdirSync(dir).find(name => !RUN_FILES.has(name))
-  if (foreign !== undefined)
-    throw new UsageError(`${dir} was not changed: it contains ${foreign}, which is not part of a run.`)
-  rmSync(dir, {recursive: true, force: true})
-  if (latestName(root) !== basename(dir)) return
+/** Deletes runs. If one of the folders holds anything that chronik has not written, it deletes none. */
+export function removeRuns(dirs: readonly string[], root = runsRoot()): void {
+  const link = dirs.find(dir => lstatSync(dir).isSymbolicLink())
+  if (link !== undefined)
+    throw new UsageError(oneLine(`Nothing was changed: ${link} is a symbolic link. Name the run itself.`))
+  removeEntries(dirs.flatMap(dir => ownEntries(dir, 'Move it elsewhere, or delete the folder yourself.')))
+  for (const dir of dirs) if (existsSync(dir)) rmdirSync(dir)
+  if (!dirs.some(dir => basename(dir) === latestName(root))) return
   const [newest] = listRuns(root)
   if (newest) pointLatest(newest.dir, root)
   else rmSync(join(root, 'latest'), {force: true})
@@ -173,13 +155,21 @@ export function prune(root = runsRoot()): void {
   const runs = listRuns(root)
   // With parallel jobs, the run that finished last may have started first.
   const latest = latestName(root)
+  const remove = (dir: string): void => {
+    try {
+      removeRuns([dir], root)
+    } catch (error) {
+      // The user has added to this run, or another command is removing it.
+      if (!(error instanceof UsageError) && systemCode(error) === undefined) throw error
+    }
+  }
   for (const run of runs
     .filter(r => r.report && hasFoundNothing(r.report) && !r.report.counts?.warnings)
     .slice(KEPT_PASSED))
-    if (run.id !== latest) rmSync(run.dir, {recursive: true, force: true})
+    if (run.id !== latest) remove(run.dir)
   for (const {dir, report} of runs) {
     const summed = report ? undefined : readSummary(dir)
-    if (summed?.runs.every(r => !existsSync(resolve(dir, r.dir)))) rmSync(dir, {recursive: true, force: true})
+    if (summed?.runs.every(r => !existsSync(resolve(dir, r.dir)))) remove(dir)
   }
 }
 
@@ -221,16 +211,18 @@ function latestName(root: string): string | undefined {
 }
 
 /** A report may come from a bundle that was modified. */
-function isStep(step: Partial<StepReport> | null): boolean {
-  const isVerdict = (v: Partial<NumberedVerdict> | null): boolean =>
+function isStep(step: Partial<StoredReport['steps'][number]> | null): boolean {
+  const isVerdict = (v: Partial<StoredVerdict> | null): boolean =>
     [v?.number, v?.check, v?.title, v?.result, v?.seen, v?.because].every(word => typeof word === 'string') &&
-    [v?.nodes, v?.lines, v?.cites, v?.work ?? []].every(Array.isArray)
+    [v?.nodes, v?.lines, v?.cites, v?.work ?? [], v?.anomalies ?? [], v?.finding?.consequences ?? []].every(
+      Array.isArray,
+    )
   return typeof step?.title === 'string' && Array.isArray(step.checks) && step.checks.every(isVerdict)
 }
 
 export function readReport(dir: string): Report | undefined {
   try {
-    const value = JSON.parse(savedText(readFileSync(join(dir, 'report.json')), dir)) as Report
+    const value = JSON.parse(savedText(readFileSync(join(dir, 'report.json')), dir)) as StoredReport
     // The summary of several runs has a report too, but no steps.
     if (value?.schema !== 1 || !Array.isArray(value.steps) || !value.steps.every(isStep)) return undefined
     return migrateReport(value)

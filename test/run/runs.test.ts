@@ -38,7 +38,9 @@ describe('run folders', () => {
     expect(findRun('latest', root).dir).toBe(second)
     expect(findRun('2026-01-31T12-40', root).dir).toBe(first)
     expect(findRun(first, root).report?.result).toBe('pass')
-    expect(() => findRun('1999', root)).toThrow(/Run "1999" does not exist/)
+    expect(() => findRun('1999', root)).toThrow(
+      expect.objectContaining({code: 'CHRONIK_USAGE', message: expect.stringContaining('1999')}),
+    )
   })
 
   it('a folder that sums several runs up is refused with the folder of its worst run', () => {
@@ -127,17 +129,12 @@ describe('run folders', () => {
       expect(existsSync(join(dir, kept)), kept).toBe(true)
   })
 
-  it('--out takes a new folder, an empty one, or an earlier report of ours, and nothing else', () => {
-    const out = join(root, 'chronik-report')
-    expect(makeRunDir('recovery', {out, atWallMs: AT})).toBe(out)
-    expect(makeRunDir('recovery', {out, atWallMs: AT})).toBe(out)
-    writeReports(out, sample('pass'))
-    writeFileSync(join(out, 'history.jsonl'), 'old')
-    makeRunDir('recovery', {out, atWallMs: AT})
-    expect(existsSync(join(out, 'history.jsonl'))).toBe(false)
-    writeFileSync(join(out, 'thesis.tex'), 'three years of work')
-    expect(() => makeRunDir('recovery', {out, atWallMs: AT})).toThrow(/not empty .*thesis\.tex/)
-    expect(existsSync(join(out, 'thesis.tex'))).toBe(true)
+  it('an old run to which the user has added a file is kept', () => {
+    const dir = run(0, 'pass')
+    writeFileSync(join(dir, 'notes.txt'), 'mine')
+    for (let i = 1; i <= 20; i++) run(i, 'pass')
+    prune(root)
+    expect(readReport(dir)).toBeDefined()
   })
 
   it('folders that are not ours are passed over', () => {

@@ -40,6 +40,7 @@ export function contractFor(definition: Definition): EngineContract {
     separateControllers: definition.separateControllers,
     lightweight: definition.lightweight,
     sharedClock: sharedClockOf(definition),
+    skipsIdleTime: definition.skipsIdleTime,
     ...quirks,
     rules: {
       ...DEFAULT_RULES,

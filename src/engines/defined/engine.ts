@@ -4,6 +4,7 @@ import {dirname, join, resolve} from 'node:path'
 import type {NodeConfig} from '../../base/contracts/node-config.ts'
 import {ChronikError, EXIT, messageOf, UsageError} from '../../base/errors.ts'
 import {isProgram, onPath} from '../../base/io/node/on-path.ts'
+import {knownSecrets} from '../../base/redaction/known-secrets.ts'
 import {shellWord} from '../../base/shell-word.ts'
 import {TraceControl} from '../../disk/tracer/control.ts'
 import type {EngineNode, Repair} from '../api.ts'
@@ -16,6 +17,7 @@ import {LeaderReports} from './leader-reports.ts'
 import {membershipOf, reconfigurationOf, transferOf} from './membership.ts'
 import {MonitoredProcess} from './monitored-process.ts'
 import {dataFolderOf, nodeOf, portsFrom, portsOf, tracksOwnWrites, workingDirectoryOf} from './node.ts'
+import {learnSecrets} from './node-secrets.ts'
 
 /** `file`: the engine file that the definition comes from. */
 export function engineFrom<Port extends string>(name: string, typed: Definition<Port>, file?: string): Engine {
@@ -42,16 +44,16 @@ export function engineFrom<Port extends string>(name: string, typed: Definition<
         return {name, available: false, found: '', missing: messageOf(error), next: next ?? install(definition, file)}
       }
     },
-    prepare: (config, cluster) => format(definition, nodeOf(definition, config, cluster)),
+    prepare: (config, cluster) => format(definition, nodeOf(definition, config, cluster), file),
     async launch(config, cluster) {
       const node = nodeOf(definition, config, cluster)
-      const files = writeConfiguration(definition, node)
+      const files = writeConfiguration(definition, node, file)
       const launch = await (reusableLaunch(definition, node, config) ?? launchOf(definition, node, file))
       const traced = tracksOwnWrites(definition, cluster) ? {...config, unsyncedDir: undefined} : config
       return withInterception({intercept, membership}, cluster, {config: traced, node, launch, files})
     },
     async loneLaunch(node) {
-      writeConfiguration(definition, node)
+      writeConfiguration(definition, node, file)
       const words = await (definition.alone?.command ?? definition.command)(node)
       return words && launchOf({...definition, command: () => words}, node, file)
     },
@@ -83,20 +85,20 @@ function install(definition: Definition, file: string | undefined): string | und
 }
 
 /** A directory is formatted once. The marker makes the next start repeat a format step that did not finish. */
-async function format(definition: Definition, node: EngineNode<string>): Promise<void> {
+async function format(definition: Definition, node: EngineNode<string>, file?: string): Promise<void> {
   const marker = `${node.dir}.formatting`
   if (existsSync(node.dir) && !existsSync(marker)) return
   mkdirSync(dirname(node.dir), {recursive: true, mode: 0o700})
   writeFileSync(marker, '')
   rmSync(node.dir, {recursive: true, force: true})
   mkdirSync(node.dir, {mode: 0o700})
-  writeConfiguration(definition, node)
+  writeConfiguration(definition, node, file)
   await definition.format?.(node)
   rmSync(marker)
 }
 
 /** Returns the texts that it has written. */
-function writeConfiguration({config, files}: Definition, node: EngineNode<string>): string[] {
+function writeConfiguration({config, files}: Definition, node: EngineNode<string>, file?: string): string[] {
   const main = config?.(node)
   if (main !== undefined) writeFileSync(node.configFile, main, {mode: 0o600})
   const further = files?.(node) ?? {}
@@ -104,7 +106,9 @@ function writeConfiguration({config, files}: Definition, node: EngineNode<string
     mkdirSync(node.configDir, {recursive: true, mode: 0o700})
     writeFileSync(join(node.configDir, name), text, {mode: 0o600})
   }
-  return [main ?? '', ...Object.values(further)]
+  const configurations = [main ?? '', ...Object.values(further)]
+  learnSecrets(node, file, {configurations})
+  return configurations
 }
 
 /** The crash search asks for a reused process in the control file of the node's trace. */
@@ -124,23 +128,26 @@ async function launchOf(definition: Definition, node: EngineNode<string>, file?:
     .map(String)
     .map(word => (file && /^\.\.?\//.test(word) ? resolve(dirname(file), word) : word))
   const [command, ...args] = words
-  const shown = words.map(shellWord).join(' ')
+  const env = Object.fromEntries(
+    Object.entries(definition.env?.(node) ?? {}).map(([name, value]) => [name, String(value)]),
+  )
+  const cwd = workingDirectoryOf(definition, node, file)
+  learnSecrets(node, file, {words, values: env, cwd})
+  const shown = knownSecrets.redactCommand(words).map(shellWord).join(' ')
   const program = command.includes('/') ? command : onPath(command)
   if (!program || !isProgram(program)) {
     const why = program ? (existsSync(program) ? 'is not executable' : 'does not exist') : 'is not on PATH'
     const message = `Cannot start n${node.number}: ${command} ${why}.\nCommand: ${shown}`
     throw new ChronikError('CHRONIK_ENGINE_MISSING', EXIT.environment, message, {next: install(definition, file)})
   }
-  const env = Object.entries(definition.env?.(node) ?? {}).map(([name, value]) => [name, String(value)])
   const guarded = !definition.exitsWithStdin
   // A user's command may be any wrapper, such as `go run`.
   const launcher = guarded && (file !== undefined || isScript(program))
-  const cwd = workingDirectoryOf(definition, node, file)
   if (cwd !== undefined && !statSync(cwd, {throwIfNoEntry: false})?.isDirectory()) {
     const message = `Cannot start n${node.number}: cwd() returned ${cwd}, which is no directory. format() can create it.`
     throw new ChronikError('CHRONIK_ENGINE_MISSING', EXIT.environment, message)
   }
-  return {command, args, cwd, env: Object.fromEntries(env), guarded, launcher, shown}
+  return {command, args, cwd, env, guarded, launcher, shown}
 }
 
 function isScript(program: string): boolean {

@@ -110,6 +110,7 @@ const DEFINITION = object({command: func}, {
   durability: DURABILITY,
   rules: object({}, RULES),
   intercept: flag,
+  skipsIdleTime: flag,
   lightweight: flag,
   metadataGroup: text.check(z.regex(/^[^/]+\/\d+$/, 'a name such as metadata/0')),
   maxNodes: size(NODES_MAX),

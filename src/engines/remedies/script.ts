@@ -31,6 +31,11 @@ const PROGRESS = new Command('"$progress"')
 /** The same file has this name from the end of the first part to the end of the second. */
 const SECOND_PROGRESS = new Command('"$progress.start"')
 const STANDARD_TOOLS = 'awk cp dd df du find grep sed sha256sum stat tr truncate'
+/** Elsewhere, neither a process that uses the directory nor a change of its files would be noticed. */
+const IS_LINUX: Check = {
+  test: sh`test -f /proc/self/maps && stat -Lc %y / > /dev/null 2>&1`,
+  failure: 'These commands need Linux, with /proc and a stat that has -c.',
+}
 /** The inode of the initial PID namespace, from which every process is visible. */
 const INITIAL_NAMESPACE = 'pid:[4026531836]'
 /** By default, Kafka writes a checkpoint every 5 s, even while it is idle. */
@@ -113,6 +118,7 @@ export function scriptOf(parts: readonly Commands[], dir: VerifiedDirectory): st
     ...FUNCTIONS,
     place,
     ...(started.length > 0 ? [sh`if ${exists(SECOND_PROGRESS)}; then exit 0; fi`] : []),
+    required(IS_LINUX),
     ...functionsFor(dir),
     sh`for tool in ${new Command(STANDARD_TOOLS)}
 do command -v $tool > /dev/null || refuse $tool is not on PATH.; done`,

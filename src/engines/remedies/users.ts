@@ -1,4 +1,4 @@
-// Finds the processes that use a directory. The scripts and `wal verify` run the same shell function.
+// Finds the processes that use a directory. On Linux, the scripts and chronik run the same shell function.
 //
 // Files are compared by device and inode, because a process in a container knows them by other paths.
 import {spawnSync} from 'node:child_process'
@@ -16,7 +16,16 @@ export interface BrokerProcess {
   configured?: {paths: Command; dir: string}
 }
 
+export interface Users {
+  /** Process IDs, or `unknown` for the holder of a lock in another PID namespace. */
+  certain: string[]
+  possible: string[]
+  /** False if the processes could not be listed. Empty lists then prove nothing. */
+  isComplete: boolean
+}
+
 const TIMEOUT_MS = 30_000
+const LAST_LINE = 'listed'
 
 /** The first words of a `find` that visits everything in `dir` that can be a broker's. */
 export function everythingIn(dir: string): Command {
@@ -64,25 +73,34 @@ function byName(dir: string, {name, configured}: BrokerProcess): Command {
   done 2> /dev/null`
 }
 
-/** The input for `sh` whose output `usersIn` reads. */
-export function usersScript(dir: string, broker?: BrokerProcess): string {
-  return `${usersFunction(dir, broker).text.replaceAll('\t', ' ')}\nusers_of\n`
+/** For systems without /proc. lsof exits 1 unless every file is open, so only a message shows that it has failed. */
+function byLsof(dir: string, broker: BrokerProcess | undefined): Command {
+  const idle = broker?.configured ? sh`pgrep ${`^${broker.name}`} 2>&1 | sed 's/^/?/'` : sh`:`
+  return sh`{ lsof -t -a -d '^cwd,^rtd' -x l +D ${dir} 2>&1; ${idle}; } |
+    sed -E '/^[?]?[0-9]+$/!s/.*/?unknown/'`
 }
 
-/** Process IDs, or `unknown` for the holder of a lock in another PID namespace. */
-export function usersIn(output: string): {certain: string[]; possible: string[]} {
+/** The input for `sh` whose output `usersIn` reads. */
+export function usersScript(dir: string, broker?: BrokerProcess): string {
+  const list = process.platform === 'linux' ? sh`${usersFunction(dir, broker)}\nusers_of` : byLsof(dir, broker)
+  return `${list.text.replaceAll('\t', ' ')} && echo ${LAST_LINE}\n`
+}
+
+export function usersIn(output: string): Users {
   const lines = distinct(output.split('\n'))
   return {
     certain: lines.filter(line => /^(\d+|unknown)$/.test(line)),
     possible: lines.flatMap(line => /^\?(\d+)$/.exec(line)?.[1] ?? []),
+    isComplete: lines.includes(LAST_LINE) && !lines.includes('?unknown'),
   }
 }
 
-/** Names the processes that use `dir`, and ends with `advice`. Undefined if none is found. */
+/** Names the processes that use `dir`, or says that they are unknown, and ends with `advice`. Undefined: none does. */
 export function inUseSentence(dir: string, advice: string, broker?: BrokerProcess): string | undefined {
   const {stdout} = spawnSync('sh', {input: usersScript(dir, broker), encoding: 'utf8', timeout: TIMEOUT_MS})
-  const {certain, possible} = usersIn(stdout ?? '')
+  const {certain, possible, isComplete} = usersIn(stdout ?? '')
   const found = certain.length > 0 ? certain : possible
-  if (found.length === 0) return undefined
-  return `A running process (PID ${some(found)}) ${certain.length > 0 ? 'uses' : 'may use'} ${dir}. ${advice}`
+  if (found.length > 0)
+    return `A running process (PID ${some(found)}) ${certain.length > 0 ? 'uses' : 'may use'} ${dir}. ${advice}`
+  return isComplete ? undefined : `The processes cannot be listed, so one may use ${dir}. ${advice}`
 }

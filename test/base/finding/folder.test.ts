@@ -1,8 +1,9 @@
 import {readFileSync, statSync} from 'node:fs'
 import {join} from 'node:path'
 import {expect, it} from 'vitest'
-import {writeFinding} from '../../../src/base/finding/folder.ts'
+import {labTest, writeFinding} from '../../../src/base/finding/folder.ts'
 import {literal} from '../../../src/base/finding/lab-file.ts'
+import {knownSecrets} from '../../../src/base/redaction/known-secrets.ts'
 import {tempDir} from '../../helpers/temp-dir.ts'
 
 it('writes a bug report without local paths and secrets in any of its parts, and a test beside its folder', () => {
@@ -10,10 +11,11 @@ it('writes a bug report without local paths and secrets in any of its parts, and
   const text = `${dir}/my_store.ts hunter2_x`
   const paragraphs = [text, {list: [text]}, {caption: text, block: [text]}]
   const report = {title: text, program: [text], happens: paragraphs, reproduce: paragraphs, settings: [text]}
+  knownSecrets.add([{name: 'PASSWORD', value: 'hunter2_x'}])
   writeFinding(
     dir,
-    {report, test: 'source', evidence: {'start.sh': ''}},
-    {rerun: lab => `verify ${lab} -e ${text}`, redact: one => one.replaceAll('hunter2_x', '')},
+    {report, test: labTest('source'), evidence: {'start.sh': ''}},
+    {rerun: lab => `verify ${lab} -e ${text}`},
   )
   const written = readFileSync(join(dir, 'report.md'), 'utf8')
   expect(written).not.toMatch(new RegExp(`${dir}|hunter2`))

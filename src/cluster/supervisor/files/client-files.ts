@@ -28,6 +28,12 @@ export function clientFiles(dir: string, security: ClusterSecurity): ClientFile[
   }))
 }
 
+/** The names of the files that `writeClientFiles` writes. */
+export function clientFileNames(security: ClusterSecurity | undefined): string[] {
+  if (!security) return []
+  return [...(tlsOf(security) ? [CA_FILE] : []), ...clientFiles('', security).map(({path}) => path)]
+}
+
 /** Rewritten at each start, because the directory may have moved. */
 export function writeClientFiles(dir: string, security: ClusterSecurity | undefined): void {
   if (!security) return

@@ -3,23 +3,18 @@ import {join} from 'node:path'
 import {beforeEach, describe, expect, it} from 'vitest'
 import {makeFolder, makeTemporaryFolder} from '../../../../src/base/io/node/make-folder.ts'
 import {tempDir} from '../../../helpers/temp-dir.ts'
+import {thrownBy} from '../../../helpers/thrown.ts'
 
 let root: string
 beforeEach(() => {
   root = tempDir()
 })
 
-const environment = (message: string) =>
-  expect.objectContaining({code: 'CHRONIK_ENVIRONMENT', exitCode: 4, message: expect.stringContaining(message)})
-
-/** What it throws. */
-function thrown(run: () => unknown): unknown {
-  try {
-    run()
-  } catch (error) {
-    return error
-  }
-  return undefined
+/** The message of the error of the environment that it throws. */
+async function refusalOf(run: () => unknown): Promise<string> {
+  const error = await thrownBy(run)
+  expect(error).toMatchObject({code: 'CHRONIK_ENVIRONMENT', exitCode: 4})
+  return error.message.replaceAll(root, 'ROOT')
 }
 
 describe('making a folder', () => {
@@ -32,22 +27,26 @@ describe('making a folder', () => {
     expect(existsSync(join(root, 'a', 'c'))).toBe(true)
   })
 
-  it('names what is in the way, however far up', () => {
+  it('names what is in the way, however far up', async () => {
     writeFileSync(join(root, 'file'), '')
     symlinkSync('/not/mounted', join(root, 'dangling'))
-    expect(thrown(() => makeFolder(join(root, 'file', 'a', 'b')))).toEqual(environment(`${root}/file is a file`))
-    expect(thrown(() => makeFolder(join(root, 'dangling', 'a')))).toEqual(
-      environment(`${root}/dangling is a link to /not/mounted, which is not there.`),
+    expect(await refusalOf(() => makeFolder(join(root, 'file', 'a', 'b')))).toMatchInlineSnapshot(
+      `"ROOT/file is a file; a folder has to be there."`,
+    )
+    expect(await refusalOf(() => makeFolder(join(root, 'dangling', 'a')))).toMatchInlineSnapshot(
+      `"ROOT/dangling is a link to /not/mounted, which is not there."`,
     )
     const long = 'x'.repeat(300)
-    expect(thrown(() => makeFolder(join(root, long)))).toEqual(environment(long))
-    expect(thrown(() => makeTemporaryFolder('t-', join(root, 'none')))).toEqual(
-      environment(`${root}/none is not there`),
+    expect(await refusalOf(() => makeFolder(join(root, long)))).toContain(long)
+    expect(await refusalOf(() => makeTemporaryFolder('t-', join(root, 'none')))).toMatchInlineSnapshot(
+      `"ROOT/none is not there; temporary folders are made in it."`,
     )
   })
 
-  it('ends where a folder says that nothing can be in it', ({skip}) => {
+  it('ends where a folder says that nothing can be in it', async ({skip}) => {
     skip(process.platform !== 'linux', 'needs Linux')
-    expect(thrown(() => makeFolder('/proc/nobody/state'))).toEqual(environment('/proc/nobody cannot be made in /proc.'))
+    expect(await refusalOf(() => makeFolder('/proc/nobody/state'))).toMatchInlineSnapshot(
+      `"/proc/nobody cannot be made in /proc."`,
+    )
   })
 })

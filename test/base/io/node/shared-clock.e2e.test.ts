@@ -1,14 +1,17 @@
-// Real processes on the clock of native/clock.h. In real time, most of these tests would exceed their time limit.
-import {writeFileSync} from 'node:fs'
-import {join} from 'node:path'
+// Real processes on the clock of native/clock.h.
+import {chmodSync, writeFileSync} from 'node:fs'
+import {dirname, join} from 'node:path'
 import {execa} from 'execa'
-import {describe, expect, it} from 'vitest'
+import {describe, expect, it, vi} from 'vitest'
 import {onPath} from '../../../../src/base/io/node/on-path.ts'
 import {tracerPath} from '../../../../src/disk/tracer/tracer-path.ts'
 import {projectRoot} from '../../../helpers/chronik.ts'
 import {hasClock} from '../../../helpers/clock.ts'
 import {tempDir} from '../../../helpers/temp-dir.ts'
 import {fixture, onClock} from './shared-clock.setup.ts'
+
+// Each test has a clock of its own, and much of its time is a real wait.
+vi.setConfig({maxConcurrency: 3})
 
 const WAYS = ['sleep', 'sleep-until', 'poll', 'ppoll', 'select', 'epoll', 'condition', 'wall-condition', 'semaphore']
 WAYS.push('signal', 'socket', 'system-call')
@@ -19,52 +22,63 @@ async function compiled(...flags: string[]) {
   return program
 }
 
-/** Runs the body of an async function with chronik's own modules, and returns its result. */
+const MODULES = {
+  'base/io/node/real-time.ts': ['afterRealMs', 'realMs'],
+  'base/io/node/shared-clock.ts': ['addClusterClock', 'beginSkipping', 'inRealTime', 'skippedMs', 'whyRealTime'],
+  'base/io/node/timeout-clock.ts': ['timeoutClock'],
+  'cluster/supervisor/processes/node-clock.ts': ['NODE_CLOCK', 'NodeClock'],
+  'lab/wait-limits.ts': ['WaitLimits'],
+  'disk/power-loss/undo/mechanism.ts': ['WRITE_TRACKING'],
+  'disk/tracer/control.ts': ['TraceControl'],
+  'disk/tracer/records.ts': ['monotonicMs'],
+  'engines/write-tracking.ts': ['trackingPrefix'],
+}
+
+/** Runs the body of an async function with those of chronik's modules that it uses, and returns its result. */
 async function inHost(body: string, clock?: 'real time') {
   const file = join(tempDir(), 'host.mts')
-  const from = (path: string) => JSON.stringify(join(projectRoot, 'src', path))
+  const imports = Object.entries(MODULES)
+    .filter(([, names]) => names.some(name => name === 'beginSkipping' || body.includes(name)))
+    .map(([path, names]) => `import {${names}} from ${JSON.stringify(join(projectRoot, 'src', path))}`)
   writeFileSync(
     file,
     `import {execFileSync, spawn} from 'node:child_process'
     import {once} from 'node:events'
     import {setTimeout as sleep} from 'node:timers/promises'
-    import {afterRealMs, realMs} from ${from('base/io/node/real-time.ts')}
-    import {addClusterClock, inRealTime, skippedMs, whyRealTime} from ${from('base/io/node/shared-clock.ts')}
-    import {timeoutClock} from ${from('base/io/node/timeout-clock.ts')}
-    import {NODE_CLOCK, NodeClock} from ${from('cluster/supervisor/processes/node-clock.ts')}
-    import {WaitLimits} from ${from('lab/wait-limits.ts')}
-    import {WRITE_TRACKING} from ${from('disk/power-loss/undo/mechanism.ts')}
-    import {TraceControl} from ${from('disk/tracer/control.ts')}
-    import {monotonicMs} from ${from('disk/tracer/records.ts')}
-    import {trackingPrefix} from ${from('engines/write-tracking.ts')}
+    ${imports.join('\n')}
+    if (${clock !== 'real time'}) beginSkipping()
     const skippedIn = async work => {
       const before = skippedMs()
       await work()
       return skippedMs() - before
     }
+    const skip = async ms => {
+      for (const before = skippedMs(); skippedMs() - before < ms; ) await sleep(100)
+      return true
+    }
     console.log(JSON.stringify(await (async () => {${body}})()))
     process.exit()`,
   )
-  const lines = await onClock([process.execPath, '--import=tsx', file], clock)
+  const lines = await onClock([process.execPath, '--import=tsx', file], 'real time')
   return JSON.parse(lines.at(-1) ?? '')
 }
 
-describe.runIf(hasClock && onPath('cc'))('a C program', () => {
+describe.runIf(hasClock && onPath('cc')).concurrent('a C program', () => {
   it.for<[string, string[], string[]]>([
     ['that is linked dynamically', [], []],
     ['that is static', ['-static'], []],
     ['below a shell and the tracer of its files', [], [tracerPath(), 'sh', '-c', '"$0" "$@"; :']],
   ])('%s times out in every kind of wait, and never early', async ([, flags, prefix]) => {
-    const lines = await onClock([...prefix, await compiled(...flags), '20', ...WAYS])
-    const waits = lines.map(line => line.split(' ')).map(([way, result, ms]) => [way, result, Number(ms) >= 20_000])
+    const lines = await onClock([...prefix, await compiled(...flags), '2', ...WAYS])
+    const waits = lines.map(line => line.split(' ')).map(([way, result, ms]) => [way, result, Number(ms) >= 2_000])
     expect(waits).toEqual(WAYS.map(way => [way, 'right', true]))
   })
 
   it.for(['timerfd', 'alarm'])("keeps real time while it has the kernel's %s, and says so", async way => {
     const result = await inHost(`
-      await sleep(30_000)
+      await skip(2_000)
       const line = execFileSync(${JSON.stringify(await compiled())}, ['1', '${way}'], {encoding: 'utf8'})
-      return {line, why: whyRealTime(), skipsAgain: (await skippedIn(() => sleep(30_000))) > 0}`)
+      return {line, why: whyRealTime(), skipsAgain: await skip(100)}`)
     expect(result).toEqual({
       line: expect.stringMatching(`^${way} right \\d{3,4}\n`),
       why: expect.stringContaining(way),
@@ -72,31 +86,55 @@ describe.runIf(hasClock && onPath('cc'))('a C program', () => {
     })
   })
 
+  it('has no early timeout as another user, who cannot read the clock', async ({skip}) => {
+    skip(process.getuid?.() !== 0, 'only root can start a program as another user')
+    const cwd = dirname(await compiled())
+    chmodSync(cwd, 0o755)
+    const ways = ['sleep', 'sleep-until', 'condition', 'wall-condition']
+    const {lines, why, skippedAfter, clockFault} = await inHost(`
+      await skip(2_000)
+      const options = {cwd: ${JSON.stringify(cwd)}, uid: 65534, env: NODE_CLOCK}
+      const child = spawn('./waits', ['1', ...${JSON.stringify(ways)}], options)
+      const output = child.stdout.toArray()
+      await timeoutClock.until(whyRealTime, {withinMs: 5_000, everyMs: 5})
+      const clockFault = await new NodeClock().set(child.pid, {byMs: 0, rate: 2}).catch(error => error.code)
+      const lines = (await output).join('').trim().split('\\n').map(line => line.split(' '))
+      return {lines, clockFault, why: whyRealTime(), skippedAfter: await skippedIn(() => sleep(300))}`)
+    expect(lines.map(([way, result, ms]: string[]) => [way, result, Number(ms) >= 1_000])).toEqual(
+      ways.map(way => [way, 'right', true]),
+    )
+    expect({why, skippedAfter, clockFault}).toEqual({
+      why: expect.stringContaining('waits'),
+      skippedAfter: 0,
+      clockFault: 'CHRONIK_NOT_APPLICABLE',
+    })
+  })
+
   it('goes on waiting after a pause', async () => {
     const lines = await inHost(`
-      const child = spawn(${JSON.stringify(await compiled())}, ['60', 'poll', 'condition'])
+      const child = spawn(${JSON.stringify(await compiled())}, ['6', 'poll', 'condition'])
       const output = child.stdout.toArray()
       for (const signal of ['SIGSTOP', 'SIGCONT', 'SIGSTOP', 'SIGCONT']) {
-        await sleep(25_000)
+        await sleep(2_500)
         child.kill(signal)
       }
       return (await output).join('').trim().split('\\n').map(line => line.split(' '))`)
-    expect(lines.map(([, result, ms]: string[]) => [result, Number(ms) >= 60_000])).toEqual([
+    expect(lines.map(([, result, ms]: string[]) => [result, Number(ms) >= 6_000])).toEqual([
       ['right', true],
       ['right', true],
     ])
   })
 })
 
-describe.runIf(hasClock)('the clock', () => {
+describe.runIf(hasClock).concurrent('the clock', () => {
   it('moves timers and both clocks of Node.js together', async () => {
-    const {passedMs, wallMs, skipped} = await inHost(`
-      const [fromMs, fromWallMs] = [performance.now(), Date.now()]
-      const skipped = await skippedIn(() => sleep(120_000))
-      return {passedMs: performance.now() - fromMs, wallMs: Date.now() - fromWallMs, skipped}`)
-    expect(passedMs).toBeGreaterThan(119_990)
+    const {passedMs, wallMs, realMs} = await inHost(`
+      const [fromMs, fromWallMs, fromRealMs] = [performance.now(), Date.now(), realMs()]
+      await Promise.all([sleep(5_000), skip(3_000)])
+      return {passedMs: performance.now() - fromMs, wallMs: Date.now() - fromWallMs, realMs: realMs() - fromRealMs}`)
+    expect(passedMs).toBeGreaterThan(4_990)
     expect(Math.abs(wallMs - passedMs)).toBeLessThan(1_000)
-    expect(skipped).toBeGreaterThan(0)
+    expect(passedMs - realMs).toBeGreaterThan(2_000)
   })
 
   it('skips nothing while another process works', async () => {
@@ -107,7 +145,36 @@ describe.runIf(hasClock)('the clock', () => {
     expect(skipped).toBe(0)
   })
 
-  it('skips nothing while it is held, or if it has been created for real time', async () => {
+  const CONNECTION = `
+    const {connect, createServer} = await import('node:net')
+    const server = createServer().listen(0, '127.0.0.1')
+    await once(server, 'listening')
+    const client = connect(server.address().port, '127.0.0.1')
+    const [[accepted]] = await Promise.all([once(server, 'connection'), once(client, 'connect')])`
+
+  it('skips at most two steps while a write waits for a delayed ACK', async () => {
+    const skips = await inHost(`${CONNECTION}
+      accepted.on('data', data => data.includes('!') && accepted.write('ok'))
+      await sleep(5_000)
+      const skips = []
+      while (skips.length < 10) {
+        client.write('header')
+        client.write('body!')
+        skips.push(await skippedIn(() => once(client, 'data')))
+      }
+      return skips`)
+    // One step may have been decided before the write.
+    expect(Math.max(...skips)).toBeLessThanOrEqual(52)
+  })
+
+  it('skips while data waits for a receiver that does not read', async () => {
+    const hasSkipped = await inHost(`${CONNECTION}
+      client.write(Buffer.alloc(32 << 20))
+      return skip(10_000)`)
+    expect(hasSkipped).toBe(true)
+  })
+
+  it('skips nothing while it is held, or until skipping has begun', async () => {
     expect(await inHost('return inRealTime(() => skippedIn(() => sleep(300)))')).toBe(0)
     expect(await inHost('return skippedIn(() => sleep(300))', 'real time')).toBe(0)
   })
@@ -121,16 +188,16 @@ describe.runIf(hasClock)('the clock', () => {
     expect(skipped).toBeGreaterThan(0)
   })
 
-  it('lets the second half of a long limit pass in real time, with a timer or by polls', async () => {
-    const {timed, polled} = await inHost(`
+  it.for([
+    ['with a timer', 'await new Promise(resolve => timeoutClock.after(10_000, resolve))'],
+    ['by polls', 'for (const timeout = timeoutClock.start(10_000); !timeout.isOver; ) await sleep(100)'],
+  ])('lets the second half of a long limit pass in real time, %s', async ([, wait]) => {
+    const realMs = await inHost(`
       await sleep(1_000)
-      const realIn = async (work, fromMs = realMs()) => (await work(), realMs() - fromMs)
-      const timed = await realIn(() => new Promise(resolve => timeoutClock.after(10_000, resolve)))
-      const polled = await realIn(async () => {
-        for (const timeout = timeoutClock.start(10_000); !timeout.isOver; ) await sleep(100)
-      })
-      return {timed, polled}`)
-    expect(Math.min(timed, polled)).toBeGreaterThan(4_800)
+      const fromMs = realMs()
+      ${wait}
+      return realMs() - fromMs`)
+    expect(realMs).toBeGreaterThan(4_800)
   })
 
   it("lets the second half of a lab's short wait pass in real time, and skips again after it", async () => {
@@ -255,7 +322,7 @@ describe.runIf(hasClock)('the clock', () => {
       await once(own, 'listening')
       const skipsAfter = async port => {
         await new NodeClock().awaitServer({node: 1, kafka: {port}}, Promise.resolve({ready: {}}))
-        return (await skippedIn(() => sleep(port === ${port} ? 300 : 30_000))) > 0
+        return port === ${port} ? (await skippedIn(() => sleep(300))) > 0 : skip(100)
       }
       return [await skipsAfter(own.address().port), await skipsAfter(${port}), whyRealTime() !== undefined]`)
     expect(result).toEqual([true, false, true])

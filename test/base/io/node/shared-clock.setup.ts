@@ -7,6 +7,7 @@ export const fixture = (name: string) => join(projectRoot, 'test/fixtures/clock'
 
 /** The lines that a command prints on a new clock. */
 export async function onClock(command: string[], clock: 'skipping' | 'real time' = 'skipping') {
-  const [program, ...args] = withReaper(command, clock)
+  const prefix = clock === 'skipping' ? [process.execPath, '--import=tsx', fixture('skipping.mts')] : []
+  const [program, ...args] = withReaper([...prefix, ...command], {hasClock: true})
   return (await execa(program, args, {lines: true, cwd: projectRoot})).stdout
 }

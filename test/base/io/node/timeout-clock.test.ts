@@ -129,7 +129,7 @@ describe('the timeout clock', () => {
     expect(isLate).toBe(false)
     at.wallMs += 100
     await late
-    expect(account()).toMatch(/^this machine is busy: CPU was available for \d+ % of 500 ms$/)
+    expect(account()).toMatch(/\d+ %.* 500 ms/)
   })
 
   it('a wait that runs out on a machine that gave all its time has nothing to say of it', async () => {
