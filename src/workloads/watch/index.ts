@@ -1,16 +1,11 @@
 // Changes keys in transactions, and follows the changes through faults, compactions and defragmentations.
 import * as z from 'zod/mini'
 import type {BuiltInWorkload} from '../calls/built-in-workload.ts'
-import {setup} from './bucket.ts'
 import {checkWatches} from './check.ts'
 import type {WatchClient} from './client.ts'
+import {FEATURES} from './features.ts'
 import {finalRead} from './final-read.ts'
-import {generate} from './generator.ts'
-import {checkMixed} from './mixed/check.ts'
-import {FEATURES} from './mixed/features.ts'
-import {finalReadMixed} from './mixed/final-read.ts'
-import {generateMixed, setupMixed} from './mixed/generator.ts'
-import {hasSharedKeys} from './mixed/shared-keys.ts'
+import {generate, setup} from './generator.ts'
 
 const natural = z.int().check(z.minimum(0))
 const revision = z.int().check(z.minimum(1))
@@ -40,8 +35,8 @@ export const watch: BuiltInWorkload<WatchClient> = {
     watch: z.union([received, z.object({oldest: revision})]),
     read: z.object({revision: natural, entries: z.array(z.object(change))}),
   },
-  setup: context => (context.mix ? setupMixed : setup)(context),
-  run: context => (context.mix ? generateMixed : generate)(context),
-  finalRead: context => (hasSharedKeys(context.calls) ? finalReadMixed : finalRead)(context),
-  check: (calls, about, faults) => (hasSharedKeys(calls) ? checkMixed : checkWatches)(calls, about, faults),
+  setup,
+  run: generate,
+  finalRead,
+  check: checkWatches,
 }

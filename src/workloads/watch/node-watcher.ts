@@ -4,29 +4,23 @@ import {timeoutClock} from '../../base/io/node/timeout-clock.ts'
 import type {WatchRequest} from './client.ts'
 import type {Context} from './keys.ts'
 import {eventsOf, nextRequest, patienceMs, type Watch} from './subscription.ts'
-import type {Recent} from './writer.ts'
 
 export const WATCH_EVERY_MS = 200
 export const POLL_MS = 20
 
 /** Where a watcher of the final read stops: at this revision, or at an event of this key. */
-interface End {
+export interface End {
   revision: number
-  key?: string
+  key: string
 }
 
 /** Its subscription lasts until it breaks. The final read opens a new one, so only this can see one that is silent. */
-export async function watchNode(
-  context: Context,
-  recent: readonly Recent[],
-  node: NodeId,
-  prefix: string,
-): Promise<void> {
+export async function watchNode(context: Context, recentPuts: readonly number[], node: NodeId): Promise<void> {
   const {prefix: bucket, isHealed, isUp, now, pause, process, signal} = context
-  let request: WatchRequest = {bucket, watcher: watcherOf(node), prefix, after: 0}
+  let request: WatchRequest = {bucket, watcher: watcherOf(node), prefix: `${bucket}.`, after: 0}
   const client = process(request.watcher, {node})
   for (let sinceMs = now(); !signal.aborted; await pause(WATCH_EVERY_MS)) {
-    const isDue = recent.some(({group, revision}) => revision > request.after && group.startsWith(prefix))
+    const isDue = recentPuts.some(revision => revision > request.after)
     if (!isDue || !isHealed() || !isUp(node) || !context.brokers().includes(node)) sinceMs = now()
     const isOverdue = timeoutClock.leftOf(patienceMs(context), sinceMs) <= 0
     const askedAtMs = now()

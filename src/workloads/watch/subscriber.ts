@@ -1,11 +1,11 @@
 // Opens one stream after another on a node. Each draws its subscriptions, and how it is read.
-import type {NodeId} from '../../../base/ids.ts'
-import {oneOf} from '../../../base/random.ts'
-import type {WatchRequest} from '../client.ts'
-import type {Context} from '../keys.ts'
-import {nextRequest} from '../subscription.ts'
+import type {NodeId} from '../../base/ids.ts'
+import {oneOf} from '../../base/random.ts'
+import type {WatchRequest} from './client.ts'
 import {uses} from './features.ts'
+import type {Context} from './keys.ts'
 import type {SharedKeys} from './shared-keys.ts'
+import {nextRequest} from './subscription.ts'
 
 const POLL_MS_MAX = 250
 const POLLS_PER_STREAM_MIN = 6

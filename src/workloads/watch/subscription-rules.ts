@@ -1,15 +1,17 @@
 // A subscription delivers each change after its start once and in order, and its progress notices agree with that.
-import {count} from '../../../base/plural.ts'
-import {changeWords} from '../anomaly.ts'
-import type {WatchEvent} from '../client.ts'
-import type {Change, Changes} from './changes.ts'
+import {count} from '../../base/plural.ts'
+import type {WatchEvent} from './client.ts'
 import type {Delivery, Subscription} from './deliveries.ts'
+import {changeWords} from './keys.ts'
 import {allOrNone, type Losses} from './losses.ts'
 import {countBelow} from './sorted.ts'
-import type {Symptom} from './symptom.ts'
+import {onNode, type Symptom} from './symptom.ts'
+import {type Change, countUpTo, revisionWords, type Versions} from './versions.ts'
 
 export interface Known {
-  changes: Changes
+  versions: Versions
+  /** Sorted by revision. */
+  all: readonly Change[]
   losses: Losses
   /** The revisions at which the store may have been compacted. */
   compactions: ReadonlySet<number>
@@ -18,7 +20,7 @@ export interface Known {
 export class SubscriptionCheck {
   readonly symptoms: Symptom[] = []
   /** The events that took it to a higher revision. */
-  readonly advances: Delivery[] = []
+  readonly #advances: Delivery[] = []
   readonly #subscription: Subscription
   readonly #known: Known
   readonly #seen = new Set<Change>()
@@ -36,13 +38,13 @@ export class SubscriptionCheck {
   }
 
   get #position(): number {
-    return this.advances.at(-1)?.revision ?? this.#subscription.after
+    return this.#advances.at(-1)?.revision ?? this.#subscription.after
   }
 
   #checkEvent(delivery: Delivery, event: WatchEvent): void {
     const {revision, openedAfter} = delivery
-    const {changes, losses} = this.#known
-    const change = changes.of(event)
+    const {versions, losses} = this.#known
+    const change = versions.of(event)
     const position = this.#position
     const note = (kind: Symptom['kind'], why: string, earlier?: Delivery): void => {
       const mayBeRenumbered = change && kind !== 'unexpected' && (kind !== 'duplicate' || change.value === null)
@@ -52,11 +54,11 @@ export class SubscriptionCheck {
     if (!event.key.startsWith(delivery.call.request.prefix)) note('unexpected', 'which is not one of its keys')
     else if (revision <= openedAfter) note('early', `although it begins at revision ${openedAfter + 1}`)
     else if (change && this.#seen.has(change)) note('duplicate', `again after revision ${position}`)
-    else if (revision < position) note('reordered', `after revision ${position}`, this.advances.at(-1))
+    else if (revision < position) note('reordered', `after revision ${position}`, this.#advances.at(-1))
     else if (this.#notice && revision <= this.#notice.revision)
       note('progress-ahead', `after a progress notice for revision ${this.#notice.revision}`, this.#notice)
     if (change) this.#seen.add(change)
-    if (revision > position) this.advances.push(delivery)
+    if (revision > position) this.#advances.push(delivery)
   }
 
   #checkNotice(notice: Delivery): void {
@@ -64,7 +66,7 @@ export class SubscriptionCheck {
     const position = this.#position
     if (revision > (this.#notice?.revision ?? 0)) this.#notice = notice
     if (revision >= position) return
-    const earlier = this.advances.at(-1)
+    const earlier = this.#advances.at(-1)
     const why = earlier ? `after an event of revision ${position}` : `although it begins at revision ${position + 1}`
     const lost = earlier && allOrNone([earlier.call], one => this.#known.losses.between(one, call))
     this.#note('progress-behind', notice, `received a progress notice for revision ${revision}, ${why}`, {
@@ -77,7 +79,7 @@ export class SubscriptionCheck {
   #checkGaps(): void {
     const byPassing = new Map<Delivery, Change[]>()
     for (const change of this.#missedUpTo(this.#position - 1)) {
-      const passing = this.advances[countBelow(this.advances, change.last + 1, ({revision}) => revision)]
+      const passing = this.#advances[countBelow(this.#advances, change.last + 1, ({revision}) => revision)]
       const missed = byPassing.get(passing) ?? []
       byPassing.set(passing, missed)
       missed.push(change)
@@ -101,10 +103,9 @@ export class SubscriptionCheck {
 
   #missedUpTo(revision: number): Change[] {
     const {after, opening} = this.#subscription
-    const {all} = this.#known.changes
-    const upTo = (limit: number): number => countBelow(all, limit + 1, ({last}) => last)
+    const {all} = this.#known
     return all
-      .slice(upTo(after), upTo(revision))
+      .slice(countUpTo(all, after), countUpTo(all, revision))
       .filter(
         change => change.first > after && change.key.startsWith(opening.request.prefix) && !this.#seen.has(change),
       )
@@ -112,15 +113,26 @@ export class SubscriptionCheck {
 
   #noteMissed(kind: Symptom['kind'], missed: readonly Change[], {call}: Delivery, rest: string): void {
     const {losses} = this.#known
-    const [change] = missed
-    const more = missed.length > 1 ? ` and ${count(missed.length - 1, 'further change')}` : ''
+    const lost = allOrNone(missed, one => losses.of(one, call) ?? losses.before(one) ?? losses.ofPremise(one, call))
+    const certain = missed.filter(({isPresumed}) => !isPresumed)
+    const [change = missed[0]] = certain
+    const {first: revision, last, premises = [], proof} = change
+    const calls = [this.#subscription.opening, proof, call]
+    const what = `${call.request.watcher} did not receive ${changeWords(change)}`
+    const isVague = kind === 'progress-ahead'
+    if (change.isPresumed) {
+      const text = `a read at revision ${last}${onNode(proof)} lacks ${changeWords(premises[0])}, but ${what}`
+      this.symptoms.push({kind: 'lost', revision, text, calls, lost, isVague})
+      return
+    }
+    const more = certain.length > 1 ? ` and ${count(certain.length - 1, 'further change')}` : ''
     this.symptoms.push({
       kind,
-      revision: change.first,
-      text: `${call.request.watcher} did not receive ${changeWords(change)} of revision ${change.last}${more}${rest}`,
-      calls: [this.#subscription.opening, change.proof, call],
-      lost: allOrNone(missed, one => losses.of(one, call) ?? losses.before(one)),
-      isVague: kind === 'progress-ahead',
+      revision,
+      text: `${what} of ${revisionWords(change)}${more}${rest}`,
+      calls,
+      lost,
+      isVague,
     })
   }
 

@@ -1,16 +1,13 @@
 // The calls of each feature, and their shares.
-import {oneOf, shuffled} from '../../../base/random.ts'
-import type {Process} from '../../calls/definition.ts'
-import type {KeyChange, WatchClient} from '../client.ts'
-import {deletionOf} from '../group.ts'
-import type {Context, WatchCall} from '../keys.ts'
-import {CALL_FEATURES, type CallFeature} from './features.ts'
+import {oneOf, shuffled} from '../../base/random.ts'
+import type {Process} from '../calls/definition.ts'
+import type {KeyChange, WatchClient} from './client.ts'
+import {CALL_FEATURES, type CallFeature, weightOf} from './features.ts'
+import {type Context, deletionOf, type WatchCall} from './keys.ts'
 import type {SharedKeys} from './shared-keys.ts'
 
 const CHANGES_PER_TRANSACTION_MAX = 4
 const LEASES_MAX = 3
-/** Plain writes are no feature, so each run draws their weight. */
-const WRITE_WEIGHTS = [2, 4, 16]
 const STEPS = 2 ** 20
 
 interface Scope {
@@ -34,7 +31,7 @@ const OPERATIONS: Record<CallFeature | 'write', Operation> = {
   },
   deleteRange: {
     share: 3,
-    make: ({client, bucket, shared}) => client.call('deleteRange', {bucket, prefix: shared.prefix()}),
+    make: ({client, bucket, shared}) => client.call('deleteRange', {bucket, prefix: shared.range()}),
   },
   transact: {share: 8, make: scope => scope.client.call('transact', {bucket: scope.bucket, changes: changes(scope)})},
   readInTransaction: {
@@ -61,7 +58,6 @@ function changes({shared, random}: Scope): KeyChange[] {
   return keys.map(key => (random.below(3) === 0 ? deletionOf(key) : shared.put(key)))
 }
 
-/** Each lease is revoked at most once. */
 function useLease({client, bucket, shared, random}: Scope): Promise<WatchCall> {
   const {leases} = shared
   if (leases.length === 0 || (leases.length < LEASES_MAX && random.below(4) === 0))
@@ -82,14 +78,14 @@ export class Operations {
   readonly #shared: SharedKeys
   readonly #weights = new Map<Operation, number>()
 
-  constructor(context: Context, shared: SharedKeys) {
-    const {calls, mix, random} = context
+  constructor(context: Context, shared: SharedKeys, writeWeight: number) {
     this.#context = context
     this.#shared = shared
-    const add = (operation: Operation, weight = 0): unknown => this.#weights.set(operation, operation.share * weight)
-    add(OPERATIONS.write, oneOf(random, WRITE_WEIGHTS))
-    for (const feature of CALL_FEATURES) add(OPERATIONS[feature], mix?.[feature])
-    if (!calls.some(({f, result}) => f === 'setAuthentication' && result === 'ok'))
+    const add = (operation: Operation, weight: number): unknown =>
+      this.#weights.set(operation, operation.share * weight)
+    add(OPERATIONS.write, writeWeight)
+    for (const feature of CALL_FEATURES) add(OPERATIONS[feature], weightOf(context, feature))
+    if (!context.calls.some(({f, result}) => f === 'setAuthentication' && result === 'ok'))
       this.#weights.delete(OPERATIONS.setPermission)
   }
 

@@ -21,7 +21,7 @@ function causeOf(sorted: readonly Symptom[]): Symptom {
   // The nodes that apply a refused write are ahead of the one that refused it. Later refusals may follow from that.
   const refused = sorted.find(({kind, revision}) => kind === 'refused' && revision <= sorted[0].revision + 1)
   // A node that contradicts only itself has gone back.
-  const isOnOneNode = new Set(sorted.flatMap(({calls}) => calls.flatMap(({node}) => node ?? []))).size === 1
+  const isOnOneNode = new Set(sorted.flatMap(({calls}) => calls.flatMap(({node}) => node ?? []))).size <= 1
   const rank = ({kind}: Symptom): number =>
     kind === 'diverged' && isOnOneNode ? STATE_KINDS.length : STATE_KINDS.indexOf(kind as StateKind)
   return refused ?? sorted.reduce((best, one) => (rank(one) < rank(best) ? one : best))

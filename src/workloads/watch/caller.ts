@@ -1,8 +1,8 @@
 // A client that makes one call after another. It does not wait for a slow call, and goes on with another node.
-import type {NodeId} from '../../../base/ids.ts'
-import {within} from '../../../base/io/node/within.ts'
-import {oneOf} from '../../../base/random.ts'
-import type {Context} from '../keys.ts'
+import type {NodeId} from '../../base/ids.ts'
+import {within} from '../../base/io/node/within.ts'
+import {oneOf} from '../../base/random.ts'
+import type {Context} from './keys.ts'
 import type {Operations} from './operations.ts'
 
 const PATIENCE_MS = 100

@@ -1,6 +1,6 @@
 // Sorts what the calls of `watch` have returned into subscriptions.
-import type {WatchEvent} from '../client.ts'
-import {nextRequest, type Watch} from '../subscription.ts'
+import type {WatchEvent} from './client.ts'
+import {nextRequest, type Watch} from './subscription.ts'
 
 export interface Delivery {
   call: Watch

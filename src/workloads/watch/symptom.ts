@@ -1,5 +1,5 @@
-import type {LostWrite} from '../../../checks/promise/lost-write.ts'
-import type {WatchCall} from '../keys.ts'
+import type {LostWrite} from '../../checks/promise/lost-write.ts'
+import type {WatchCall} from './keys.ts'
 
 /** Those that show a wrong state of the store. */
 export type StateKind = 'unexpected' | 'refused' | 'diverged' | 'reused' | 'lost' | 'wrong'
