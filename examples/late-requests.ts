@@ -7,6 +7,7 @@ export default lab(
     steps: 4,
     needs: ['transactions', 'create-topics', 'client-links'],
     proves: 'A late EndTxn or Produce does no harm that the transaction protocol can prevent.',
+    skipsIdleTime: true,
   },
   async ({lateRequests, step}) => {
     for (const api of ['EndTxn', 'Produce'] as const)

@@ -10,6 +10,7 @@ export default lab(
     name: 'etcd-directories',
     proves: 'The data of a new member survives a power loss.',
     cluster: {nodes: 1, disk: 'lossy'},
+    skipsIdleTime: true,
   },
   ({cluster, topics, check, step}) =>
     step('power loss on a new member', async () => {

@@ -3,7 +3,7 @@
 import {lab} from 'chronik/lab'
 
 export default lab(
-  {name: 'etcd-early-compaction', proves: 'A member starts although a peer does not respond.'},
+  {name: 'etcd-early-compaction', proves: 'A member starts although a peer does not respond.', skipsIdleTime: true},
   async ({cluster, load, check, step}) => {
     const [restarted, paused] = cluster.nodes
     await load.start({rate: 50})

@@ -3,7 +3,13 @@
 import {lab} from 'chronik/lab'
 
 export default lab(
-  {name: 'etcd-early-response', proves: 'An acknowledged write survives a kill.', cluster: {nodes: 1}, damages: true},
+  {
+    name: 'etcd-early-response',
+    proves: 'An acknowledged write survives a kill.',
+    cluster: {nodes: 1},
+    damages: true,
+    skipsIdleTime: true,
+  },
   ({crashStates, step}) =>
     step('kill around a write to the WAL', () =>
       crashStates.check({

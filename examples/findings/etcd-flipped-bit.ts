@@ -7,7 +7,13 @@ const TOPIC = 'flipped'
 const DATABASE = 'data/member/snap/db'
 
 export default lab(
-  {name: 'etcd-flipped-bit', proves: 'A member does not serve a damaged value.', cluster: {nodes: 1}, damages: true},
+  {
+    name: 'etcd-flipped-bit',
+    proves: 'A member does not serve a damaged value.',
+    cluster: {nodes: 1},
+    damages: true,
+    skipsIdleTime: true,
+  },
   async ({cluster, topics, check, step}) => {
     const [node] = cluster.nodes
     const within = {withinMs: cluster.failoverTimeoutMs}

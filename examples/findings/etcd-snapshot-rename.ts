@@ -9,6 +9,7 @@ export default lab(
     proves: 'A member that has received a snapshot has its writes after a power loss.',
     cluster: {nodes: 3},
     damages: true,
+    skipsIdleTime: true,
   },
   ({crashStates, step}) =>
     step('power loss after a snapshot is installed', () =>

@@ -8,6 +8,7 @@ export default lab(
     proves: 'A member starts after a power loss in its first start.',
     cluster: {nodes: 1},
     damages: true,
+    skipsIdleTime: true,
   },
   ({crashStates, step}) =>
     step('power loss while the database is created', () =>

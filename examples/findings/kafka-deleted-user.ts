@@ -12,6 +12,7 @@ export default lab(
     proves: 'The deletion of one user leaves the others, also after a restart.',
     needs: ['generated-calls'],
     damages: true,
+    skipsIdleTime: true,
   },
   ({restarts}) =>
     restarts.check({

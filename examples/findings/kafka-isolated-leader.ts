@@ -10,6 +10,7 @@ export default lab(
     name: 'kafka-isolated-leader',
     proves: 'A leader that has lost its quorum steps down.',
     needs: ['links', 'failover', 'raft-state'],
+    skipsIdleTime: true,
   },
   ({cluster, check, step}) =>
     step('leader isolated', async () => {

@@ -10,6 +10,7 @@ export default lab(
     // The followers stay in the ISR, and the leader can reach the controller to hand over its partition.
     cluster: {nodes: 3, controllers: 1, disk: 'lossy', settings: {'replica.lag.time.max.ms': 30_000}},
     proves: 'Records that a replica has truncated do not return after a power loss.',
+    skipsIdleTime: true,
   },
   async ({cluster, load, check, step}) => {
     const within = {withinMs: 3 * cluster.failoverTimeoutMs}

@@ -8,6 +8,7 @@ export default lab(
     name: 'kafka-no-pre-vote',
     proves: 'A voter that returns does not depose the leader.',
     needs: ['links', 'failover', 'raft-state'],
+    skipsIdleTime: true,
   },
   ({cluster, check, step}) =>
     step('follower isolated, returns', async () => {

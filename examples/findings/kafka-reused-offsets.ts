@@ -16,6 +16,7 @@ export default lab(
     needs: ['delete-records', 'partition-leaders', 'acks-all'],
     cluster: {nodes: 2, controllers: 1},
     damages: true,
+    skipsIdleTime: true,
   },
   async ({cluster, topics, check, step}) => {
     await step('all records deleted', async () => {

@@ -9,6 +9,7 @@ export default lab(
     proves: 'A replica that lacks a segment does not serve an incomplete log.',
     needs: ['damage', 'broker-failover'],
     damages: true,
+    skipsIdleTime: true,
   },
   context =>
     context.step('read after a segment is deleted', () =>

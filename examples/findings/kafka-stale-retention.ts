@@ -12,6 +12,7 @@ export default lab(
     proves: 'A topic that was deleted and created again keeps its own settings across a restart.',
     needs: ['generated-calls'],
     damages: true,
+    skipsIdleTime: true,
   },
   ({restarts}) =>
     restarts.check({

@@ -11,6 +11,7 @@ export default lab(
     proves: 'Fsynced records survive the loss of an index.',
     cluster: {nodes: 1},
     damages: true,
+    skipsIdleTime: true,
   },
   ({crashStates, step}) =>
     step('power loss after a roll', () =>

@@ -10,6 +10,7 @@ export default lab(
     proves: 'A stream that was created survives a restart.',
     needs: ['generated-calls'],
     damages: true,
+    skipsIdleTime: true,
   },
   ({restarts}) =>
     restarts.check({

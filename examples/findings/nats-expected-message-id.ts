@@ -8,6 +8,7 @@ export default lab(
     proves: 'A stream goes on after it has refused a message.',
     needs: ['generated-calls'],
     damages: true,
+    skipsIdleTime: true,
   },
   ({restarts}) =>
     restarts.check({

@@ -9,6 +9,7 @@ export default lab(
     proves: 'A replica with a damaged message does not serve an incomplete stream.',
     needs: ['damage', 'broker-failover'],
     damages: true,
+    skipsIdleTime: true,
   },
   context =>
     context.step('read after a bit flip', () =>

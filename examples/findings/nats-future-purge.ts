@@ -8,6 +8,7 @@ export default lab(
     proves: 'A purge removes no later message, also after a restart.',
     needs: ['generated-calls'],
     damages: true,
+    skipsIdleTime: true,
   },
   ({restarts}) =>
     restarts.check({

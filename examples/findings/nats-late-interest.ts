@@ -8,6 +8,7 @@ export default lab(
     proves: 'An interest stream has the same messages after a restart.',
     needs: ['generated-calls'],
     damages: true,
+    skipsIdleTime: true,
   },
   ({restarts}) =>
     restarts.check({

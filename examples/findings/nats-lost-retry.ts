@@ -11,6 +11,7 @@ export default lab(
     name: 'nats-lost-retry',
     proves: 'A message that is sent again with its id is stored once.',
     needs: ['retries', 'links'],
+    skipsIdleTime: true,
   },
   async ({cluster, load, check, step}) => {
     const within = {withinMs: cluster.failoverTimeoutMs}

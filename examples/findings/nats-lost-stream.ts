@@ -10,6 +10,7 @@ export default lab(
     name: 'nats-lost-stream',
     proves: 'A stream that was created just before a crash keeps its messages.',
     withinMs: 600_000,
+    skipsIdleTime: true,
   },
   ({cluster, topics, check, step}) =>
     step('all nodes killed after a creation', async () => {

@@ -8,6 +8,7 @@ export default lab(
     proves: 'A mirror survives a restart after an update of its origin.',
     needs: ['generated-calls'],
     damages: true,
+    skipsIdleTime: true,
   },
   ({restarts}) =>
     restarts.check({

@@ -10,6 +10,7 @@ export default lab(
     proves: 'A mirror has the same configuration after a restart.',
     needs: ['generated-calls'],
     damages: true,
+    skipsIdleTime: true,
   },
   ({restarts}) =>
     restarts.check({

@@ -9,6 +9,7 @@ export default lab(
     proves: 'Purged messages stay removed after a kill.',
     needs: ['generated-calls'],
     damages: true,
+    skipsIdleTime: true,
   },
   ({restarts}) =>
     restarts.check({

@@ -8,6 +8,7 @@ export default lab(
     proves: 'Messages that a limit has removed stay removed after a kill.',
     needs: ['generated-calls'],
     damages: true,
+    skipsIdleTime: true,
   },
   ({restarts}) =>
     restarts.check({

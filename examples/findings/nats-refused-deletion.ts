@@ -8,6 +8,7 @@ export default lab(
     proves: 'A deletion that was refused has no effect, also after a restart.',
     needs: ['generated-calls'],
     damages: true,
+    skipsIdleTime: true,
   },
   ({restarts}) =>
     restarts.check({

@@ -8,6 +8,7 @@ export default lab(
     proves: 'A stream reports no loss after a kill.',
     needs: ['generated-calls'],
     damages: true,
+    skipsIdleTime: true,
   },
   ({restarts}) =>
     restarts.check({

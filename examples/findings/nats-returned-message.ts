@@ -9,6 +9,7 @@ export default lab(
     proves: 'A message that a limit has removed stays removed after a kill.',
     needs: ['generated-calls'],
     damages: true,
+    skipsIdleTime: true,
   },
   ({restarts}) =>
     restarts.check({

@@ -8,6 +8,7 @@ export default lab(
     proves: 'A consumer has the same number of pending messages after a restart.',
     needs: ['generated-calls'],
     damages: true,
+    skipsIdleTime: true,
   },
   ({restarts}) =>
     restarts.check({

@@ -8,6 +8,7 @@ export default lab(
     proves: 'A sealed stream survives a restart.',
     needs: ['generated-calls'],
     damages: true,
+    skipsIdleTime: true,
   },
   ({restarts}) =>
     restarts.check({

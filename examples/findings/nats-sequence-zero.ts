@@ -8,6 +8,7 @@ export default lab(
     proves: 'An empty stream lists the same deleted sequences after a restart.',
     needs: ['generated-calls'],
     damages: true,
+    skipsIdleTime: true,
   },
   ({restarts}) =>
     restarts.check({

@@ -8,6 +8,7 @@ export default lab(
     proves: 'An interest stream keeps an unacknowledged message across a restart.',
     needs: ['generated-calls'],
     damages: true,
+    skipsIdleTime: true,
   },
   ({restarts}) =>
     restarts.check({

@@ -8,6 +8,7 @@ export default lab(
     proves: 'A stream keeps its messages across a restart after an update of its first sequence.',
     needs: ['generated-calls'],
     damages: true,
+    skipsIdleTime: true,
   },
   ({restarts}) =>
     restarts.check({

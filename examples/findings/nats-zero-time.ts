@@ -8,6 +8,7 @@ export default lab(
     proves: 'An empty stream reports the same state after a kill.',
     needs: ['generated-calls'],
     damages: true,
+    skipsIdleTime: true,
   },
   ({restarts}) =>
     restarts.check({

@@ -8,6 +8,7 @@ export default lab(
     proves: 'An agent starts after a kill in its first start.',
     cluster: {nodes: 1},
     damages: true,
+    skipsIdleTime: true,
   },
   ({crashStates, step}) =>
     step('kill after node-id is created', () =>

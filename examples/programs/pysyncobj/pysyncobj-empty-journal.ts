@@ -9,6 +9,7 @@ export default lab(
     proves: 'A node starts after a kill in its first start.',
     cluster: {nodes: 1},
     damages: true,
+    skipsIdleTime: true,
   },
   ({crashStates, step}) =>
     step('kill after the journal is created', () =>

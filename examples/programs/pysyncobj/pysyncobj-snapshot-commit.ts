@@ -9,7 +9,12 @@ import {get, put} from './engine.ts'
 const FILLER = {writes: 60, randomBytes: 30_000}
 
 export default lab(
-  {name: 'pysyncobj-snapshot-commit', proves: 'An acknowledged write can be read.', needs: ['links']},
+  {
+    name: 'pysyncobj-snapshot-commit',
+    proves: 'An acknowledged write can be read.',
+    needs: ['links'],
+    skipsIdleTime: true,
+  },
   ({cluster, check, step}) =>
     step('an isolated leader receives a snapshot', async () => {
       const addressOf = ({id}: NodeHandle) => cluster.snapshot().nodes.find(node => node.id === id)!.kafka
