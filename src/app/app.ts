@@ -262,7 +262,7 @@ export class LabApp implements App {
   }
 
   #notInjected(expected: string, because: string): void {
-    this.#context.judged('the fault is injected', unknown({expected, seen: 'none', because}))
+    this.#context.judged('the fault is injected', unknown({reason: 'not exercised', expected, seen: 'none', because}))
   }
 
   #copyBrokerFaults(): void {

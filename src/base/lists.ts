@@ -30,6 +30,7 @@ export function partitionPoint<T>(items: readonly T[], test: (item: T) => boolea
 }
 
 /** `a, b, c and 2 more` */
-export function some(items: readonly string[], most = 3): string {
-  return items.length <= most ? items.join(', ') : `${items.slice(0, most).join(', ')} and ${items.length - most} more`
+export function some(items: readonly string[], most = 3, separator = ', '): string {
+  const named = items.slice(0, most).join(separator)
+  return items.length <= most ? named : `${named} and ${items.length - most} more`
 }

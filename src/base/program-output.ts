@@ -2,7 +2,7 @@
 import {stripVTControlCharacters} from 'node:util'
 import {isStructured, loggedMessage, loggedStack} from './log-line.ts'
 import {oneLine} from './one-line.ts'
-import {redactText} from './secrets.ts'
+import {knownSecrets} from './redaction/known-secrets.ts'
 import {areFrames, GOROUTINE} from './stack-frames.ts'
 
 /** Only this much of a line is read. */
@@ -146,7 +146,7 @@ export function withLastLines(sentence: string, output: readonly string[]): stri
 
 /** A line of a program. It is cut between words, because half a secret would not be redacted later. */
 export function shownLine(text: string): string {
-  const line = oneLine(redactText(text.replaceAll('\t', '    ')).shown)
+  const line = oneLine(knownSecrets.redactQuote(text).replaceAll('\t', '    '))
   if (line.length <= LINE_SHOWN_MAX) return line
   const start = line.slice(0, LINE_SHOWN_MAX)
   return `${start.slice(0, start.lastIndexOf(' ') + 1) || start}…`

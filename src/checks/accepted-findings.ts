@@ -55,7 +55,10 @@ export function covers(entry: Signature, found: Signature): boolean {
 function hasSameBeginning(entry: CheckSignature, found: CheckSignature): boolean {
   return (
     entry.check === found.check &&
+    entry.suite === found.suite &&
+    entry.step === found.step &&
     (entry.seed ?? found.seed) === found.seed &&
+    includesAll(entry.callPaths ?? found.callPaths, found.callPaths) &&
     includesAll(entry.anomalies, found.anomalies)
   )
 }
@@ -100,8 +103,7 @@ export function includesAll(all: readonly string[] = [], some: readonly string[]
 /** Undefined: it is not listed. Empty: it is listed without a reason. */
 export function reasonFor(signature: Signature | undefined, list: AcceptedList | undefined): string | undefined {
   if (!signature || !list) return undefined
-  const found = isOfCheck(signature) ? {...signature, consequences: unlistedConsequences(signature, list)} : signature
-  const reasons = list.entries.flatMap(entry => (covers(entry, found) ? entry.reason : []))
+  const reasons = list.entries.flatMap(entry => (covers(entry, signature) ? entry.reason : []))
   return reasons.find(Boolean) ?? reasons.at(0)
 }
 
@@ -113,10 +115,18 @@ function unlistedConsequences(found: CheckSignature, {entries}: AcceptedList): s
   return (found.consequences ?? []).filter(one => !listed.includes(one))
 }
 
-/** Gives a failure its signature, and accepts it if the list does. */
-export function withAcceptance(failure: Judgement, signature?: Signature, list?: AcceptedList): Judgement {
-  const reason = reasonFor(signature, list)
-  const withLine = (label: string, text: string): Judgement => ({
+/**
+ * Gives a failure its signature, and accepts it if the list does. `reasonOf` is for a finding that several entries
+ * accept together.
+ */
+export function withAcceptance<T extends Judgement>(
+  failure: T,
+  signature?: Signature,
+  list?: AcceptedList,
+  reasonOf = reasonFor,
+): T {
+  const reason = reasonOf(signature, list)
+  const withLine = (label: string, text: string): T => ({
     ...failure,
     signature,
     lines: [...failure.lines, {label, text}],
@@ -135,7 +145,9 @@ export function withAcceptance(failure: Judgement, signature?: Signature, list?:
     }
   return withLine(
     'note',
-    reason === undefined ? whyNotListed(signature, list) : `its entry in ${list.file} needs a reason`,
+    reasonFor(signature, list) === undefined
+      ? whyNotListed(signature, list)
+      : `its entry in ${list.file} needs a reason`,
   )
 }
 

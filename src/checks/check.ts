@@ -3,45 +3,22 @@ import {type Terms, termsWithoutLog} from '../base/contracts/terms.ts'
 import {messageOf} from '../base/errors.ts'
 import {byTopic} from './by-topic.ts'
 import type {About, Evidence, EvidenceSet} from './evidence.ts'
-import {type Judgement, notApplicable, notOffered, unknown, type Verdict} from './verdict.ts'
+import {type Judgement, notApplicable, notOffered, type Parts, unknown, type Verdict} from './verdict.ts'
 
 /** What a check examines. `processes` alone says nothing about a broker's data. */
 export type EvidenceSource = 'client history' | 'Raft state' | 'disk contents' | 'processes'
 
-/**
- * What a failure of a check shows. Reports rank failures by it, and `explore` groups its findings by it.
- *
- * | Meaning            | Example                                                            |
- * |--------------------|--------------------------------------------------------------------|
- * | `data loss`        | An acknowledged record or a committed entry is gone.               |
- * | `divergence`       | Two replicas serve different records.                              |
- * | `crash`            | A node has exited by itself.                                       |
- * | `client anomaly`   | A client has read a duplicate.                                     |
- * | `broken invariant` | Two nodes lead one term, or a file on a disk is invalid.           |
- * | `unavailability`   | No leader was elected in time.                                     |
- * | `lag`              | The cluster works, but a restarted node has not caught up in time. |
- * | `missed fault`     | A kill has not ended its process, so the step has tested nothing.  |
- */
-export type FailureMeaning =
-  | 'data loss'
-  | 'divergence'
-  | 'crash'
-  | 'client anomaly'
-  | 'broken invariant'
-  | 'unavailability'
-  | 'lag'
-  | 'missed fault'
-
 export interface Check<Name extends string = string> {
   /** The name in labs, in reports and in the manual. The check's variable has the same name in camel case. */
   name: Name
-  failureMeans: FailureMeaning
   title: string
   /** The title for a key-value store or a queue, if `title` speaks of a log. */
   titleWithoutLog?(terms: Terms): string
   /** The condition under which it passes, in Markdown, for docs/checks.md. */
   description: string
   source: EvidenceSource
+  /** It examines the end of a wait, so it is unknown if the cluster makes no progress. */
+  followsWait?: true
   /** It is not applicable on a cluster that lacks one of these. */
   needs: readonly Need[]
   /** It is unknown if one of these is empty. */
@@ -90,12 +67,16 @@ function judgeSafely(c: Check, evidence: Evidence, about: About): Judgement {
       because: `no evidence was collected for ${missing.join(' and ')}`,
     }
     const isOfActivity = missing.every(kind => ACTIVITY.includes(kind))
-    return withNeeds(isOfActivity ? nothingToCheck(parts, about) : unknown(parts), about, missing)
+    return withNeeds(
+      isOfActivity ? nothingToCheck(parts, about) : unknown({reason: 'no evidence', ...parts}),
+      about,
+      missing,
+    )
   }
   try {
     return c.judge(byTopic(evidence), about)
   } catch (error) {
-    return unknown({expected: c.title, seen: 'the check threw an error', because: messageOf(error)})
+    return unknown({reason: 'error', expected: c.title, seen: 'the check threw an error', because: messageOf(error)})
   }
 }
 
@@ -103,8 +84,10 @@ function judgeSafely(c: Check, evidence: Evidence, about: About): Judgement {
  * For a check of something that has not happened, such as a transaction. That is unknown, unless the run has had no
  * time for it. Do not use it for what has happened and could not be read.
  */
-export function nothingToCheck(parts: Parameters<typeof unknown>[0], {isCutShort}: About): Judgement {
-  return isCutShort ? notApplicable(`the time ended too early: ${parts.seen}`) : unknown(parts)
+export function nothingToCheck(parts: Parts, {isCutShort}: About): Judgement {
+  return isCutShort
+    ? notApplicable(`the time ended too early: ${parts.seen}`)
+    : unknown({reason: 'not exercised', ...parts})
 }
 
 /** Adds to an unknown result what an attached cluster would need to supply these kinds of evidence. */

@@ -1,6 +1,7 @@
 // The verdict on the attempts at one test case of `verify conformance`. The expected responses are those of an
 // undisturbed cluster. An attempt is repeated only if an election or an expired session was observed that explains its
 // wrong response.
+import {described} from './anomalies/index.ts'
 import type {Evidence} from './evidence.ts'
 import {fail, type Judgement, pass, unknown} from './verdict.ts'
 
@@ -24,12 +25,13 @@ export function judgeConformanceRuns(visits: readonly ConformanceRun[]): Judgeme
   if (unexplained !== undefined)
     return fail({
       expected,
-      seen: unexplained,
+      anomalies: [described('wrong-response', 'wrong result', unexplained)],
       because: 'no election or expired session was observed that explains it',
       lines: lines.length > 1 ? lines : [],
     })
   const good = visits.find(visit => visit.wrong === undefined)
-  if (!good) return unknown({expected, seen: lines[0].text, because: 'every attempt was disturbed', lines})
+  if (!good)
+    return unknown({reason: 'undecided', expected, seen: lines[0].text, because: 'every attempt was disturbed', lines})
   const again = lines.length > 0 ? `, at attempt ${lines.length + 1}; before that ${lines[0].text}` : ''
   return pass({expected, seen: `${good.right} responses${again}`, lines})
 }

@@ -99,6 +99,12 @@ export interface ExitRecord {
   notStarted?: {hadQuorum: boolean}
   /** The lines of its output that hold the error. */
   error?: string[]
+  /** The file and line of its panic, such as `raft.go:937`, unless `error` has them. */
+  location?: string
+  /** The innermost functions of its stack, as in `save < compact < main`. */
+  callPath?: string
+  /** When an exit that was not requested was observed. */
+  atMs?: number
   /** FILE@BYTE of the error, or of its last lines. */
   log?: string
   event?: EventNumber
@@ -404,3 +410,14 @@ export function readsItemsOnly({lacks}: About): boolean {
 export function metadataGroupOf(about: About): GroupName {
   return about.engine.metadataGroup
 }
+
+/** The evidence for a verdict. */
+export type Cite =
+  /** A location on a disk. `file` is relative to the run folder if a copy was taken; `bytes` is 0 if unknown. */
+  | {kind: 'place'; node?: number; file: string; at: number; bytes: number; note?: string}
+  /** A line of events.jsonl. */
+  | {kind: 'event'; event: EventNumber; note?: string}
+  /** An operation of history.jsonl. */
+  | {kind: 'operation'; operation: number; note?: string}
+  /** A status response of a node. */
+  | {kind: 'reading'; node: number; incarnation: string; source: string; pushed: boolean; note?: string}

@@ -1,3 +1,4 @@
+import {anomaly, describeAnomaly, type KnownAnomaly} from './anomalies/index.ts'
 import {fail, type Judgement, notApplicable, pass} from './verdict.ts'
 
 /** `KIP-890`: each transaction has its own producer epoch (`transaction.version` 2). */
@@ -30,11 +31,7 @@ export interface LateRequestHistory {
   log: string[]
 }
 
-interface Anomaly {
-  text: string
-  /** The record that got the wrong outcome. */
-  value?: string
-}
+const WRONG_OUTCOMES: readonly string[] = ['aborted-record-read', 'committed-record-lost']
 
 /**
  * In the old protocol, consecutive transactions share an epoch, so no broker can tell a late request from one of the
@@ -49,8 +46,9 @@ export function judgeLateRequest(history: LateRequestHistory): {judgement: Judge
     {label: 'read', text: `read_committed returns ${visible.join(', ') || 'nothing'}`},
   ]
   if (anomalies.length === 0) return {judgement: pass({expected, seen: late.error ?? 'no effect', lines})}
-  const seen = anomalies.map(({text}) => text).join('; ')
-  const isInherent = ({value}: Anomaly): boolean => value !== undefined && late.decides.includes(value)
+  const seen = anomalies.map(describeAnomaly).join('; ')
+  const isInherent = ({kind, facts}: KnownAnomaly): boolean =>
+    WRONG_OUTCOMES.includes(kind) && late.decides.some(value => value === facts.value)
   if (protocol === 'old' && late.error === undefined && anomalies.every(isInherent))
     return {judgement: {...notApplicable(`hazard of the old protocol: ${seen}`), lines}, hazard: seen}
   if (history.hanging.length > 0 && late.error === undefined && late.decides.length === 0)
@@ -58,22 +56,20 @@ export function judgeLateRequest(history: LateRequestHistory): {judgement: Judge
       label: 'cause',
       text: 'the leader accepted a transactional write outside a transaction. Kafka rejects it from 3.6 on, with transaction.partition.verification.enable=true (KIP-890)',
     })
-  return {judgement: fail({expected, seen, lines})}
+  return {judgement: fail({expected, anomalies, seen, lines})}
 }
 
-function anomaliesIn({transactions, visible, hanging}: LateRequestHistory): Anomaly[] {
-  const found: Anomaly[] = hanging.map(({partition, stable, end}) => ({
-    text: `hanging transaction: read_committed consumers of ${partition} are stuck at offset ${stable} of ${end}`,
-  }))
+function anomaliesIn({transactions, visible, hanging}: LateRequestHistory): KnownAnomaly[] {
+  const found: KnownAnomaly[] = hanging.map(facts => anomaly('hanging-transaction', {}, facts))
   for (const {writes, end} of transactions) {
     // A commit that got an error may have happened, but then completely.
     const isCommitted = end?.commit && (end.acknowledged || writes.some(({value}) => visible.includes(value)))
     for (const {value, acknowledged} of writes) {
       const copies = visible.filter(one => one === value).length
-      if (copies > 1) found.push({text: `duplicate: record ${value} is read ${copies} times`})
-      if (copies > 0 && !end?.commit) found.push({value, text: `aborted read of record ${value}`})
+      if (copies > 1) found.push(anomaly('duplicate-record', {}, {value, copies}))
+      if (copies > 0 && !end?.commit) found.push(anomaly('aborted-record-read', {}, {value}))
       if (copies === 0 && isCommitted && acknowledged && hanging.length === 0)
-        found.push({value, text: `committed record ${value} is lost`})
+        found.push(anomaly('committed-record-lost', {}, {value}))
     }
   }
   return found

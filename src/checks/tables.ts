@@ -1,6 +1,6 @@
 import type {Offset} from '../base/ids.ts'
+import {anomaly, type KnownAnomaly} from './anomalies/index.ts'
 import type {Operation} from './evidence.ts'
-import {valueWords} from './words.ts'
 
 /** One write of a client to a compacted topic. */
 export interface Put {
@@ -30,15 +30,15 @@ function isAfter(later: Put, put: Pick<Put, 'endedAtMs' | 'offset' | 'result'>):
   return put.result === 'ok' && later.invokedAtMs > (put.endedAtMs ?? Number.POSITIVE_INFINITY)
 }
 
-/** Describes the keys whose final value cannot be their newest write. */
-export function lostValues({read, written}: SeenTables): Array<{at: string; key: string; text: string}> {
+/** The keys whose final value cannot be their newest write. */
+export function lostValues({read, written}: SeenTables): Array<KnownAnomaly<'outdated-value'>> {
   const byKey = new Map<string, Put[]>()
   for (const put of written) {
     if (put.result === 'fail') continue
     const name = `${put.at} ${put.key}`
     byKey.set(name, [...(byKey.get(name) ?? []), put])
   }
-  return [...byKey].flatMap(([name, puts]) => {
+  return [...byKey.values()].flatMap(puts => {
     const [{at, key}] = puts
     const values = read.get(at)
     if (!values) return []
@@ -48,14 +48,8 @@ export function lostValues({read, written}: SeenTables): Array<{at: string; key:
     const newest = placed.filter(put => !placed.some(later => isAfter(later, put)))
     const neverWritten = !found && puts.every(put => put.result !== 'ok')
     if (neverWritten || newest.some(put => put.value === found?.value)) return []
-    const wanted = newest.map(put => put.value ?? 'nothing').join(' or ')
-    return [
-      {
-        at,
-        key,
-        text: `${name} was read as ${found ? valueWords(found.value) : 'nothing'}; its latest value is ${wanted}`,
-      },
-    ]
+    const latest = newest.map(put => put.value)
+    return [anomaly('outdated-value', {atMs: newest[0]?.endedAtMs}, {at, key, value: found?.value, latest})]
   })
 }
 

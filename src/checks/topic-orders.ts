@@ -1,12 +1,8 @@
 // What topic administration requests require of the nodes' metadata. Requests may be concurrent with metadata reads.
-import type {GroupName, NodeId} from '../base/ids.ts'
-import type {MetadataReading, TopicOrder} from './evidence.ts'
 
-/** An incorrect report of a node about a topic. */
-export interface WrongTopic {
-  node: NodeId
-  text: string
-}
+import type {GroupName} from '../base/ids.ts'
+import {anomaly, type KnownAnomaly} from './anomalies/index.ts'
+import type {MetadataReading, TopicOrder} from './evidence.ts'
 
 /** One record for each request: its result, or `open` if it has none. */
 export function eachOnce(orders: readonly TopicOrder[]): TopicOrder[] {
@@ -44,23 +40,26 @@ export function lastAcknowledged(orders: readonly TopicOrder[], responses: reado
   return [...last.values()].filter(o => o.result === 'ok' && o.endedAtMs <= askedMs)
 }
 
-/** Acknowledged requests that a node's metadata does not reflect. */
-export function notCarriedOut(orders: readonly TopicOrder[], responses: readonly MetadataReading[]): WrongTopic[] {
-  return lastAcknowledged(orders, responses).flatMap(order =>
-    responses.flatMap(({node, topics}) => {
-      const text = whyNotCarriedOut(order, topics[order.name]?.partitions)
-      return text === undefined ? [] : {node, text: `n${node} ${text}`}
-    }),
+/** Acknowledged requests that a node's metadata does not reflect. One that no node reflects is lost. */
+export function notCarriedOut(orders: readonly TopicOrder[], responses: readonly MetadataReading[]): KnownAnomaly[] {
+  const {askedMs: atMs} = spanOf(responses)
+  return lastAcknowledged(orders, responses).flatMap(
+    ({do: request, name: topic, partitions, through}): KnownAnomaly[] => {
+      const wrong = responses
+        .map(({node, topics}) => ({node, listed: topics[topic]?.partitions}))
+        .filter(({listed}) => listed !== (request === 'delete' ? undefined : partitions))
+      const facts = {topic, request, through, partitions}
+      if (wrong.length > 0 && wrong.length === responses.length)
+        return [
+          anomaly(
+            'topic-request-lost',
+            {nodes: wrong.map(({node}) => node), atMs},
+            {...facts, listed: wrong[0].listed},
+          ),
+        ]
+      return wrong.map(({node, listed}) => anomaly('topic-request-late', {nodes: [node], atMs}, {...facts, listed}))
+    },
   )
-}
-
-/** `has`: the partition count that the node reports; undefined: it has no such topic. */
-function whyNotCarriedOut(order: TopicOrder, has: number | undefined): string | undefined {
-  const {do: what, name, partitions, through} = order
-  if (what === 'delete') return has === undefined ? undefined : `still has ${name}, deleted through n${through}`
-  const [done, to] = what === 'create' ? ['created', 'with'] : ['enlarged', 'to']
-  if (has === undefined) return `does not list ${name}, ${done} through n${through}`
-  return has === partitions ? undefined : `has ${name} with ${has} partitions, ${done} ${to} ${partitions}`
 }
 
 /** The topics that the nodes report, except those that were being changed during the reads. */
@@ -72,14 +71,17 @@ export function unchangedTopics(orders: readonly TopicOrder[], responses: readon
 }
 
 /** Unchanged topics on which a node disagrees with the first node that knows them. */
-export function disagreements(orders: readonly TopicOrder[], responses: readonly MetadataReading[]): WrongTopic[] {
-  return unchangedTopics(orders, responses).flatMap(name => {
-    const first = responses.find(m => m.topics[name])?.topics[name]
-    return responses.flatMap(({node, topics}) => {
-      const topic = topics[name]
-      if (!topic) return {node, text: `n${node} does not list ${name}`}
-      if (topic.id === first?.id && topic.partitions === first.partitions) return []
-      return {node, text: `n${node} has ${name} as ${topic.id} with ${topic.partitions} partitions`}
+export function disagreements(orders: readonly TopicOrder[], responses: readonly MetadataReading[]): KnownAnomaly[] {
+  return unchangedTopics(orders, responses).flatMap(topic => {
+    const first = responses.find(m => m.topics[topic])?.topics[topic]
+    const hasOneId = orders.some(o => o.name === topic) && !wasDeleted(`${topic}/0`, orders)
+    return responses.flatMap(({atMs, node, topics}): KnownAnomaly[] => {
+      const listed = topics[topic]
+      const where = {nodes: [node], atMs}
+      if (listed && first && listed.id !== first.id && hasOneId)
+        return [anomaly('topic-ids-differ', where, {topic, id: listed.id, otherId: first.id})]
+      const isSame = listed && listed.id === first?.id && listed.partitions === first.partitions
+      return isSame ? [] : [anomaly('topic-late', where, {topic, ...listed})]
     })
   })
 }

@@ -1,4 +1,5 @@
 import {endOfLimit} from '../base/cpu-waits.ts'
+import {anomaly, type KnownAnomaly} from './anomalies/index.ts'
 import type {Evidence, Operation} from './evidence.ts'
 
 /** The transaction timeout of the workload's abandoned transactions. */
@@ -22,25 +23,29 @@ export interface SeenTransactions {
   read: Map<number, string[]>
 }
 
+type TornTransaction = KnownAnomaly<
+  'torn-transaction' | 'reordered-transaction' | 'offset-without-output' | 'output-without-offset'
+>
+
 /** What a transaction writes to one of its partitions. */
 export function valueIn(partition: number, {value}: Pick<WrittenTransaction, 'value'>): string {
   return `${value}/${partition}`
 }
 
-/** Describes transactions that were not atomic: a committed one must be read completely, an aborted one not at all. */
-export function tornTransactions({read, written}: SeenTransactions): Array<{value: string; text: string}> {
+/** The transactions that were not atomic: a committed one must be read completely, an aborted one not at all. */
+export function tornTransactions({read, written}: SeenTransactions): TornTransaction[] {
   const seen = new Map([...read].map(([partition, values]) => [partition, placesOf(values)]))
-  return written.flatMap(one => {
+  return written.flatMap((one): TornTransaction[] => {
     const {outcome, partitions, value} = one
     const places = partitions.map((p, i) => seen.get(p)?.get(one.values?.[i] ?? valueIn(p, one)) ?? [])
     const times = places.map(at => at.length)
     const [first] = times
     const whole = times.every(n => n === first) && first <= 1
     const right = outcome === 'committed' ? first === 1 : outcome === 'aborted' ? first === 0 : true
-    const text = `${value} (${outcome}) was read ${times.join(', ')} times in ${partitions.join(', ')}`
-    if (!whole || !right) return [{value, text}]
+    const facts = {transaction: value, outcome}
+    if (!whole || !right) return [anomaly('torn-transaction', {}, {...facts, reads: times, partitions})]
     const reordered = partitions.find((p, i) => i > 0 && partitions[i - 1] === p && places[i][0] < places[i - 1][0])
-    return reordered === undefined ? [] : [{value, text: `${value} (${outcome}) was read out of order in ${reordered}`}]
+    return reordered === undefined ? [] : [anomaly('reordered-transaction', {}, {...facts, partition: reordered})]
   })
 }
 
@@ -58,14 +63,14 @@ function placesOf(values: readonly string[]): Map<string, number[]> {
 export function offsetsApartFromOutput(
   {history, cpuWaits = []}: Pick<Evidence, 'history' | 'cpuWaits'>,
   settleMs: number,
-): Array<{value: string; text: string}> {
+): TornTransaction[] {
   const read = new Set(history.flatMap(o => (o.final ? (o.records ?? []).map(r => r.value) : [])))
   const hasOutput = new Map<string | undefined, boolean>()
   for (const {do: what, transaction, value = ''} of history)
     if (what === 'send' && transaction) hasOutput.set(transaction, hasOutput.get(transaction) || read.has(value))
   const endOf = (o: Operation): number => o.endedAtMs ?? Infinity
   const undecided = history.filter(o => o.do === 'commit' && o.result === 'info' && hasOutput.has(o.transaction))
-  return undecided.flatMap(commit => {
+  return undecided.flatMap((commit): TornTransaction[] => {
     const {group, offset, partition, topic, transaction: value = ''} = commit
     const own = history.filter(o => o.group === group && o.topic === topic && o.partition === partition)
     const responses = own.filter(o => o.do === 'committed' && o.result === 'ok')
@@ -74,17 +79,17 @@ export function offsetsApartFromOutput(
     )
     const explains = (other: Operation, response: Operation): boolean =>
       other.offset === response.offset && (other.commitAskedAtMs ?? other.invokedAtMs) <= endOf(response)
+    const [when, facts] = [{atMs: commit.endedAtMs}, {transaction: value, group, offset}]
     if (!hasOutput.get(value)) {
       const moved = responses.some(r => r.offset === offset && !others.some(other => explains(other, r)))
-      return moved ? [{value, text: `${value} moved ${group} to offset ${offset}, but its output is missing`}] : []
+      return moved ? [anomaly('offset-without-output', when, facts)] : []
     }
     const later = others.filter(o => o.invokedAtMs > commit.invokedAtMs)
     const isSettled = (r: Operation): boolean =>
       r.transaction === value ||
       (r === responses.at(-1) && r.invokedAtMs >= endOfLimit(cpuWaits, endOf(commit), settleMs))
     const stale = responses.find(r => isSettled(r) && r.offset !== offset && !later.some(other => explains(other, r)))
-    const text = `the output of ${value} is committed, but ${group} has offset ${stale?.offset ?? 'none'}, not ${offset}`
-    return stale ? [{value, text}] : []
+    return stale ? [anomaly('output-without-offset', when, {...facts, found: stale.offset})] : []
   })
 }
 

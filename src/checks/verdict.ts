@@ -1,27 +1,19 @@
 import type {Signature} from '../base/contracts/accepted-findings.ts'
+import type {DescribedAnomaly, UnknownReason} from '../base/contracts/anomaly.ts'
 import type {Need, UnmetNeed} from '../base/contracts/capabilities.ts'
 import type {CrashFinding} from '../base/contracts/crash-search.ts'
-import type {FaultFinding, Finding} from '../base/contracts/finding.ts'
+import type {Finding} from '../base/contracts/finding.ts'
 import type {KillTrace} from '../base/contracts/kill-trace.ts'
 import type {Limit} from '../base/contracts/limits.ts'
 import type {RaftStory} from '../base/contracts/raft-story.ts'
 import type {RestartCounts, RestartFinding} from '../base/contracts/restart-case.ts'
 import type {WorkItem} from '../base/contracts/work.ts'
-import type {EventNumber} from './evidence.ts'
+import {distinct, groupedBy, some} from '../base/lists.ts'
+import {describeAnomaly, type ReportedAnomaly} from './anomalies/index.ts'
+import type {Cite} from './evidence.ts'
 
 /** The result of a check. `unknown`: the required events did not happen, or were not recorded. */
 export type Result = 'pass' | 'fail' | 'unknown' | 'not applicable'
-
-/** The evidence for a verdict. */
-export type Cite =
-  /** A location on a disk. `file` is relative to the run folder if a copy was taken; `bytes` is 0 if unknown. */
-  | {kind: 'place'; node?: number; file: string; at: number; bytes: number; note?: string}
-  /** A line of events.jsonl. */
-  | {kind: 'event'; event: EventNumber; note?: string}
-  /** An operation of history.jsonl. */
-  | {kind: 'operation'; operation: number; note?: string}
-  /** A status response of a node. */
-  | {kind: 'reading'; node: number; incarnation: string; source: string; pushed: boolean; note?: string}
 
 /** One line of a verdict with its columns: `disk  term 3 vote 1 commit 31   wal_0_0.log@3496`. */
 export interface VerdictLine {
@@ -42,14 +34,6 @@ export function linesWith(label: string, lines: readonly VerdictLine[]): string[
     const end = lines.findIndex((next, nth) => nth > at && next.label !== '')
     return line.label === label ? [lines.slice(at, end < 0 ? undefined : end).map(({text}) => text)] : []
   })
-}
-
-/** Where a finding's folder is, relative to that of the run, and the command that runs its regression test. */
-export function filesLines(dir: string, command: string): VerdictLine[] {
-  return [
-    {label: 'files', text: `bug report in ${dir}; regression test:`},
-    {label: 'see', text: command},
-  ]
 }
 
 /** Data that clients wrote and that is gone. */
@@ -87,7 +71,7 @@ export interface Verdict {
   cites: Cite[]
   /** What the report's diagram shows. */
   entries?: FaultyEntries[]
-  /** For a failure under rapid faults: the events that led to it. */
+  /** For a failure on a cluster: the events that led to it. */
   story?: RaftStory
   /** The calls of a workload that show its first anomaly. */
   calls?: Array<{number: number; text: string}>
@@ -97,17 +81,16 @@ export interface Verdict {
   lacks?: Need
   /** What a pass of the run does not cover because of this verdict. */
   limit?: Limit
+  /** With `unknown`: why the check cannot tell. */
+  reason?: UnknownReason
   /** With `unknown`: the part of the reason that other verdicts may share. Absent: all of `because`. */
   cause?: string
   /** The code of the error that ended the step, if this verdict reports one. */
   errorCode?: string
-  /** For a bug that `crash-points` found: its class, the site to blame, and what selects its crash states. */
-  crash?: CrashFinding
-  /** For `verify restart`: a bug that it found, or the totals of its search. */
-  restart?: RestartFinding
+  /** Present if it is the failure with which a finding begins. */
+  finding?: Finding
+  /** For `verify restart`: the totals of its search. */
   restartCounts?: RestartCounts
-  /** For rapid faults and schedules: the failure with which their finding begins. */
-  faults?: FaultFinding
   /** With `not applicable`: it would be a failure on another file system than the run's, and is shown as WARNING. */
   warning?: true
   /** With `warning`: the reason for which `--accepted` lists this failure. It is shown as ACCEPTED. */
@@ -118,8 +101,8 @@ export interface Verdict {
   acceptedBy?: Signature[]
   /** For a loss on tracked disks: the kills that may have caused it. */
   kills?: KillTrace[]
-  /** For a workload that failed: the first anomaly of each kind, and the methods whose effects that kind has undone. */
-  anomalies?: Array<{kind: string; text: string; undone?: string[]}>
+  /** What a failure has found: the first anomaly of each kind and node. docs/checks.md lists the kinds. */
+  anomalies?: DescribedAnomaly[]
   /** For a crash search: its required work, which takes the place of this verdict in the run's list. */
   work?: WorkItem[]
   /** With `unknown`: the flags accept all of its open work, so it is shown as PARTIAL. */
@@ -158,13 +141,19 @@ export function isViolation(verdict: WithResult): boolean {
   return verdict.result === 'fail' || ['warning', 'accepted'].includes(outcomeOf(verdict))
 }
 
-/** Undefined unless the verdict is a finding of a search. */
-export function findingOf({
-  crash,
-  restart,
-  faults,
-}: Pick<Verdict, 'crash' | 'restart' | 'faults'>): Finding | undefined {
-  return crash ?? restart ?? faults
+/** Undefined unless the verdict is a finding of the crash search. */
+export function crashOf({finding}: Pick<Verdict, 'finding'>): CrashFinding | undefined {
+  return finding?.of === 'crash' ? finding.details : undefined
+}
+
+/** Undefined unless the verdict is a finding of `verify restart`. */
+export function restartOf({finding}: Pick<Verdict, 'finding'>): RestartFinding | undefined {
+  return finding?.of === 'restart' ? finding.details : undefined
+}
+
+/** Those two searches start programs of their own, so the lab's cluster has no part in their findings. */
+export function isFoundBySearch(verdict: Pick<Verdict, 'finding'>): boolean {
+  return (crashOf(verdict) ?? restartOf(verdict)) !== undefined
 }
 
 /** What a warning lost would be lost only on another file system, so it is no loss of the run. */
@@ -225,7 +214,7 @@ export function worstLoss(all: ReadonlyArray<Pick<Verdict, 'loss' | 'warning'>>)
   return losses.find(loss => !loss.permitted) ?? losses[0]
 }
 
-interface Parts {
+export interface Parts {
   expected: string
   seen: string
   because?: string
@@ -239,12 +228,19 @@ export function pass(parts: Parts): Judgement {
   return judgement('pass', parts)
 }
 
-export function fail(parts: Parts): Judgement {
-  return judgement('fail', parts)
+/** `seen` and `nodes` are those of the anomalies, unless they are given. */
+export function fail(parts: Omit<Parts, 'seen'> & {seen?: string; anomalies: readonly ReportedAnomaly[]}): Judgement {
+  const all = parts.anomalies.map(anomaly => ({...anomaly, text: describeAnomaly(anomaly)}))
+  const sentences = distinct(all.map(({text}) => text))
+  const {seen = some(sentences, 3, '; '), nodes = distinct(all.flatMap(one => one.nodes))} = parts
+  const alike = groupedBy(all, ({kind, nodes: own, identity, facts}) =>
+    JSON.stringify([kind, own, identity, facts.callPath]),
+  )
+  return {...judgement('fail', {...parts, seen, nodes}), anomalies: [...alike.values()].map(([first]) => first)}
 }
 
-export function unknown(parts: Parts): Judgement {
-  return judgement('unknown', parts)
+export function unknown(parts: Parts & {reason: UnknownReason}): Judgement {
+  return {...judgement('unknown', parts), reason: parts.reason}
 }
 
 export function notApplicable(because: string): Judgement {

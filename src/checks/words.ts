@@ -1,8 +1,7 @@
 import type {Place} from '../base/contracts/disk-reading.ts'
 import type {Index, NodeId, Term} from '../base/ids.ts'
 import {count} from '../base/plural.ts'
-import type {PushedChange} from './evidence.ts'
-import type {Cite} from './verdict.ts'
+import type {Cite, PushedChange} from './evidence.ts'
 
 /** A vote of 0 is no vote, unless the engine's own id says that it is for a node 0, which Kafka can have. */
 export function voteWord(vote: NodeId | undefined, voteId?: string | number): string | undefined {

@@ -1,4 +1,4 @@
-import {closeSync, openSync, writeSync} from 'node:fs'
+import {closeSync, openSync, writeFileSync} from 'node:fs'
 import {Recorder} from './recorder.ts'
 
 /**
@@ -8,18 +8,27 @@ import {Recorder} from './recorder.ts'
 export class HistoryFile extends Recorder {
   readonly #fd: number
   #open = true
+  #writeError: unknown
 
   constructor(path: string, now: () => number) {
     super(now)
     this.#fd = openSync(path, 'ax', 0o600)
   }
 
+  /** Throws if the file is incomplete. */
   close(): void {
     if (this.#open) closeSync(this.#fd)
     this.#open = false
+    if (this.#writeError !== undefined) throw this.#writeError
   }
 
   protected override store(line: object): void {
-    if (this.#open) writeSync(this.#fd, `${JSON.stringify(line)}\n`)
+    if (!this.#open || this.#writeError !== undefined) return
+    try {
+      writeFileSync(this.#fd, `${JSON.stringify(line)}\n`)
+    } catch (error) {
+      // The client would take it for an error of its request, and the broker would get the blame.
+      this.#writeError = error
+    }
   }
 }

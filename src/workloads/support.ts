@@ -1,5 +1,6 @@
 import {WORKLOAD_NAMES, type WorkloadName} from '../base/contracts/workload-names.ts'
 import type {Versions} from '../protocol/client/versions.ts'
+import {API_KEYS, type ApiName} from '../protocol/kafka/generated/api-keys.ts'
 import {BUILT_IN_WORKLOADS} from './built-in.ts'
 import type {KafkaApis} from './calls/built-in-workload.ts'
 
@@ -33,16 +34,16 @@ export interface Support {
 }
 
 const KAFKAJS: KafkaApis = {
-  Produce: [0, 0, 7],
-  Fetch: [1, 0, 11],
-  ListOffsets: [2, 0, 3],
-  Metadata: [3, 0, 6],
-  CreateTopics: [19, 0, 3],
+  Produce: [0, 7],
+  Fetch: [0, 11],
+  ListOffsets: [0, 3],
+  Metadata: [0, 6],
+  CreateTopics: [0, 3],
 }
-const PLATFORMATIC: KafkaApis = {Produce: [0, 7, 11], Metadata: [3, 9, 12], ApiVersions: [18, 3, 3]}
-const RECORD_BATCHES: KafkaApis = {Produce: [0, 3, 7], Fetch: [1, 4, 11]}
-const IDEMPOTENCE: KafkaApis = {...RECORD_BATCHES, InitProducerId: [22, 0, 1]}
-const OFFSETS: KafkaApis = {FindCoordinator: [10, 0, 2], OffsetFetch: [9, 1, 4]}
+const PLATFORMATIC: KafkaApis = {Produce: [7, 11], Metadata: [9, 12], ApiVersions: [3, 3]}
+const RECORD_BATCHES: KafkaApis = {Produce: [3, 7], Fetch: [4, 11]}
+const IDEMPOTENCE: KafkaApis = {...RECORD_BATCHES, InitProducerId: [0, 1]}
+const OFFSETS: KafkaApis = {FindCoordinator: [0, 2], OffsetFetch: [1, 4]}
 
 /** These use kafkajs, too. */
 const WORKLOADS = {
@@ -52,18 +53,18 @@ const WORKLOADS = {
   compaction: IDEMPOTENCE,
   groups: {
     ...OFFSETS,
-    OffsetCommit: [8, 2, 5],
-    JoinGroup: [11, 0, 3],
-    Heartbeat: [12, 0, 3],
-    LeaveGroup: [13, 0, 3],
-    SyncGroup: [14, 0, 3],
+    OffsetCommit: [2, 5],
+    JoinGroup: [0, 3],
+    Heartbeat: [0, 3],
+    LeaveGroup: [0, 3],
+    SyncGroup: [0, 3],
   },
   transactions: {
     ...IDEMPOTENCE,
-    AddPartitionsToTxn: [24, 0, 1],
-    AddOffsetsToTxn: [25, 0, 1],
-    EndTxn: [26, 0, 1],
-    TxnOffsetCommit: [28, 0, 1],
+    AddPartitionsToTxn: [0, 1],
+    AddOffsetsToTxn: [0, 1],
+    EndTxn: [0, 1],
+    TxnOffsetCommit: [0, 1],
     ...OFFSETS,
   },
 } as const
@@ -76,11 +77,11 @@ const NEEDS: Record<WorkloadFeature, KafkaApis> = {
   >),
   'kafka-protocol': {},
   offsets: {},
-  'create-topics': {CreateTopics: [19, 0, 7]},
-  'delete-topics': {DeleteTopics: [20, 0, 5]},
-  'delete-records': {DeleteRecords: [21, 0, 2]},
-  'create-partitions': {CreatePartitions: [37, 0, 3]},
-  'leader-transfer': {ElectLeaders: [43, 0, 2], AlterPartitionReassignments: [45, 0, 1]},
+  'create-topics': {CreateTopics: [0, 7]},
+  'delete-topics': {DeleteTopics: [0, 5]},
+  'delete-records': {DeleteRecords: [0, 2]},
+  'create-partitions': {CreatePartitions: [0, 3]},
+  'leader-transfer': {ElectLeaders: [0, 2], AlterPartitionReassignments: [0, 1]},
 }
 
 export const FULL_SUPPORT: Support = {unsupported: {}, kafkajs: true, platformatic: true}
@@ -112,8 +113,8 @@ function reasons(whyNot: (feature: WorkloadFeature) => string | undefined): Unsu
 }
 
 function firstGap(versions: Versions, needs: KafkaApis): string | undefined {
-  for (const [api, [key, first, last]] of Object.entries(needs)) {
-    const offered = versions.get(key)
+  for (const [api, [first, last]] of Object.entries(needs)) {
+    const offered = versions.get(API_KEYS[api as ApiName])
     if (!offered) return `the broker does not support ${api}`
     if (offered[0] > last || offered[1] < first) return `the broker does not support ${api} v${first} to v${last}`
   }

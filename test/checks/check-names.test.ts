@@ -1,6 +1,6 @@
 import {expect, it} from 'vitest'
 import * as all from '../../src/checks/definitions/all.ts'
-import {CHECKS, findCheck, meaningOf} from '../../src/checks/definitions/index.ts'
+import {CHECKS, findCheck} from '../../src/checks/definitions/index.ts'
 import {nameOfStoredCheck} from '../../src/checks/short-ids.ts'
 
 it('names the variable of each check after the check', () => {
@@ -21,14 +21,9 @@ it.each([
 })
 
 it('finds a check by its name or its short id, and finds nothing else', () => {
-  expect(['no-unexpected-exit', 'P5'].map(name => findCheck(name)?.failureMeans)).toEqual(['crash', 'crash'])
+  expect(['no-unexpected-exit', 'P5'].map(name => findCheck(name)?.name)).toEqual([
+    'no-unexpected-exit',
+    'no-unexpected-exit',
+  ])
   expect(['D88', 'E', 'toString', 'nobody-died-alone'].flatMap(name => findCheck(name) ?? [])).toEqual([])
-})
-
-it.each([
-  ['group-offsets-kept', 'data loss'],
-  ['workload-kv', 'client anomaly'],
-  ['lab-assertion', undefined],
-])('says that a failure of %s means %s', (check, meaning) => {
-  expect(meaningOf({check})).toBe(meaning)
 })

@@ -4,6 +4,7 @@ import {runCheck} from '../../src/checks/check.ts'
 import {CHECKS} from '../../src/checks/definitions/index.ts'
 import type {ReplicaDifference, ReplicaReading} from '../../src/checks/evidence.ts'
 import {type EvidenceSet, emptyEvidence, type Operation, type TopicOrder} from '../../src/checks/evidence.ts'
+import {anomaliesOf, textOf} from '../helpers/verdict-text.ts'
 import {
   about,
   Book,
@@ -24,7 +25,7 @@ import {RecordedCluster} from './raft/recorded-cluster.ts'
 
 interface Trial {
   accepts: Record<string, Partial<EvidenceSet>>
-  rejects: Record<string, {evidence: Partial<EvidenceSet>; seen: RegExp; nodes?: number[]; cause?: RegExp}>
+  rejects: Record<string, {evidence: Partial<EvidenceSet>; nodes?: number[]}>
   cannotSee?: Record<string, Partial<EvidenceSet>>
 }
 
@@ -178,7 +179,6 @@ const SCENARIOS: Record<string, Trial> = {
         evidence: {
           disks: [disk(1), disk(2, {groups: [onDisk({damage: [{...place(900), why: 'CRC 1 should be 2'}]})]})],
         },
-        seen: /n2 .*CRC 1 should be 2/,
         nodes: [2],
       },
     },
@@ -193,11 +193,9 @@ const SCENARIOS: Record<string, Trial> = {
     rejects: {
       'a payload that does not decode': {
         evidence: {disks: [disk(1, {groups: [onDisk({undecodable: [{...place(800), why: 'entry type 7'}]})]})]},
-        seen: /entry type 7/,
       },
       'an entry of term 0': {
         evidence: {disks: [disk(1, {groups: [onDisk({terms: [{from: 1, term: 0}]})]})]},
-        seen: /term 0/,
       },
     },
   },
@@ -210,12 +208,10 @@ const SCENARIOS: Record<string, Trial> = {
     rejects: {
       'a log that ends at the snapshot, in an older term': {
         evidence: {disks: [disk(1, {groups: [onDisk({snapshot: {index: 31, term: 4}})]})]},
-        seen: /from 4 to 3/,
       },
-      'an older term at the snapshot': {evidence: withSnapshotAt(20), seen: /from 3 to 1/},
+      'an older term at the snapshot': {evidence: withSnapshotAt(20)},
       'a hole': {
         evidence: {disks: [disk(1, {groups: [onDisk({entries: 29, holes: [{from: 5, to: 6}]})]})]},
-        seen: /index 5 to 6 is missing/,
       },
       'a term that falls': {
         evidence: {
@@ -232,11 +228,9 @@ const SCENARIOS: Record<string, Trial> = {
             }),
           ],
         },
-        seen: /decreases from 3 to 2 at index 9/,
       },
       'fewer entries than indexes': {
         evidence: {disks: [disk(1, {groups: [onDisk({entries: 30})]})]},
-        seen: /30 entries in 1 to 31/,
       },
     },
   },
@@ -250,11 +244,9 @@ const SCENARIOS: Record<string, Trial> = {
     rejects: {
       'a term below the newest entry': {
         evidence: {disks: [disk(1, {groups: [onDisk({hardState: {term: 2, vote: 0, commit: 3, ...place(1)}})]})]},
-        seen: /entries of term 3/,
       },
       'a commit above the log': {
         evidence: {disks: [disk(3, {groups: [onDisk({hardState: {term: 3, vote: 1, commit: 32, ...place(1)}})]})]},
-        seen: /last index 31/,
         nodes: [3],
       },
       'a commit below the snapshot': {
@@ -265,11 +257,9 @@ const SCENARIOS: Record<string, Trial> = {
             }),
           ],
         },
-        seen: /snapshot index 10/,
       },
       'entries without a HardState': {
         evidence: {disks: [disk(1, {groups: [onDisk({hardState: undefined})]})]},
-        seen: /no HardState/,
       },
     },
   },
@@ -296,14 +286,12 @@ const SCENARIOS: Record<string, Trial> = {
             }),
           ],
         },
-        seen: /its CRC is wrong/,
         nodes: [2],
       },
       'two states at one index': {
         evidence: {
           disks: [1, 3].map(n => disk(n, {groups: [onDisk({snapshot: {index: 10, term: 1, stateHash: `${n}${n}`}})]})),
         },
-        seen: /n1 and n3 have different states of .* at index 10/,
         nodes: [3],
       },
     },
@@ -335,26 +323,22 @@ const SCENARIOS: Record<string, Trial> = {
           changes: [change(1, {role: 'leader', term: 4, votes: [1, 2], atMs: 500})],
           disks: [voted(1, [1, 2], [4, 1]), disk(2)],
         },
-        seen: /n2 __raft_metadata\/0: voted for n1 in term 4 but did not persist the vote/,
         nodes: [2],
       },
       'two votes in a term': {
         evidence: {
           disks: [voted(1, [2, 1], [2, 3])],
         },
-        seen: /voted for 1 and for 3 in term 2/,
       },
       'a term that falls': {
         evidence: {
           disks: [voted(1, [3, 0], [2, 3])],
         },
-        seen: /decreased from 3 to 2/,
       },
       'a vote that is forgotten': {
         evidence: {
           disks: [voted(1, [2, 1], [2, 0])],
         },
-        seen: /lost its vote/,
       },
     },
   },
@@ -368,7 +352,6 @@ const SCENARIOS: Record<string, Trial> = {
     rejects: {
       'on no disk': {
         evidence: {disks: all.map(n => disk(n)), history: new Book().sent('a', 0, {acks: 1}).operations},
-        seen: /1 acknowledged record of 1 on fewer/,
       },
     },
     cannotSee: {'only acks=all': {disks: all.map(n => disk(n)), history: new Book().sent('a', 0).operations}},
@@ -458,7 +441,6 @@ const SCENARIOS: Record<string, Trial> = {
           readings: [reading(1)],
           history: good,
         },
-        seen: /n1 reported commit 31 at term 3; of n1 n2 n3 only n1 has entry 31/,
         nodes: [1],
       },
       'told as committed, and in its place on two of three disks stands an entry of an older term': {
@@ -468,7 +450,6 @@ const SCENARIOS: Record<string, Trial> = {
           readings: [reading(1)],
           history: good,
         },
-        seen: /n1 reported commit 31 at term 3; of n1 n2 n3 only n1 has entry 31 of term 3/,
         nodes: [1],
       },
       'the record is on two disks, in entries of two terms': {
@@ -480,18 +461,15 @@ const SCENARIOS: Record<string, Trial> = {
           ],
           history: good,
         },
-        seen: /2 acknowledged records of 2 on fewer/,
       },
       'on one disk only': {
         evidence: {
           disks: [disk(1, {records: held(['a', 'b'])}), disk(2, {records: held(['a'])}), disk(3)],
           history: good,
         },
-        seen: /1 acknowledged record of 2 on fewer/,
       },
       'at another offset': {
         evidence: {disks: all.map(n => disk(n, {records: held(['b', 'a'])})), history: good},
-        seen: /2 acknowledged records of 2/,
       },
     },
     cannotSee: {
@@ -536,37 +514,25 @@ const SCENARIOS: Record<string, Trial> = {
     rejects: {
       'a HardState read as an entry (W01)': {
         evidence: restarted(report({term: 1, vote: 1, commit: 0, lastIndex: 20, entries: 20})),
-        seen: /disk term 3 vote 1 commit 31, node term 1 vote 1 commit 0/,
         nodes: [1, 2, 3],
-        cause: /Entry type 3 term 1 index 31, .* as an entry/,
       },
       'a phantom in the place of the last entry (W01)': {
         evidence: restarted(report({term: 3, vote: 1, commit: 0})),
-        seen: /node term 3 vote 1 commit 0/,
-        cause: /Entry type 3 term 1 index 31, .* as an entry/,
       },
       'a HardState that was ignored (R04)': {
         evidence: restarted(report({term: 0, vote: 0, commit: 0})),
-        seen: /node term 0 vote none commit 0/,
-        cause: /as if no HardState/,
       },
       'a commit that fell with the newest entries (W17)': {
         evidence: restarted(report({commit: 16, lastIndex: 16, entries: 16})),
-        seen: /node term 3 vote 1 commit 16/,
-        cause: /newest entries were dropped/,
       },
       'an older HardState': {
         evidence: restarted(report({term: 1, vote: 2, commit: 9})),
-        seen: /node term 1 vote 2 commit 9/,
-        cause: /older HardState was recovered: wal_0_0.log@600/,
       },
       'a vote that the life after the next one loses': {
         evidence: bounced(report({vote: 0})),
-        seen: /node term 3 vote none/,
       },
       'only the vote is lost': {
         evidence: restarted(report({vote: 0})),
-        seen: /node term 3 vote none commit 31/,
       },
       'a sound group that is refused': {
         evidence: restarted(undefined, {
@@ -574,12 +540,10 @@ const SCENARIOS: Record<string, Trial> = {
             reading(n, {groups: [], refused: [{group: '__raft_metadata/0', file: 'wal_0_0.log', at: 5, why: 'CRC'}]}),
           ),
         }),
-        seen: /rejected at wal_0_0.log@5/,
       },
-      'a group that is begun anew': {evidence: restarted(report({born: true})), seen: /recreated empty/},
+      'a group that is begun anew': {evidence: restarted(report({born: true}))},
       'a group that is not opened at all': {
         evidence: restarted(undefined, {readings: all.map(n => reading(n, {groups: []}))}),
-        seen: /not opened/,
       },
       'a topic that is in the metadata, and is not opened': {
         evidence: restarted(undefined, {
@@ -587,7 +551,6 @@ const SCENARIOS: Record<string, Trial> = {
           starts: all.map(n => start(n, {caughtUpAtMs: 1_500})),
           readings: all.map(n => reading(n, {topics: [{name: 'a', id: '1f', partitions: 1}]})),
         }),
-        seen: /a\/0: .* not opened/,
       },
       'a group that is not opened, of a topic whose deletion was refused': {
         evidence: restarted(undefined, {
@@ -595,7 +558,6 @@ const SCENARIOS: Record<string, Trial> = {
           starts: all.map(n => start(n, {caughtUpAtMs: 1_500})),
           topicOrders: [ordered('a', {do: 'delete', result: 'open'}), ordered('a', {do: 'delete', result: 'fail'})],
         }),
-        seen: /a\/0: .* not opened/,
       },
     },
     cannotSee: {
@@ -634,17 +596,13 @@ const SCENARIOS: Record<string, Trial> = {
     rejects: {
       'newest entries dropped (W17)': {
         evidence: restarted(report({commit: 16, lastIndex: 16, entries: 16})),
-        seen: /disk last 31, entries 31, node last 16, entries 16/,
-        cause: /entries 17 to 31 are valid on disk/,
       },
       'sound bytes cut': {
         evidence: restarted(report({cuts: [{file: 'wal_0_0.log', at: 3_000, bytes: 559, why: 'torn'}]})),
-        seen: /torn bytes 0, node torn bytes 559/,
       },
-      'another snapshot': {evidence: restarted(report({snapshotIndex: 9})), seen: /snapshot 0, node snapshot 9/},
+      'another snapshot': {evidence: restarted(report({snapshotIndex: 9}))},
       'a snapshot of another term': {
         evidence: restarted(report({snapshotTerm: 9})),
-        seen: /snapshot term 0, node snapshot term 9/,
       },
     },
   },
@@ -680,24 +638,19 @@ const SCENARIOS: Record<string, Trial> = {
     rejects: {
       'a term that went back': {
         evidence: twice({hardState: {...place(0), term: 1, vote: 2, commit: 31}}),
-        seen: /n1 __raft_metadata\/0: term 3 vote 1 commit 31 was rolled back to term 1 vote 2 commit 31/,
         nodes: [1],
       },
       'a vote that is forgotten': {
         evidence: twice({hardState: {...place(0), term: 3, vote: 0, commit: 31}}),
-        seen: /the vote for 1 in term 3 was lost/,
       },
       'a second vote in a term': {
         evidence: twice({votes: [{...place(100), term: 3, vote: 2, commit: 31}]}),
-        seen: /voted for 1 and for 2 in term 3/,
       },
       'committed entries that are gone': {
         evidence: twice({lastIndex: 29}),
-        seen: /entries 30 to 31 were committed, but are missing/,
       },
       'a committed entry of another term': {
         evidence: twice({terms: [{from: 1, term: 1}]}),
-        seen: /committed entry 21 changed from term 3 to term 1/,
       },
       'a beginning that is gone without a snapshot': {
         evidence: twice({
@@ -707,11 +660,9 @@ const SCENARIOS: Record<string, Trial> = {
             {from: 21, term: 3},
           ],
         }),
-        seen: /entries 1 to 4 were committed, but are missing and not covered by a snapshot/,
       },
       'a log that is gone': {
         evidence: {disks: [disk(1), disk(1, {after: '', groups: []})]},
-        seen: /its log of 80 records is missing/,
       },
     },
     cannotSee: {
@@ -729,11 +680,9 @@ const SCENARIOS: Record<string, Trial> = {
     rejects: {
       'one in a term that had been': {
         evidence: told({leaderships: [{at: 900, bytes: 60, term: 2}]}),
-        seen: /n1 leads term 2/,
       },
       'none for seconds': {
         evidence: told({ended: {at: 5_000, bytes: 60, wallMs: 31_000}}),
-        seen: /none in 30.0 s of every log/,
       },
     },
     cannotSee: {'logs that end with the recovery': told({})},
@@ -748,7 +697,6 @@ const SCENARIOS: Record<string, Trial> = {
     rejects: {
       'two leaders in one term': {
         evidence: {changes: [change(1, {role: 'leader'}), change(2, {role: 'leader'})]},
-        seen: /n1 and n2 both lead __raft_metadata\/0 in term 4/,
         nodes: [1, 2],
       },
     },
@@ -795,7 +743,6 @@ const SCENARIOS: Record<string, Trial> = {
     rejects: {
       'a term that fell by a restart': {
         evidence: {changes: [change(1, {term: 3, incarnation: 'old1', atMs: 10}), change(1, {term: 1, atMs: 20})]},
-        seen: /n1 __raft_metadata\/0: term 3, then 1 after its restart/,
         nodes: [1],
       },
       'a term that fell below that from before a candidacy': {
@@ -806,7 +753,6 @@ const SCENARIOS: Record<string, Trial> = {
             change(1, {term: 2, atMs: 20}),
           ],
         },
-        seen: /term 3, then 2 after its restart/,
       },
       'a term that fell below the one that was synced': {
         evidence: {
@@ -817,18 +763,15 @@ const SCENARIOS: Record<string, Trial> = {
             change(1, {term: 3, syncedTerm: 3, atMs: 20}),
           ],
         },
-        seen: /term 4, then 3 after its restart/,
       },
       'a term that fell in a life': {
         evidence: {changes: [change(1, {term: 3, atMs: 10}), change(1, {term: 2, atMs: 20})]},
-        seen: /term 3, then 2/,
       },
       'an answer after the restart with a lower term': {
         evidence: {
           changes: [change(1, {term: 3, incarnation: 'old1', atMs: 10})],
           readings: [reading(1, {groups: [group({term: 0})]}, 20)],
         },
-        seen: /term 3, then 0 after its restart/,
       },
     },
   },
@@ -840,7 +783,6 @@ const SCENARIOS: Record<string, Trial> = {
     rejects: {
       'a commit that fell': {
         evidence: {changes: [change(2, {commit: 9}), change(2, {commit: 8})]},
-        seen: /commit decreased to 8/,
         nodes: [2],
       },
     },
@@ -894,7 +836,6 @@ const SCENARIOS: Record<string, Trial> = {
     rejects: {
       nobody: {
         evidence: {faults: [fault()], changes: [change(2, {role: 'candidate', term: 9})]},
-        seen: /none within 5 s/,
       },
       'the same term': {
         evidence: {
@@ -904,19 +845,15 @@ const SCENARIOS: Record<string, Trial> = {
             change(2, {role: 'leader', term: 4}),
           ],
         },
-        seen: /term 4 had been seen/,
       },
       'too late': {
         evidence: {faults: [fault()], changes: [change(2, {role: 'leader', term: 4, atMs: 9_000})]},
-        seen: /only after 8095 ms/,
       },
       'only the killed one': {
         evidence: {faults: [fault()], changes: [change(1, {role: 'leader', term: 5, incarnation: 'old1'})]},
-        seen: /none within/,
       },
       'nobody, after one that led already has given up': {
         evidence: {faults: [fault()], changes: [change(2, {role: 'leader', atMs: 890}), change(2)]},
-        seen: /none within/,
       },
     },
     cannotSee: {
@@ -955,7 +892,6 @@ const SCENARIOS: Record<string, Trial> = {
           starts: [start(1, {caughtUpAtMs: undefined})],
           readings: [reading(1, {groups: [group({synced: 4})]})],
         },
-        seen: /did not catch up/,
         nodes: [1],
       },
       'an earlier node never caught up': {
@@ -963,7 +899,6 @@ const SCENARIOS: Record<string, Trial> = {
           starts: [start(2, {awaitedAtMs: 1_100, caughtUpAtMs: undefined}), start(1)],
           readings: [reading(1), reading(2, {groups: [group({synced: 4})]})],
         },
-        seen: /did not catch up/,
         nodes: [2],
       },
       'it leads before it has caught up': {
@@ -972,11 +907,9 @@ const SCENARIOS: Record<string, Trial> = {
           readings: [reading(1)],
           changes: [change(1, {role: 'leader', term: 5, atMs: 1_200})],
         },
-        seen: /it leads term 5/,
       },
       'it does not run the group': {
         evidence: {starts: [start(1)], readings: [reading(1, {groups: []})]},
-        seen: /does not run/,
       },
     },
     cannotSee: {'it never answered': {starts: [start(1)], readings: [reading(2)]}},
@@ -986,7 +919,6 @@ const SCENARIOS: Record<string, Trial> = {
     rejects: {
       'writes stand with a quorum alive': {
         evidence: {windows: [window({acknowledged: 0})], history: good},
-        seen: /0 after the kill/,
       },
       'a majority was killed': {
         evidence: {
@@ -994,8 +926,6 @@ const SCENARIOS: Record<string, Trial> = {
           faults: [fault({nodes: [1, 2], ended: ['old1', 'old2']})],
           history: good,
         },
-        seen: /0 after the kill/,
-        cause: /n1 n2 were killed/,
       },
     },
     cannotSee: {'no workload ran': {windows: [window({acknowledged: 0})]}},
@@ -1014,16 +944,13 @@ const SCENARIOS: Record<string, Trial> = {
           metadata: [topics(1, {b: 'bb'}), topics(2, {b: 'bb'}), topics(3, {})],
           topicOrders: [ordered('b', {result: 'open', endedAtMs: 10}), ordered('b', {result: 'info'})],
         },
-        seen: /n3 does not list b/,
       },
       'a node without the topic': {
         evidence: {metadata: [topics(1, {orders: 'aa'}), topics(2, {orders: 'aa'}), topics(3, {})]},
-        seen: /n3 does not list orders/,
         nodes: [3],
       },
       'another id': {
         evidence: {metadata: [topics(1, {orders: 'aa'}), topics(2, {orders: 'bb'}), topics(3, {orders: 'aa'})]},
-        seen: /n2 has orders as bb/,
       },
     },
     cannotSee: {
@@ -1073,7 +1000,6 @@ const SCENARIOS: Record<string, Trial> = {
           metadata: [topics(1, {a: 'id-a'}), topics(2, {}), topics(3, {a: 'id-a'})],
           topicOrders: [ordered('a')],
         },
-        seen: /n2 does not list a, created through n1/,
         nodes: [2],
       },
       'a deleted one that is still there': {
@@ -1081,18 +1007,15 @@ const SCENARIOS: Record<string, Trial> = {
           metadata: [topics(1, {}), topics(2, {}), topics(3, {a: 'id-a'})],
           topicOrders: [ordered('a'), ordered('a', {do: 'delete', endedAtMs: 30})],
         },
-        seen: /n3 still has a, deleted through n1/,
       },
       'a partition that was added and is not there': {
         evidence: {
           metadata: all.map(n => topics(n, {a: 'id-a'})),
           topicOrders: [ordered('a'), ordered('a', {do: 'enlarge', partitions: 4, atMs: 25, endedAtMs: 30})],
         },
-        seen: /n1 has a with 3 partitions, enlarged to 4/,
       },
       'other partitions': {
         evidence: {metadata: all.map(n => topics(n, {a: 'id-a'})), topicOrders: [ordered('a', {partitions: 1})]},
-        seen: /n1 has a with 3 partitions, created with 1/,
       },
     },
     cannotSee: {
@@ -1108,7 +1031,6 @@ const SCENARIOS: Record<string, Trial> = {
     rejects: {
       'a hole in what was read': {
         evidence: {history: new Book().sent('a', 0).sent('b', 1).sent('c', 2).drained({0: 'a', 2: 'c'}, 3).operations},
-        seen: /b was acknowledged at t\/0 offset 1 and is missing, although offset 2 was read/,
       },
     },
     cannotSee: {
@@ -1132,11 +1054,9 @@ const SCENARIOS: Record<string, Trial> = {
     rejects: {
       'the end of the log is gone': {
         evidence: {history: new Book().sent('a', 0).sent('b', 1).drained({0: 'a'}, 1).operations},
-        seen: /b was acknowledged at t\/0 offset 1 and was never read/,
       },
       'a partition that came back empty': {
         evidence: {history: new Book().sent('a', 0).drained({}, 0).operations},
-        seen: /never read/,
       },
     },
     cannotSee: {'not read to the end': {history: new Book().sent('a', 0).sent('b', 1).drained({0: 'a'}, 2).operations}},
@@ -1146,11 +1066,9 @@ const SCENARIOS: Record<string, Trial> = {
     rejects: {
       'two readers, two values': {
         evidence: {history: new Book().sent('a', 0).read(0, {0: 'a'}).read(0, {0: 'b'}, {process: 'r2'}).operations},
-        seen: /offset 0 was observed as a and as b/,
       },
       'an acknowledgement and a reader differ': {
         evidence: {history: new Book().sent('a', 0).read(0, {0: 'b'}).operations},
-        seen: /observed as a and as b/,
       },
     },
   },
@@ -1159,7 +1077,6 @@ const SCENARIOS: Record<string, Trial> = {
     rejects: {
       'a retry appended twice': {
         evidence: {history: new Book().sent('a', 0).drained({0: 'a', 1: 'a'}, 2).operations},
-        seen: /a appears at t\/0 offset 0 and t\/0 offset 1/,
       },
       'a producer’s own next batch refused': {
         evidence: {
@@ -1168,7 +1085,6 @@ const SCENARIOS: Record<string, Trial> = {
             .sent('b', undefined, {result: 'info', idempotent: true, error: 'OUT_OF_ORDER_SEQUENCE_NUMBER'})
             .drained({0: 'a'}, 1).operations,
         },
-        seen: /sent b to t\/0 and received an out-of-order sequence error/,
       },
       'in two partitions': {
         evidence: {
@@ -1177,7 +1093,6 @@ const SCENARIOS: Record<string, Trial> = {
             .drained({0: 'a'}, 1)
             .read(0, {0: 'a'}, {partition: 1, process: 'final-1', final: true, highWatermark: 1}).operations,
         },
-        seen: /t\/0 offset 0 and t\/1 offset 0/,
       },
     },
   },
@@ -1186,7 +1101,6 @@ const SCENARIOS: Record<string, Trial> = {
     rejects: {
       'a later send before an earlier one': {
         evidence: {history: new Book().sent('a', 1).sent('b', 0).drained({0: 'b', 1: 'a'}, 2).operations},
-        seen: /sent a \(offset 1\), then b, which got offset 0/,
       },
       'a reader that goes back': {
         evidence: {
@@ -1197,7 +1111,6 @@ const SCENARIOS: Record<string, Trial> = {
             .read(0, {0: 'a'})
             .drained({0: 'a', 1: 'b'}, 2).operations,
         },
-        seen: /read t\/0 offset 1, then 0/,
       },
     },
   },
@@ -1218,7 +1131,6 @@ const SCENARIOS: Record<string, Trial> = {
             .read(0, {0: 'a', 2: 'c'})
             .drained({0: 'a', 1: 'b', 2: 'c'}, 3).operations,
         },
-        seen: /1 records between them were skipped/,
       },
     },
   },
@@ -1233,7 +1145,6 @@ const SCENARIOS: Record<string, Trial> = {
             .read(0, {0: 'a', 1: 'x'})
             .drained({0: 'a'}, 1).operations,
         },
-        seen: /x was read at t\/0 offset 1, where the final read has nothing/,
       },
     },
   },
@@ -1247,11 +1158,9 @@ const SCENARIOS: Record<string, Trial> = {
             .sent('x', undefined, {result: 'fail', error: 'NOT_ENOUGH_REPLICAS'})
             .drained({0: 'a', 1: 'x'}, 2).operations,
         },
-        seen: /x was rejected \(NOT_ENOUGH_REPLICAS\) but was read/,
       },
       'never sent': {
         evidence: {history: new Book().sent('a', 0).drained({0: 'a', 1: 'ghost'}, 2).operations},
-        seen: /ghost .* was never sent/,
       },
     },
   },
@@ -1267,7 +1176,6 @@ const SCENARIOS: Record<string, Trial> = {
         evidence: {
           history: new Book().sent('b', 1).sent('a', 0, {process: 'p2'}).drained({0: 'a', 1: 'b'}, 2).operations,
         },
-        seen: /b was acknowledged at t\/0 offset 1 before a was sent, which got offset 0/,
       },
       'a high watermark that falls': {
         evidence: {
@@ -1277,13 +1185,11 @@ const SCENARIOS: Record<string, Trial> = {
             .read(0, {}, {process: 'r2', highWatermark: 0})
             .drained({0: 'a'}, 1).operations,
         },
-        seen: /r2 saw t\/0 end at 0, after r1 had seen 1/,
       },
       'a record above the high watermark of the same answer': {
         evidence: {
           history: new Book().sent('a', 0).read(0, {0: 'a'}, {highWatermark: 0}).drained({0: 'a'}, 1).operations,
         },
-        seen: /r1 received a at t\/0 offset 0 in a response with high watermark 0/,
       },
     },
     cannotSee: {'nothing read to its end': {history: new Book().sent('a', 0).operations}},
@@ -1301,7 +1207,6 @@ const SCENARIOS: Record<string, Trial> = {
             .sent('x/0', 0, {transaction: 'x', endedAtMs: 9, commitAskedAtMs: 8})
             .read(0, {0: 'x/0'}, READ_COMMITTED).operations,
         },
-        seen: /1 time: r1 received x\/0 from t\/0, whose commit was requested later/,
       },
       'a record whose commit was never requested': {
         evidence: {
@@ -1309,7 +1214,6 @@ const SCENARIOS: Record<string, Trial> = {
             .sent('x/0', undefined, {transaction: 'x', result: 'fail'})
             .read(0, {0: 'x/0'}, READ_COMMITTED).operations,
         },
-        seen: /whose commit was never requested/,
       },
     },
     cannotSee: {
@@ -1331,7 +1235,6 @@ const SCENARIOS: Record<string, Trial> = {
         evidence: {
           history: keyed('old', 'new').read(0, {}, found(0, 'old')).operations,
         },
-        seen: /1 key: t\/0 k was read as old; its latest value is new/,
       },
     },
     cannotSee: {
@@ -1359,7 +1262,6 @@ const SCENARIOS: Record<string, Trial> = {
             .read(0, {0: 'x/0'}, FINAL)
             .read(0, {}, {...FINAL, partition: 1}).operations,
         },
-        seen: /1 time: x \(committed\) was read 1, 0 times in 0, 1/,
       },
       'one that nobody was told of, and of which a part is there': {
         evidence: {
@@ -1369,14 +1271,12 @@ const SCENARIOS: Record<string, Trial> = {
             .read(0, {0: 'z/0'}, FINAL)
             .read(0, {}, {...FINAL, partition: 1}).operations,
         },
-        seen: /z \(unknown\) was read 1, 0 times in 0, 1/,
       },
       'one that was aborted': {
         evidence: {
           history: new Book().sent('y/0', undefined, {transaction: 'y', result: 'fail'}).read(0, {0: 'y/0'}, FINAL)
             .operations,
         },
-        seen: /y \(aborted\) was read 1 times in 0/,
       },
     },
     cannotSee: {
@@ -1389,7 +1289,6 @@ const SCENARIOS: Record<string, Trial> = {
     rejects: {
       'a replica that lacks a record': {
         evidence: {replicas: [replica(1), replica(2), replica(3, [{offset: 4, final: 'e'}])]},
-        seen: /n3 .* t\/0 offset 4/,
         nodes: [3],
       },
     },
@@ -1408,7 +1307,6 @@ const SCENARIOS: Record<string, Trial> = {
         evidence: {
           history: new Book().read(0, {}, {...FINAL, lastStable: 3, invokedAtMs: 0, endedAtMs: 60_000}).operations,
         },
-        seen: /t\/0: the last stable offset stays at 3, the high watermark is 4/,
       },
     },
     cannotSee: {
@@ -1443,7 +1341,6 @@ const SCENARIOS: Record<string, Trial> = {
             .did('commit', {group: 'g', offset: 5})
             .did('committed', {group: 'g', offset: 1}).operations,
         },
-        seen: /g committed 5 for t\/0, but then fetched 1/,
       },
       'one that was answered, and is gone again': {
         evidence: {
@@ -1454,7 +1351,6 @@ const SCENARIOS: Record<string, Trial> = {
             .did('committed', {group: 'g', offset: 5})
             .did('committed', {group: 'g', offset: 1}).operations,
         },
-        seen: /g fetched offset 5 for t\/0, and then 1, which had not been committed since/,
       },
     },
     cannotSee: {'nobody who asked': {history: good}},
@@ -1473,17 +1369,14 @@ const SCENARIOS: Record<string, Trial> = {
         evidence: {
           readings: [reading(1), reading(2, {groups: [group({voters: [2, 3, 4], votersOutgoing: [1, 2, 3]})]})],
         },
-        seen: /at index 33: n1 has 1 2 3, n2 2 3 4 and 1 2 3/,
         nodes: [1, 2],
       },
       'a leader that told by itself that it is no voter': {
         evidence: {readings: [reading(1)], changes: [change(1, {role: 'leader', term: 4, members: {voters: [2, 3]}})]},
-        seen: /n1 leads __raft_metadata\/0 at term 4; its voters are 2 3/,
         nodes: [1],
       },
       'a leader that is no voter': {
         evidence: {readings: [reading(1, {groups: [group({role: 'leader', voters: [2, 3, 4]})]})]},
-        seen: /n1 leads __raft_metadata\/0 at term 4; its voters are 2 3 4/,
         nodes: [1],
       },
     },
@@ -1509,7 +1402,6 @@ const SCENARIOS: Record<string, Trial> = {
             reading(2, {groups: [group({stateHash: 'bb'})]}),
           ],
         },
-        seen: /at index 33: n1 and n2 differ/,
         nodes: [1, 2],
       },
     },
@@ -1522,7 +1414,6 @@ const SCENARIOS: Record<string, Trial> = {
     rejects: {
       'a leader that restarts without its vote': {
         evidence: {changes: [change(1, {incarnation: 'old1', role: 'leader'}), change(1, {vote: 0})]},
-        seen: /n1 __raft_metadata\/0, term 4: a vote for n1, and after its restart no vote/,
         nodes: [1],
       },
     },
@@ -1553,7 +1444,6 @@ const SCENARIOS: Record<string, Trial> = {
             change(2, {role: 'leader', term: 4, commit: 30, lastIndex: 31}),
           ],
         },
-        seen: /n2 leads __raft_metadata\/0 at term 4 with entries up to 30; n1 had reported commit 31 at term 3/,
         nodes: [2],
       },
       'a candidate whose log is longer, and older': {
@@ -1564,7 +1454,6 @@ const SCENARIOS: Record<string, Trial> = {
             change(2, {role: 'leader', term: 4, commit: 30, lastIndex: 41}),
           ],
         },
-        seen: /n2 leads __raft_metadata\/0 at term 4 with a log that ends in term 2; n1 had committed an entry of term 3/,
         nodes: [2],
       },
     },
@@ -1585,14 +1474,12 @@ const SCENARIOS: Record<string, Trial> = {
           disks: [disk(1, {groups: [onDisk({sums: sums()})]}), otherEnd],
           changes: [change(2, {incarnation: 'old2', commit: 31, synced: 31, lastTerm: 3, atMs: 900})],
         },
-        seen: /index 26: n1 term 3, n2 term 2/,
         nodes: [1, 2],
       },
       'other bytes before the same index and term': {
         evidence: {
           disks: [disk(1, {groups: [onDisk({sums: sums()})]}), disk(2, {groups: [onDisk({sums: sums(12)})]})],
         },
-        seen: /index 12: n1 term 1, n2 term 1, different contents/,
         nodes: [1, 2],
       },
       'a tail that was kept behind an entry that took the place of another': {
@@ -1615,7 +1502,6 @@ const SCENARIOS: Record<string, Trial> = {
             }),
           ],
         },
-        seen: /index 25: n1 term 3, n2 term 4/,
         nodes: [1, 2],
       },
       'another term where both hold it for committed': {
@@ -1635,7 +1521,6 @@ const SCENARIOS: Record<string, Trial> = {
             }),
           ],
         },
-        seen: /index 21: n1 term 3, n2 term 1/,
       },
     },
     cannotSee: {
@@ -1666,7 +1551,6 @@ const SCENARIOS: Record<string, Trial> = {
     rejects: {
       'a write that was sent then and acknowledged': {
         evidence: {...minority, history: new Book().sent('a', 3, {invokedAtMs: 950, endedAtMs: 960}).operations},
-        seen: /1 write acknowledged, the first a at t\/0 offset 3/,
       },
     },
     cannotSee: {
@@ -1696,7 +1580,6 @@ const SCENARIOS: Record<string, Trial> = {
           starts: [start(2)],
           readings: [reading(2, {groups: [group({recovery: report({entries: 8})})]})],
         },
-        seen: /n2 __raft_metadata\/0, corrupt at wal_0_0.log@900: opened with 8 entries/,
         nodes: [2],
       },
       'refused at another place': {
@@ -1707,7 +1590,6 @@ const SCENARIOS: Record<string, Trial> = {
             reading(2, {groups: [], refused: [{group: broken.group, file: 'wal_0_0.log', at: 512, why: 'CRC'}]}),
           ],
         },
-        seen: /corrupt at wal_0_0.log@900: rejected at wal_0_0.log@512/,
       },
     },
     cannotSee: {
@@ -1724,7 +1606,6 @@ const SCENARIOS: Record<string, Trial> = {
     rejects: {
       'a leader without a vote': {
         evidence: new RecordedCluster().elect([2], 2).store([2], [1, 1, 2]).evidence,
-        seen: /n2 .* term 2/,
         nodes: [2],
       },
     },
@@ -1743,7 +1624,6 @@ const SCENARIOS: Record<string, Trial> = {
     rejects: {
       'one that was not': {
         evidence: {exits: [exit(1), exit(2, {asked: false, how: 'CRASHED (exit 70)'})]},
-        seen: /n2 CRASHED \(exit 70\)/,
         nodes: [2],
       },
     },
@@ -1773,13 +1653,13 @@ describe('checks', () => {
         expect(verdict.expected).not.toBe('')
         expect(verdict.seen).not.toBe('')
       })
-    for (const [what, {evidence: parts, seen, nodes, cause}] of Object.entries(trial.rejects))
+    for (const [what, {evidence: parts, nodes}] of Object.entries(trial.rejects))
       it(`${id}: rejects ${what}`, () => {
         const verdict = judge(parts)
         expect(verdict).toMatchObject({check: id, result: 'fail'})
-        expect(verdict.seen).toMatch(seen)
         if (nodes) expect(verdict.nodes).toEqual(nodes)
-        if (cause) expect(verdict.lines.find(l => l.label === 'cause')?.text).toMatch(cause)
+        expect(verdict.anomalies).not.toEqual([])
+        expect([...anomaliesOf(verdict), textOf(verdict)].join('\n')).toMatchSnapshot()
       })
     for (const [what, parts] of Object.entries(trial.cannotSee ?? {}))
       it(`${id}: is unknown with ${what}`, () => {
@@ -1816,12 +1696,8 @@ describe('what a failing verdict shows', () => {
       ],
     }
     const verdict = runCheck(check, evidence(parts), about, '')
-    expect(verdict.lines).toEqual([
-      {label: 'disk', text: 'term 3 vote 1 commit 31   wal_0_0.log@3496 (63 bytes, crc ok)'},
-      {label: 'node', text: 'term 1 vote 1 commit 0   reported after the restart'},
-      {label: 'cause', text: expect.stringContaining('Entry type 3 term 1 index 31')},
-      {label: 'see', text: 'chronik wal dump RUN/nodes/n2/wal/__meta/__raft_metadata/0/wal_0_0.log --at 3496 --hex'},
-    ])
+    expect(verdict.lines.map(({label}) => label)).toEqual(['disk', 'node', 'cause', 'see'])
+    expect(textOf(verdict)).toMatchSnapshot()
     expect(verdict.cites).toEqual([
       {kind: 'place', node: 2, file: 'nodes/n2/wal/__meta/__raft_metadata/0/wal_0_0.log', at: 3_496, bytes: 63},
       {kind: 'reading', node: 2, incarnation: 'new2', source: 'control', pushed: false},
@@ -1836,9 +1712,7 @@ describe('what a failing verdict shows', () => {
       disks: [disk(2)],
     }
     const verdict = runCheck(check, evidence(parts), about, '')
-    expect(verdict.cites).toMatchObject([
-      {kind: 'reading', node: 1, pushed: true, note: expect.stringMatching(/at term 4$/)},
-    ])
+    expect(verdict.cites).toMatchObject([{kind: 'reading', node: 1, pushed: true}])
   })
 
   it('a lost record is named with the disks that still hold it', () => {
@@ -1847,13 +1721,8 @@ describe('what a failing verdict shows', () => {
     const history = new Book().sent('a', 0).sent('b', 1).drained({0: 'a'}, 1).operations
     const parts = {history, disks: [disk(1, {records: held(['a', 'b'])}), disk(2)]}
     const verdict = runCheck(check, evidence(parts), about, '')
-    expect(verdict.lines.map(l => `${l.label} ${l.text}`)).toEqual([
-      'client b was acknowledged at t/0 offset 1 and was never read',
-      'n1 on its disk: t/0 offset 1, wal_0_0.log@100',
-      'n2 not on its disk',
-      'see RUN/history.jsonl, operation 2',
-    ])
-    expect(verdict.cites[0]).toEqual({kind: 'operation', operation: 2, note: 'p1 send b ok'})
+    expect(textOf(verdict)).toMatchSnapshot()
+    expect(verdict.cites[0]).toMatchObject({kind: 'operation', operation: 2})
   })
 })
 
@@ -1863,8 +1732,7 @@ it.each([
 ])('%s says how many logs a node had not opened when it was killed again', id => {
   const check = CHECKS.get(id)
   if (!check) throw new Error(`no ${id}`)
-  expect(runCheck(check, evidence(bounced()), about, '').seen).toMatch(/; 1 log not opened before the next kill$/)
-  expect(runCheck(check, evidence(restarted()), about, '').seen).not.toContain('not opened')
+  expect([bounced(), restarted()].map(parts => runCheck(check, evidence(parts), about, '').seen)).toMatchSnapshot()
 })
 
 it.each([

@@ -20,10 +20,8 @@ function judged(id: string, parts: Partial<EvidenceSet>, attached = true) {
 describe('checks of a cluster that the lab did not start', () => {
   it('evidence that is missing is named with what would give it', () => {
     const parts = {starts: [start(1)], readings: [reading(1)]}
-    expect(judged('hard-state-recovered', parts).because).toContain(
-      'it would need files (cluster attach --node-dir N=PATH)',
-    )
-    expect(judged('hard-state-recovered', parts, false).because).not.toContain('it would need')
+    expect(judged('hard-state-recovered', parts).because).toContain(lacking.disks)
+    expect(judged('hard-state-recovered', parts, false).because).not.toContain(lacking.disks)
   })
 
   it('a node that is 0 behind when last seen is not accused of being late', () => {

@@ -18,7 +18,8 @@ function judged(id: string, parts: Partial<EvidenceSet>): string {
   const check = CHECKS.get(id)
   if (!check) throw new Error(`no ${id}`)
   const {result, seen} = runCheck(check, evidence({readings, ...parts}), five, '')
-  return `${result}: ${seen}`
+  expect(seen).toMatchSnapshot()
+  return result
 }
 
 /** The disks of these nodes, some of which hold the one record. */
@@ -37,54 +38,48 @@ const wrote = new Book().sent('a', 0, {invokedAtMs: 950, endedAtMs: 960}).operat
 describe('checks of a cluster with more nodes than a topic has replicas', () => {
   it('acknowledged-on-quorum: two of its three replicas hold a record; the nodes that are none are not asked', () => {
     const {operations: history} = new Book().sent('a', 0)
-    expect(judged('acknowledged-on-quorum', {disks: disks(nodes, [2, 3]), history})).toMatch(/^pass/)
-    expect(judged('acknowledged-on-quorum', {disks: disks(nodes, [2]), history})).toMatch(
-      /^fail: 1 acknowledged record of 1/,
-    )
+    expect(judged('acknowledged-on-quorum', {disks: disks(nodes, [2, 3]), history})).toBe('pass')
+    expect(judged('acknowledged-on-quorum', {disks: disks(nodes, [2]), history})).toBe('fail')
     // Copies of three nodes, of which one holds it, and may: the other replicas were not copied.
-    expect(judged('acknowledged-on-quorum', {disks: disks([1, 2, 5], [2]), history})).toMatch(
-      /^unknown: copies of n1 n2 n5/,
-    )
-    expect(judged('acknowledged-on-quorum', {disks: disks([2, 3, 4], [2]), history})).toMatch(/^fail/)
+    expect(judged('acknowledged-on-quorum', {disks: disks([1, 2, 5], [2]), history})).toBe('unknown')
+    expect(judged('acknowledged-on-quorum', {disks: disks([2, 3, 4], [2]), history})).toBe('fail')
   })
 
   it('nothing-without-quorum: without a quorum of the cluster a partition may have one, and take writes', () => {
-    expect(judged('nothing-without-quorum', {faults: [killed(1, 4, 5)], starts, history: wrote})).toMatch(/^unknown/)
-    expect(judged('nothing-without-quorum', {faults: [killed(1, 3, 4)], starts, history: wrote})).toMatch(
-      /^fail: 1 write acknowledged/,
-    )
+    expect(judged('nothing-without-quorum', {faults: [killed(1, 4, 5)], starts, history: wrote})).toBe('unknown')
+    expect(judged('nothing-without-quorum', {faults: [killed(1, 3, 4)], starts, history: wrote})).toBe('fail')
   })
 
   it('nothing-without-quorum: with a quorum of the cluster a partition may have none, and must take nothing', () => {
-    expect(judged('nothing-without-quorum', {faults: [killed(3, 4)], starts, history: wrote})).toMatch(/^fail/)
-    expect(judged('nothing-without-quorum', {faults: [killed(1, 5)], starts, history: wrote})).toMatch(/^unknown/)
+    expect(judged('nothing-without-quorum', {faults: [killed(3, 4)], starts, history: wrote})).toBe('fail')
+    expect(judged('nothing-without-quorum', {faults: [killed(1, 5)], starts, history: wrote})).toBe('unknown')
   })
 
   it('leader-elected: a leader is expected from when a quorum was started again, also when not all were killed', () => {
     const late = change(4, {role: 'leader', term: 9, atMs: 12_000})
     const faults = [killed(1, 2, 3)]
     const starts = [1, 2, 3].map(n => start(n, {orderedAtMs: 10_000, readyAtMs: 11_500}))
-    expect(judged('leader-elected', {faults, starts, changes: [late]})).toMatch(/^pass: n4 leads term 9 after 2000 ms/)
-    expect(judged('leader-elected', {faults: [killed(1, 2)], starts, changes: [late]})).toMatch(/^fail: only after/)
+    expect(judged('leader-elected', {faults, starts, changes: [late]})).toBe('pass')
+    expect(judged('leader-elected', {faults: [killed(1, 2)], starts, changes: [late]})).toBe('fail')
   })
 
   it('leader-elected: a leader that died before the fault does not lead still, whatever it told last', () => {
     const faults = [killed(1)]
     const changes = [change(2, {role: 'leader', term: 3, atMs: 1, incarnation: 'old2'})]
     const exits = [{node: 2, incarnation: 'old2', how: 'SIGABRT', asked: false}]
-    expect(judged('leader-elected', {faults, changes})).toMatch(/^unknown: n2 leader .* already/)
-    expect(judged('leader-elected', {faults, changes, exits})).toMatch(/^fail: none within/)
+    expect(judged('leader-elected', {faults, changes})).toBe('unknown')
+    expect(judged('leader-elected', {faults, changes, exits})).toBe('fail')
   })
 
   it('entries-recovered: a log that was moved to other nodes while its node was dead has to go, not to be opened', () => {
     const here = [disk(1, {groups: [onDisk(), onDisk({group: 't/0', dir: 'wal/t/0'})]})]
     const starts = [start(1)]
     const moved = readings.map(r => (r.node === 1 ? reading(1, {groups: [group({voters: nodes})]}) : r))
-    expect(judged('entries-recovered', {disks: here, starts, readings: moved})).toMatch(/^pass/)
+    expect(judged('entries-recovered', {disks: here, starts, readings: moved})).toBe('pass')
     const stillOnIt = moved.map(r =>
       r.node === 1 ? r : reading(r.node, {groups: [group({group: 't/0', voters: [1, 2, 3]})]}),
     )
-    expect(judged('entries-recovered', {disks: here, starts, readings: stillOnIt})).toMatch(/^fail: n1 t\/0/)
+    expect(judged('entries-recovered', {disks: here, starts, readings: stillOnIt})).toBe('fail')
   })
 })
 

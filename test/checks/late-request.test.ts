@@ -20,19 +20,20 @@ const protocol = 'KIP-890'
 
 it.each<[string, Partial<LateRequestHistory>, string]>([
   ['it has no effect', {visible: ['a']}, 'pass'],
-  ['it commits the next transaction', {}, 'hazard: aborted read of record b'],
-  ['it does so despite KIP-890', {protocol}, 'fail: aborted read of record b'],
-  ['it does so although it was rejected', {late: {error: 'PRODUCER_FENCED', decides: ['b']}}, 'fail: aborted read'],
-  ['it arrived outside a transaction', {late: {decides: []}}, 'fail: aborted read'],
-  ['an earlier record is lost too', {visible: ['b']}, 'fail: committed record a is lost'],
-  ['a record is duplicated too', {visible: ['a', 'b', 'b']}, 'fail: duplicate'],
-  ['a transaction hangs', {hanging: [{partition: 't/0', stable: 2, end: 3}]}, 'fail: hanging transaction'],
-  ['it tears the next transaction', {transactions: lateAbort(true), visible: ['c']}, 'hazard: committed record b'],
-  ['a later write is lost too', {transactions: lateAbort(true), visible: []}, 'fail: committed record b'],
+  ['it commits the next transaction', {}, 'hazard'],
+  ['it does so despite KIP-890', {protocol}, 'fail'],
+  ['it does so although it was rejected', {late: {error: 'PRODUCER_FENCED', decides: ['b']}}, 'fail'],
+  ['it arrived outside a transaction', {late: {decides: []}}, 'fail'],
+  ['an earlier record is lost too', {visible: ['b']}, 'fail'],
+  ['a record is duplicated too', {visible: ['a', 'b', 'b']}, 'fail'],
+  ['a transaction hangs', {hanging: [{partition: 't/0', stable: 2, end: 3}]}, 'fail'],
+  ['it tears the next transaction', {transactions: lateAbort(true), visible: ['c']}, 'hazard'],
+  ['a later write is lost too', {transactions: lateAbort(true), visible: []}, 'fail'],
   ['the next commit is refused', {protocol, transactions: lateAbort(false), visible: []}, 'pass'],
   ['a refused commit is half visible', {protocol, transactions: lateAbort(false), visible: ['c']}, 'fail'],
 ])('a late request: %s', (_, more, verdict) => {
   const {judgement, hazard} = judgeLateRequest({...LATE_COMMIT, ...more})
-  expect(hazard ? `hazard: ${hazard}` : `${judgement.result}: ${judgement.seen}`).toContain(verdict)
+  expect(hazard ? 'hazard' : judgement.result).toBe(verdict)
+  expect(hazard ?? judgement.seen).toMatchSnapshot()
   expect(judgement.result === 'not applicable').toBe(hazard !== undefined)
 })

@@ -52,7 +52,7 @@ describe('missing evidence is not a failure', () => {
       const parts = {starts: [start(1, {caughtUpAtMs})], readings: [reading(1, {groups: [], partitions})]}
       return check('rejoined-and-caught-up', parts, {...KAFKA, lacking: {}})
     }
-    expect(l8r([2])).toMatchObject({result: 'fail', seen: 'n1 is outside the ISR of t/0'})
+    expect(l8r([2])).toMatchObject({result: 'fail', seen: expect.stringMatching(/n1 .*t\/0/)})
     expect([l8r([1, 2], 1_300).result, l8r([1, 2]).result]).toEqual(['pass', 'unknown'])
   })
 })

@@ -35,17 +35,24 @@ describe('what happened', () => {
     'nothing-vanished',
   ])('%s fails for a record that a consumer saw and the final read lacks', id => {
     const verdict = written().send(11, 'b', 1).read(12, ['a', 'b']).final(20, ['a']).check(id)
-    expect(verdict).toMatchObject({result: 'fail', loss: {permitted: false, summary: 'LOST 1 of 2'}})
+    expect(verdict).toMatchObject({result: 'fail', loss: {permitted: false}})
+    expect(verdict.loss?.summary).toMatchSnapshot()
   })
 
   it('a record that was read but never acknowledged is lost too', () => {
     const incident = written().send(11, 'b', undefined, {result: 'info'}).read(12, ['a', 'b']).final(20, ['a'])
-    expect(incident.check('nothing-vanished').loss?.summary).toBe('LOST 1 read but never acknowledged')
+    expect(incident.check('nothing-vanished')).toMatchObject({result: 'fail', loss: {permitted: false}})
+    expect(incident.check('nothing-vanished').loss?.summary).toMatchInlineSnapshot(
+      `"LOST 1 read but never acknowledged"`,
+    )
   })
 
   it('a topic that has vanished has lost all its records, and no power loss permits that', () => {
     const verdict = written().fault(20, POWER, ALL).final(30, [], {topicMissing: true}).check('no-lost-write')
-    expect(verdict).toMatchObject({result: 'fail', seen: expect.stringContaining('its topic no longer exists')})
+    expect(verdict.result).toBe('fail')
+    expect(verdict.seen).toMatchInlineSnapshot(
+      `"1 time: a was acknowledged at t/0 offset 0 and its topic no longer exists"`,
+    )
   })
 
   it.each([-1, 1] as const)('is counted in the same way with acks=%i', acks => {
@@ -56,18 +63,21 @@ describe('what happened', () => {
       .send(3, 'c', 3, own)
       .final(9, ['b', 'a', 'a'])
     const counts = recordCounts(evidence.history)
-    expect(recordCountsLine(counts)).toBe('3 acknowledged: 1 lost, 1 duplicated, 1 reordered')
+    expect(counts).toMatchObject({acknowledged: 3, lost: 1, duplicated: 1, reordered: 1})
+    expect(recordCountsLine(counts)).toMatchSnapshot()
     expect(counts.examples).toHaveLength(3)
   })
 
   it('no zero is claimed for the order and duplicates of an engine without a log', () => {
     const {history} = written().final(11, ['a']).evidence
-    expect(recordCountsLine(recordCounts(history, {offsets: 'no log'}))).toBe('1 acknowledged: 0 lost')
+    expect(recordCountsLine(recordCounts(history, {offsets: 'no log'}))).toMatchInlineSnapshot(
+      `"1 acknowledged: 0 lost"`,
+    )
   })
 
   it('no zero is claimed without a final read', () => {
     const {evidence} = written().read(11, ['a'])
-    expect(recordCountsLine(recordCounts(evidence.history))).toBe('1 acknowledged: 1 not read back')
+    expect(recordCountsLine(recordCounts(evidence.history))).toMatchInlineSnapshot(`"1 acknowledged: 1 not read back"`)
   })
 
   it('the newest of two final reads counts', () => {
@@ -79,7 +89,8 @@ describe('the loss of an acks=all record on an engine that does not fsync', () =
   it('is permitted when every replica lost its power, and names the setting', () => {
     expect(written().fault(20, POWER, ALL).final(30, []).check('no-lost-write')).toMatchObject({
       result: 'not applicable',
-      because: 'LOST 1 of 1 (permitted: no fsync before the ack; flush.messages=1 prevents it)',
+      loss: {permitted: true},
+      because: expect.stringContaining('flush.messages=1'),
     })
   })
 
@@ -231,8 +242,12 @@ describe('a power loss excuses only what it could have removed', () => {
   })
 
   it('says what was removed, apart from preallocated space', () => {
-    expect(describeRemoved(removing(null).removed)).toMatch(/removed no data .*4,096 preallocated/)
-    expect(describeRemoved(removing(null, 1, 2).removed)).toMatch(/removed 18 bytes on n2 n3, most in log/)
+    expect(describeRemoved(removing(null).removed)).toMatchInlineSnapshot(
+      `"the power loss removed no data (not counting 4,096 preallocated bytes)"`,
+    )
+    expect(describeRemoved(removing(null, 1, 2).removed)).toMatchInlineSnapshot(
+      `"3 power losses removed 18 bytes on n2 n3, most in log (not counting 12,288 preallocated bytes)"`,
+    )
   })
 })
 
@@ -350,9 +365,7 @@ describe('a group offset that is missing for a while', () => {
   ])
 
   it('is shown as lost after all replicas lost their power', () => {
-    expect(stale(committed().fault(20, POWER, ALL), 21).check('group-offsets-kept').loss?.summary).toMatch(
-      /^LOST committed offsets/,
-    )
+    expect(stale(committed().fault(20, POWER, ALL), 21).check('group-offsets-kept').loss?.summary).toMatch(/^LOST /)
   })
 
   it("is looked for in the partition that Java's hash gives", () => {

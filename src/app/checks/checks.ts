@@ -1,5 +1,5 @@
 import {formatCount} from '../../base/units.ts'
-import {fail, type Judgement, notApplicable, pass, unknown} from '../../checks/verdict.ts'
+import {type Judgement, notApplicable, pass, unknown} from '../../checks/verdict.ts'
 import {
   type Account,
   awaitsRetry,
@@ -14,6 +14,7 @@ import {type AppCase, type AppCheck, type AppChecks, accountsOfStep} from './app
 import {cause, causesOf, whyMissing, whyRepeated} from './causes.ts'
 import {opaqueDeadLetterTopic} from './dead-letters.ts'
 import {type AppEvidence, partitionName, timeIn} from './evidence.ts'
+import {serviceFails} from './failure.ts'
 import {historiesOf, SHOWN_MAX} from './input-history.ts'
 import {inOrderForEachKey} from './order.ts'
 import {isReadBack} from './topics.ts'
@@ -43,21 +44,32 @@ const everyInputHasItsOutput: AppCheck = about => {
   const expected = `the outputs of the baseline for each of ${formatCount(accounts.length)} inputs`
   const {lost, pending} = missingIn(about)
   const doubt = doubtAboutLoss(about)
-  if (lost.length > 0 && doubt) return unknown({expected, seen: `${share(lost, about)} missing`, because: doubt})
+  if (lost.length > 0 && doubt)
+    return unknown({reason: 'undecided', expected, seen: `${share(lost, about)} missing`, because: doubt})
   if (lost.length > 0) {
     const lines = [...historiesOf(lost, seen), ...causesOf(lost, seen, whyMissing)]
-    return fail({expected, seen: `${share(lost, about)} missing`, lines})
+    return serviceFails('output-missing', lost.length, {expected, seen: `${share(lost, about)} missing`, lines})
   }
   if (pending.length > 0)
-    return unknown({expected, seen: `${share(pending, about)} missing`, because: 'their offsets are not committed yet'})
+    return unknown({
+      reason: 'not exercised',
+      expected,
+      seen: `${share(pending, about)} missing`,
+      because: 'their offsets are not committed yet',
+    })
   const doubtful = accounts.filter(a => missingOn({...a, outputs: a.outputs.filter(o => o.deadLetter !== 'doubtful')}))
   const topic = doubtful.flatMap(a => a.outputs).find(o => o.deadLetter === 'doubtful')?.topic
   if (topic !== undefined) {
     const because = `${topic} has their ids, but perhaps not their content. If those are dead letters, add --dead-letters ${topic}`
-    return unknown({expected, seen: `${share(doubtful, about)} missing`, because})
+    return unknown({reason: 'undecided', expected, seen: `${share(doubtful, about)} missing`, because})
   }
   if (!accounts.some(a => a.expected.length > 0))
-    return unknown({expected, seen: 'no input', because: 'no input that has an output was acknowledged'})
+    return unknown({
+      reason: 'not exercised',
+      expected,
+      seen: 'no input',
+      because: 'no input that has an output was acknowledged',
+    })
   return pass({expected, seen: `${formatCount(accounts.flatMap(a => a.outputs).length)} outputs`})
 }
 
@@ -67,10 +79,11 @@ const everyInputIsRead: AppCheck = about => {
   const accounts = accountsOfStep(about).filter(a => a.commit)
   const skipped = accounts.filter(a => readsOf(a.input, seen).length === 0)
   const expected = 'every input is read before its offset is committed'
-  if (accounts.length === 0) return unknown({expected, seen: 'no commit', because: 'the service committed no offset'})
+  if (accounts.length === 0)
+    return unknown({reason: 'not exercised', expected, seen: 'no commit', because: 'the service committed no offset'})
   if (skipped.length === 0) return pass({expected, seen: `${formatCount(accounts.length)} read and committed`})
   const lines = [...historiesOf(skipped, seen), ...causesOf(skipped, seen, whyMissing)]
-  return fail({expected, seen: `${share(skipped, about)} never read`, lines})
+  return serviceFails('input-skipped', skipped.length, {expected, seen: `${share(skipped, about)} never read`, lines})
 }
 
 /** Inputs that, in this step, got more outputs than in the baseline. A fault may cause any number of retries. */
@@ -98,7 +111,7 @@ const noneTwice: AppCheck = about => {
   if (twice.length === 0) return pass({expected, seen: 'no duplicate'})
   if (duplicatesAllowed) return notApplicable(`duplicates are allowed: ${words}`)
   const see = {label: 'see', text: '--duplicates allowed, if at-least-once delivery is intended'}
-  return fail({
+  return serviceFails('output-duplicated', twice.length, {
     expected,
     seen: words,
     lines: [...historiesOf(twice, seen), ...causesOf(twice, seen, whyRepeated), see],
@@ -110,7 +123,11 @@ const filteredStayOut: AppCheck = about => {
   const leaked = surplusIn(about).filter(a => a.expected.length === 0)
   const expected = 'no output for an input that had none in the baseline'
   if (leaked.length === 0) return pass({expected, seen: 'none'})
-  return fail({expected, seen: `${share(leaked, about)} with an output`, lines: historiesOf(leaked, seen)})
+  return serviceFails('output-unexpected', leaked.length, {
+    expected,
+    seen: `${share(leaked, about)} with an output`,
+    lines: historiesOf(leaked, seen),
+  })
 }
 
 export function isCommittedEarly(account: Account): boolean {
@@ -128,8 +145,12 @@ const committedAfterDone: AppCheck = about => {
   const words = `${share(early, about)} committed early`
   if (lost.length === 0) return notApplicable(`${words}, and none of them was lost`)
   const doubt = doubtAboutLoss(about)
-  if (doubt) return unknown({expected, seen: words, because: doubt})
-  return fail({expected, seen: `${words}, ${formatCount(lost.length)} lost`, lines: historiesOf(lost, about.seen)})
+  if (doubt) return unknown({reason: 'undecided', expected, seen: words, because: doubt})
+  return serviceFails('committed-early', lost.length, {
+    expected,
+    seen: `${words}, ${formatCount(lost.length)} lost`,
+    lines: historiesOf(lost, about.seen),
+  })
 }
 
 /** After a fault the service resumes by itself, until no input is pending. */
@@ -138,7 +159,9 @@ const resumes: AppCheck = about => {
   const expected = 'the service resumes and processes every input'
   if (rejected !== undefined) {
     const found = {expected, seen: 'inputs are not acknowledged since the fault', because: rejected}
-    return seen.source === 'feed' ? fail({...found, lines: [{label: 'feed', text: rejected}]}) : unknown(found)
+    return seen.source === 'feed'
+      ? serviceFails('service-stalled', undefined, {...found, lines: [{label: 'feed', text: rejected}]})
+      : unknown({reason: 'undecided', ...found})
   }
   if (about.dropouts) return droppedOut(about.dropouts, seen)
   const waiting = stoodMs === undefined ? [] : pendingIn(about)
@@ -146,14 +169,22 @@ const resumes: AppCheck = about => {
   const lines = historiesOf(waiting, seen)
   const wait = `${formatCount(waiting.length)} inputs are pending`
   if (allEnded(seen))
-    return fail({expected, seen: `${wait}, and no instance runs`, lines: [...lines, cause(ALL_ENDED)]})
+    return serviceFails('instance-exit', undefined, {
+      expected,
+      seen: `${wait}, and no instance runs`,
+      lines: [...lines, cause(ALL_ENDED)],
+    })
   const last = lastMovedMs(seen, new Set(waiting.map(a => partitionName(a.input))))
   if (last > 0) lines.push({label: 'last', text: `output or commit for their partitions at ${timeIn(last)}`})
   const assigned = seen.assignments.find(a => a.atMs >= fromMs && a.atMs > last - IN_FLIGHT_MS)
   if (assigned) lines.push({label: 'group', text: `rebalanced at ${timeIn(assigned.atMs)}`})
   if (assigned && assigned.atMs < last + REBALANCE_MS)
     lines.push(cause('it has not resumed since its group was rebalanced'))
-  return fail({expected, seen: `${wait}, with no progress for ${Math.round((stoodMs ?? 0) / 1_000)} s`, lines})
+  return serviceFails('service-stalled', waiting.length, {
+    expected,
+    seen: `${wait}, with no progress for ${Math.round((stoodMs ?? 0) / 1_000)} s`,
+    lines,
+  })
 }
 
 function droppedOut({instances, waitedMs}: NonNullable<AppCase['dropouts']>, seen: AppEvidence): Judgement {
@@ -164,7 +195,11 @@ function droppedOut({instances, waitedMs}: NonNullable<AppCase['dropouts']>, see
     return {label: `instance ${instance}`, text}
   })
   const found = new Set(instances.map(({instance}) => `instance ${instance} is running but has stopped consuming`))
-  return fail({expected: 'every running instance rejoins its group', seen: [...found].join('; '), lines})
+  return serviceFails('service-stalled', instances.length, {
+    expected: 'every running instance rejoins its group',
+    seen: [...found].join('; '),
+    lines,
+  })
 }
 
 function pendingIn(about: AppCase): Account[] {
@@ -205,7 +240,7 @@ export const staysUp: AppCheck = ({seen, fromMs, hadRejection}) => {
       {label: `instance ${instance}`, text: `ended with ${alone?.how} at ${timeIn(endedAtMs)}`},
       ...(alone?.lastLines ?? []).map(text => ({label: '', text})),
     ])
-  return fail({expected, seen: `${ended.length} ended`, lines})
+  return serviceFails('instance-exit', ended.length, {expected, seen: `${ended.length} ended`, lines})
 }
 
 function tracksIds({baseline}: AppEvidence): boolean {

@@ -1,8 +1,9 @@
 import {formatCount} from '../../base/units.ts'
-import {fail, type Judgement, pass, unknown, type VerdictLine} from '../../checks/verdict.ts'
+import {type Judgement, pass, unknown, type VerdictLine} from '../../checks/verdict.ts'
 import {isAcknowledged} from './account.ts'
 import {cause} from './causes.ts'
 import {type AppEvidence, partitionName, type Read, timeIn} from './evidence.ts'
+import {serviceFails} from './failure.ts'
 import {SHOWN_MAX} from './input-history.ts'
 import {adviceOn} from './libraries.ts'
 
@@ -37,11 +38,11 @@ export function finalValuesMatch({seen, initial, actual, references}: FinalValue
   if (keys.length === 0) {
     if (differingKeys(initial, reference).length > 0) return pass({expected, seen: `${total} keys match`})
     const because = 'they do not change with further inputs and carry no id, so they cannot show a loss'
-    return unknown({expected, seen: `${total} constant values`, because})
+    return unknown({reason: 'not exercised', expected, seen: `${total} constant values`, because})
   }
   const words = `${formatCount(keys.length)} of ${total} keys differ`
   const because = whyOtherInputs(seen, keys) ?? whyNotRepeatable(reference, second)
-  if (because !== undefined) return unknown({expected, seen: words, because})
+  if (because !== undefined) return unknown({reason: 'undecided', expected, seen: words, because})
   const lines: VerdictLine[] = keys
     .slice(0, SHOWN_MAX)
     .map(key => ({label: 'key', text: `${key} is ${shown(actual, key)}, and ${shown(reference, key)} without faults`}))
@@ -57,7 +58,7 @@ export function finalValuesMatch({seen, initial, actual, references}: FinalValue
     lines.push(cause('results are written outside a transaction, so redelivered inputs count twice (at least once)'))
   const advice = isAtLeastOnce && adviceOn('transactions', seen)
   if (advice) lines.push({label: 'fix', text: advice})
-  return fail({expected, seen: words, lines})
+  return serviceFails('final-value-differs', keys.length, {expected, seen: words, lines})
 }
 
 /** Why the fault-free run may have processed other inputs than the run with faults. */

@@ -1,9 +1,10 @@
 import {formatCount} from '../../base/units.ts'
-import {fail, type Judgement, notApplicable, pass} from '../../checks/verdict.ts'
+import {type Judgement, notApplicable, pass} from '../../checks/verdict.ts'
 import {type Account, isAcknowledged} from './account.ts'
 import {type AppCheck, accountsOfStep} from './app-case.ts'
 import {cause} from './causes.ts'
 import {type Output, partitionName} from './evidence.ts'
+import {serviceFails} from './failure.ts'
 import {historiesOf, SHOWN_MAX} from './input-history.ts'
 
 const expected = 'outputs of one key in one partition, in the order of their inputs'
@@ -46,7 +47,11 @@ export const inOrderForEachKey: AppCheck = about => {
   const [own, other] = [account, behind].map(a => a.writes.find(w => w.topic === output.topic))
   if (own && own.acks !== 0 && !isAcknowledged(own)) lines.push(cause('a failed write is retried after later writes'))
   else if (own && other && own.askedAtMs >= other.askedAtMs) lines.push(cause('the service sent them in this order'))
-  return fail({expected, seen: `${formatCount(late.length)} of ${formatCount(firsts.length)} out of order`, lines})
+  return serviceFails('output-reordered', late.length, {
+    expected,
+    seen: `${formatCount(late.length)} of ${formatCount(firsts.length)} out of order`,
+    lines,
+  })
 }
 
 function spreadKeys(outputs: readonly Output[]): Judgement | undefined {
@@ -60,7 +65,7 @@ function spreadKeys(outputs: readonly Output[]): Judgement | undefined {
   }
   const spread = [...keys.values()].filter(k => k.partitions.size > 1)
   if (spread.length === 0) return undefined
-  return fail({
+  return serviceFails('key-in-several-partitions', spread.length, {
     expected,
     seen: `${formatCount(spread.length)} of ${formatCount(keys.size)} keys in several partitions`,
     lines: [

@@ -1,12 +1,14 @@
 // Checks for a service without inputs. Each distinct record that it tried to write counts as an input.
+
 import {endOfLimit} from '../../base/cpu-waits.ts'
 import {formatCount} from '../../base/units.ts'
-import {fail, pass, unknown} from '../../checks/verdict.ts'
+import {pass, unknown} from '../../checks/verdict.ts'
 import {type Account, isAcknowledged, isRecurring} from './account.ts'
 import {type AppCase, type AppCheck, type AppChecks, accountsOfStep} from './app-case.ts'
 import {cause, causesOf, whyMissing, whyRepeated} from './causes.ts'
 import {ALL_ENDED, allEnded, staysUp} from './checks.ts'
 import type {AppEvidence} from './evidence.ts'
+import {serviceFails} from './failure.ts'
 import {historiesOf, SHOWN_MAX} from './input-history.ts'
 import {inOrderForEachKey} from './order.ts'
 
@@ -21,19 +23,28 @@ const everyRecordArrives: AppCheck = about => {
   const sent = `${formatCount(accounts.length)} sent`
   if (missing.length > 0) {
     const lines = [...historiesOf(missing, seen), ...causesOf(missing, seen, whyMissing)]
-    return fail({expected, seen: `${formatCount(missing.length)} of ${sent} missing`, lines})
+    return serviceFails('output-missing', missing.length, {
+      expected,
+      seen: `${formatCount(missing.length)} of ${sent} missing`,
+      lines,
+    })
   }
   if (unsent.length > 0) {
     const lines = unsent.slice(0, SHOWN_MAX).map(value => ({label: '--sent', text: `"${value}" is in no output topic`}))
     const isOnWire = seen.inputs.some(input => input.text === unsent[0])
     if (!isOnWire) lines.push(cause('the service gave up on the record before it reached a broker'))
-    return fail({expected, seen: `${formatCount(unsent.length)} missing`, lines})
+    return serviceFails('output-missing', unsent.length, {
+      expected,
+      seen: `${formatCount(unsent.length)} missing`,
+      lines,
+    })
   }
   if (mostlyRecurs(about)) {
     const because = 'a lost record cannot be told from the next equal one. Give each a unique field, or use --feed'
-    return unknown({expected, seen: 'the same records again and again', because})
+    return unknown({reason: 'undecided', expected, seen: 'the same records again and again', because})
   }
-  if (accounts.length === 0) return unknown({expected, seen: 'no record', because: 'the service wrote nothing'})
+  if (accounts.length === 0)
+    return unknown({reason: 'not exercised', expected, seen: 'no record', because: 'the service wrote nothing'})
   return pass({expected, seen: sent})
 }
 
@@ -67,7 +78,7 @@ const noRecordArrivesTwice: AppCheck = about => {
   const words = `${formatCount(twice.length)} of ${formatCount(accounts.length)} duplicated`
   if (twice.length === 0 || duplicatesAllowed)
     return pass({expected, seen: twice.length === 0 ? 'no duplicate' : words})
-  return fail({
+  return serviceFails('output-duplicated', twice.length, {
     expected,
     seen: words,
     lines: [...historiesOf(twice, seen), ...causesOf(twice, seen, whyRepeated)],
@@ -77,8 +88,12 @@ const noRecordArrivesTwice: AppCheck = about => {
 const writesGoOn: AppCheck = ({seen, stoodMs}) => {
   const expected = 'the service resumes writing'
   if (stoodMs === undefined) return pass({expected, seen: 'it does'})
-  if (allEnded(seen)) return fail({expected, seen: 'no instance runs', lines: [cause(ALL_ENDED)]})
-  return fail({expected, seen: `nothing arrived for ${Math.round(stoodMs / 1_000)} s`})
+  if (allEnded(seen))
+    return serviceFails('instance-exit', undefined, {expected, seen: 'no instance runs', lines: [cause(ALL_ENDED)]})
+  return serviceFails('service-stalled', undefined, {
+    expected,
+    seen: `nothing arrived for ${Math.round(stoodMs / 1_000)} s`,
+  })
 }
 
 export const WRITER_CHECKS: AppChecks = [

@@ -60,13 +60,19 @@ export interface RestartSignature {
   case: RestartCase
 }
 
-/** What identifies a finding of rapid faults or of a schedule. */
+/** What identifies a finding of a suite, a lab, a session, rapid faults or a schedule. */
 export interface CheckSignature {
   /** The check with which the finding begins. */
   check: string
   /** What that check has seen, without numbers: the broken rule, the node's error, or the kinds of anomaly. */
   anomalies?: string[]
-  /** Present if many bugs fail the check in this way. The entry then applies only to runs with this seed. */
+  /** Of an exit: the functions on its stack, such as `save < compact < main`. An entry without it accepts all. */
+  callPaths?: string[]
+  /** The suite or lab. Absent: rapid faults or a schedule. */
+  suite?: string
+  /** Its step, if many bugs fail the check in this way. `*` replaces numbers. */
+  step?: string
+  /** Under random faults, if many bugs fail the check in this way. The entry applies only to runs with this seed. */
   seed?: string
   /** The other failures of the run, each as its check and what that has seen. */
   consequences?: string[]

@@ -1,7 +1,6 @@
 // What the crash search reports: its coverage, and each finding.
 
 import type {NodeId} from '../ids.ts'
-import type {Finding} from './finding.ts'
 import type {Limit} from './limits.ts'
 import type {FileSystemModel} from './power-loss.ts'
 import type {SourceExcerpt, SourceLines} from './source-lines.ts'
@@ -285,7 +284,7 @@ export interface FailedCell {
   fault: CrashFault
 }
 
-export interface CrashFinding extends Finding {
+export interface CrashFinding {
   /** The cause whose prediction has held. Absent: none has. */
   cause?: string
   /** The site of the guilty operation. Absent: none was found. */

@@ -133,6 +133,8 @@ export interface EngineContract {
   separateControllers?: boolean
   /** Its nodes may run on a clock of chronik's, which gives them clock faults and lets tests skip idle time. */
   sharedClock?: true | {whyNot: string}
+  /** Of an engine file: whether it permits tests to skip idle time. */
+  skipsIdleTime?: boolean
   /** Its nodes use little CPU and memory, so `explore` runs more clusters in parallel. */
   lightweight?: boolean
   /** Its timeouts are so short that a run keeps one CPU busy, instead of waiting for them. */

@@ -212,6 +212,12 @@ export interface NodeLive {
   residentBytes: number
 }
 
+/** A response without its clocks and counters, which advance although the node's state stays the same. */
+export function withoutMeasurements(live: NodeLive): Partial<NodeLive> {
+  const {sequence, uptimeMs, monotonicMs, connections, wal, heardMs, residentBytes, ...state} = live
+  return state
+}
+
 /**
  * Sent to watchers when a group of this node changed its role, leader, term, vote, commit or members, or synced more of
  * what is committed.

@@ -40,15 +40,20 @@ export interface Removed extends Possibility {
   changes: number
   /** The files that lost data or had such a change, the largest loss first; at most five. */
   files: string[]
+  /** What it undid, with the changes of names first; at most five. Absent: nothing. */
+  reverted?: RevertedChange[]
   /** No change that it undid is older than this. Absent: it undid none, or the age is not known. */
   ageMs?: number
 }
 
 /** The loss of one file or name. Any `what` other than `bytes` is a reverted file operation. */
-interface FileLoss {
+export interface RevertedChange {
   path: string
   what: string
   bytes: number
+}
+
+interface FileLoss extends RevertedChange {
   preallocated?: number
   ageMs?: number
 }
@@ -58,16 +63,27 @@ const FILES_MAX = 5
 export function removedBy(node: NodeId, lost: readonly FileLoss[], {fileSystem, notOnExt4}: Possibility = {}): Removed {
   const real = lost.filter(l => l.bytes > 0 || l.what !== 'bytes').sort((a, b) => b.bytes - a.bytes)
   const oldest = real.reduce((most, l) => Math.max(most, l.ageMs ?? Infinity), -Infinity)
+  const reverted = real
+    .toSorted((a, b) => harmRank(a) - harmRank(b))
+    .slice(0, FILES_MAX)
+    .map(({path, what, bytes}) => ({path, what, bytes}))
   return {
     node,
     bytes: real.reduce((sum, l) => sum + l.bytes, 0),
     preallocated: lost.reduce((sum, l) => sum + (l.preallocated ?? 0), 0),
     changes: real.filter(l => l.what !== 'bytes').length,
     files: [...new Set(real.map(l => l.path))].slice(0, FILES_MAX),
+    ...(reverted.length > 0 && {reverted}),
     ...(Number.isFinite(oldest) ? {ageMs: oldest} : {}),
     ...(fileSystem ? {fileSystem} : {}),
     ...(notOnExt4 ? {notOnExt4} : {}),
   }
+}
+
+/** A lost name takes a whole file with it, and a file that returns seldom does harm. */
+function harmRank({what}: RevertedChange): number {
+  if (what === 'removal') return 2
+  return what === 'bytes' ? 1 : 0
 }
 
 export function removedAnything({bytes, changes}: Removed): boolean {

@@ -23,6 +23,9 @@ export const RAFT_RULES = {
 
 export type RaftRule = keyof typeof RAFT_RULES
 
+/** The kind of anomaly of a write that breaks one of these rules. It explains the other failures of its run. */
+export const BROKEN_RULE = 'broken-rule'
+
 export interface StoryEvent {
   /** On the run's time axis. */
   atMs: number

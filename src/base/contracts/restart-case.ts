@@ -1,5 +1,4 @@
 // The cases and results of `verify restart`, as labs and reports store them.
-import type {Finding} from './finding.ts'
 import type {FieldDifference, Json} from './generated-calls.ts'
 
 export const RESTARTS = ['stop', 'kill', 'power loss', 'absence'] as const
@@ -34,7 +33,7 @@ export interface CallSequence {
 
 export interface RestartCase extends ServerPlan, CallSequence {}
 
-export interface RestartFinding extends Finding, RestartCase {
+export interface RestartFinding extends RestartCase {
   /** The main difference, without names and numbers. */
   kind: string
   differences: FieldDifference[]

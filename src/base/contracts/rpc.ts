@@ -5,4 +5,4 @@ export const LINE_BYTES_MAX = 1_048_576
 export const RESPONSE_BYTES_MAX = 16 * LINE_BYTES_MAX
 
 /** Version of the supervisor's protocol. `hello` and `shutdown` never change. */
-export const SUPERVISOR_PROTOCOL = 4
+export const SUPERVISOR_PROTOCOL = 5

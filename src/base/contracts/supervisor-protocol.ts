@@ -17,6 +17,8 @@ export type SupervisorReply =
   | {id: number; progress: Fact}
   | {event: JournalEvent}
   | {changed: ClusterSnapshot}
+  /** Sent to every client. The node has been killed with its tracer. */
+  | {tracerDied: NodeId}
   | {group: GroupChange & {node: NodeId; incarnation: string}}
 
 export interface SupervisorResponses {

@@ -3,7 +3,8 @@
 import {withoutLocalPaths} from '../local-paths.ts'
 import {codeBlock, markdownDocument, text} from '../markdown-text.ts'
 import {packageVersion} from '../package-root.ts'
-import {redactText} from '../secrets.ts'
+import {knownSecrets} from '../redaction/known-secrets.ts'
+import {secretSpans, withoutSpans} from '../secrets.ts'
 
 const TITLE_CHARACTERS = 140
 
@@ -28,13 +29,10 @@ export interface BugReport {
   settings?: readonly string[]
 }
 
-export type Redact = (text: string) => string
-
-/** `redact` removes the secrets that only the run knows. */
-export function bugReportText(report: BugReport, redact: Redact = String): string {
-  const title = shareable(report.title, redact)
+export function bugReportText(report: BugReport): string {
+  const title = shareable(report.title)
   const section = (heading: string, paragraphs: readonly Paragraph[] = []): string | Absent => {
-    const body = paragraphsText(paragraphs, redact).trimEnd()
+    const body = paragraphsText(paragraphs).trimEnd()
     return body !== '' && `## ${heading}\n\n${body}`
   }
   const machine = `${process.platform} ${process.arch}, tested with chronik ${packageVersion()}`
@@ -49,8 +47,8 @@ export function bugReportText(report: BugReport, redact: Redact = String): strin
 }
 
 /** As Markdown, without local paths and secrets. */
-export function paragraphsText(paragraphs: readonly Paragraph[], redact: Redact = String): string {
-  const sentence = (value: string): string => text(shareable(value, redact))
+export function paragraphsText(paragraphs: readonly Paragraph[]): string {
+  const sentence = (value: string): string => text(shareable(value))
   const render = (paragraph: Paragraph): Array<string | Absent> => {
     if (!paragraph) return []
     if (typeof paragraph === 'string') return [sentence(paragraph)]
@@ -59,13 +57,14 @@ export function paragraphsText(paragraphs: readonly Paragraph[], redact: Redact 
       const items = paragraph.list.flatMap(item => (item ? sentence(item) : []))
       return [items.map((item, at) => `${paragraph.isNumbered ? `${at + 1}.` : '-'} ${item}`).join('\n')]
     }
-    const lines = paragraph.block.flatMap(line => shareable(line, redact).split('\n'))
+    const lines = paragraph.block.flatMap(line => shareable(line).split('\n'))
     return lines.length === 0 ? [] : [paragraph.caption && sentence(paragraph.caption), codeBlock(lines)]
   }
   return markdownDocument(paragraphs.flatMap(render))
 }
 
 /** Paths and secrets are removed before the text is escaped, because they could not be recognised afterwards. */
-function shareable(value: string, redact: Redact): string {
-  return withoutLocalPaths(redactText(redact(value)).shown, process.cwd())
+function shareable(value: string): string {
+  const rest = knownSecrets.redact(value)
+  return withoutLocalPaths(withoutSpans(rest, secretSpans(rest, {isOutput: true})), process.cwd())
 }

@@ -4,10 +4,11 @@ import type {MembersInForce} from '../../base/contracts/node-state.ts'
 import {termsWithoutLog} from '../../base/contracts/terms.ts'
 import {formatMembers} from '../../base/format-members.ts'
 import type {GroupName, Index, NodeId, Term} from '../../base/ids.ts'
-import {distinct, some} from '../../base/lists.ts'
+import {some} from '../../base/lists.ts'
 import {majorityOf} from '../../base/majority.ts'
 import {count} from '../../base/plural.ts'
 import {formatCount} from '../../base/units.ts'
+import {anomaly} from '../anomalies/index.ts'
 import {defineCheck} from '../check.ts'
 import {wasDamaged} from '../damage.ts'
 import type {About, DiskReading, Evidence, EvidenceSet, GroupReading, Operation, PushedChange} from '../evidence.ts'
@@ -24,7 +25,6 @@ import {lastingRaftLogs, newestCopies, termAt, withEntries} from './disk.ts'
 
 export const acknowledgedOnQuorum = defineCheck({
   name: 'acknowledged-on-quorum',
-  failureMeans: 'data loss',
   title: 'acknowledged records and committed entries are on a quorum of disks',
   titleWithoutLog: () => 'committed entries are on a quorum of disks',
   description:
@@ -92,15 +92,18 @@ function committedOnQuorum(evidence: Evidence, about: About): Judgement | undefi
     const limit = termsWithoutLog(about.lacks) ? '' : '; records are not decoded'
     return checked.length === 0 ? undefined : pass({expected, seen: `${some(checked)}${limit}`})
   }
-  const words = ({change, term, on, voters}: (typeof short)[number]): string =>
-    `${change.group}: n${change.node} reported commit ${change.commit} at term ${change.term}; of ${nodeWords(voters)} ${on.length === 0 ? 'none has' : `only ${nodeWords(on)} ${on.length === 1 ? 'has' : 'have'}`} entry ${change.commit}${term === undefined ? '' : ` of term ${term}`}`
+  const anomalies = short.map(({change: {atMs, commit, group, node, term}, term: entryTerm, on, voters}) =>
+    anomaly(
+      'commit-without-quorum',
+      {nodes: [node], atMs},
+      {group, index: commit, term, entryTerm, holders: on, voters},
+    ),
+  )
   return fail({
     expected,
-    seen: some(short.map(words)),
+    anomalies,
     because: 'committed entries can be lost',
-    nodes: distinct(short.map(s => s.change.node)),
     entries: short.slice(0, 1).map(({change: {group, node}}) => ({group, node})),
-    lines: short.slice(0, 3).map(s => ({label: 'disk', text: words(s)})),
     cites: short
       .slice(0, 3)
       .map(({change: c}) => changeCite(c, `n${c.node} reported commit ${c.commit} of ${c.group} at term ${c.term}`)),
@@ -138,7 +141,6 @@ function membersSeen(readings: EvidenceSet['readings']): Map<GroupName, Map<stri
 /** For a leader that was never replaced. With acks=1, records may be lost if the leader never returns. */
 export const acknowledgedByLeaderOnDisk = defineCheck({
   name: 'acknowledged-by-leader-on-disk',
-  failureMeans: 'data loss',
   title: 'records acknowledged with acks=1 are on at least one disk',
   description:
     'Every record acknowledged with `acks=1` is on at least one disk. After a leader change, a missing one is unknown.',
@@ -251,6 +253,7 @@ function onDisks(evidence: Evidence, about: About, acks: -1 | 1, areEntriesOnQuo
     return notApplicable("this engine's workload uses acks=1, which does not guarantee a quorum")
   if (sends.length === 0)
     return unknown({
+      reason: 'not exercised',
       expected,
       seen: 'no write was acknowledged before the disks were copied',
       because: 'no workload had run yet',
@@ -314,26 +317,26 @@ function onDisks(evidence: Evidence, about: About, acks: -1 | 1, areEntriesOnQuo
   const seen = (few: readonly Operation[]): string =>
     `${count(few.length, 'acknowledged record')} of ${sends.length.toLocaleString('en')} on fewer disks`
   if (lacking.length === 0 && unproven !== undefined)
-    return unknown({expected, seen: `copies of ${nodeWords(copies.map(c => c.node))}`, because: unproven})
+    return unknown({
+      reason: 'unreadable',
+      expected,
+      seen: `copies of ${nodeWords(copies.map(c => c.node))}`,
+      because: unproven,
+    })
   if (lacking.length === 0) {
     const what = `${formatCount(gonePermitted.length)} of ${formatCount(sends.length)}`
     const loss = gonePermitted.length > 0 ? permittedLoss(what, [...reasons].join('; ')) : undefined
     const because = loss?.summary ?? `${seen(short)}: injected faults destroyed some of their copies`
     return {...notApplicable(because), expected, seen: seen(short), loss}
   }
-  const first = lacking[0]
-  const on = [...holdersOf(first)]
+  const [first] = lacking
+  const {endedAtMs: atMs, offset, value} = first
+  const facts = {group: `${first.topic}/${first.partition}`, value, offset, holders: [...holdersOf(first)]}
   return fail({
     expected,
+    anomalies: [anomaly('write-without-quorum', {atMs}, facts)],
     seen: seen(lacking),
     because: 'a write was acknowledged without being stored on a quorum',
-    lines: [
-      {
-        label: 'client',
-        text: `operation ${first.number}: ${first.value} acknowledged at ${first.topic}/${first.partition} offset ${first.offset}`,
-      },
-      {label: 'disk', text: on.length === 0 ? 'on no disk' : `only on ${nodeWords(on)}`},
-    ],
     cites: lacking.slice(0, 20).map(o => ({kind: 'operation', operation: o.number})),
   })
 }

@@ -1,17 +1,18 @@
+import type {AnomalyHarm} from '../../base/contracts/anomaly.ts'
 import {type Terms, termsWithoutLog} from '../../base/contracts/terms.ts'
 import {some} from '../../base/lists.ts'
 import {count} from '../../base/plural.ts'
+import {described} from '../anomalies/index.ts'
 import {type Check, defineCheck, nothingToCheck} from '../check.ts'
-import type {About, DiskReading, Evidence, Operation} from '../evidence.ts'
+import type {About, Cite, DiskReading, Evidence, Operation} from '../evidence.ts'
 import {anomalyText} from '../history/anomaly-text.ts'
 import {type Anomaly, type HistoryReading, readHistory} from '../history.ts'
 import {assess, lostRecords, permittedLoss, reasonsOf, type Tally} from '../promise/assess.ts'
-import {type Cite, fail, type Judgement, pass, unknown, type VerdictLine} from '../verdict.ts'
+import {fail, type Judgement, pass, unknown, type VerdictLine} from '../verdict.ts'
 import {inRun, placeWords} from '../words.ts'
 
 /** A check that fails on some kinds of anomaly in the client history. */
-interface Rule<Name extends string = string>
-  extends Pick<Check<Name>, 'name' | 'failureMeans' | 'title' | 'description'> {
+interface Rule<Name extends string = string> extends Pick<Check<Name>, 'name' | 'title' | 'description'> {
   needs?: Check['needs']
   expected: string
   kinds: ReadonlyArray<Anomaly['kind']>
@@ -29,9 +30,22 @@ interface Rule<Name extends string = string>
   withoutLog?(terms: Terms): Pick<Rule, 'title' | 'expected'> & Partial<Pick<Rule, 'because' | 'summary'>>
 }
 
+/** The other kinds are wrong results. */
+const LOSSES: ReadonlyArray<Anomaly['kind']> = [
+  'lost-write',
+  'unseen',
+  'deleted-too-much',
+  'vanished',
+  'group-offset-regress',
+]
+
+function harmOf({kind}: Anomaly): AnomalyHarm {
+  return LOSSES.includes(kind) ? 'loss' : 'wrong result'
+}
+
 function rule<const Name extends string>(r: Rule<Name>): Check<Name> {
-  const {name, failureMeans, title, description, needs = []} = r
-  const header = {name, failureMeans, title, description, needs}
+  const {name, title, description, needs = []} = r
+  const header = {name, title, description, needs}
   const worded = (terms: Terms | undefined): Rule => ({...r, ...(terms && r.withoutLog?.(terms))})
   return defineCheck({
     ...header,
@@ -53,7 +67,13 @@ function judge(r: Rule, evidence: Evidence, about: About): Judgement {
   const loss = r.loses === 'records' && isAffected ? lostRecords(evidence, about) : undefined
   if (violation.count > 0) return {...broken(r, violation, evidence, about), loss}
   if (undecided.count > 0)
-    return {...broken(r, undecided, evidence, about), result: 'unknown', because: reasonsOf(undecided), loss}
+    return {
+      ...broken(r, undecided, evidence, about),
+      result: 'unknown',
+      reason: 'undecided',
+      because: reasonsOf(undecided),
+      loss,
+    }
   const missing = judgeMissingEvidence(r, reading, evidence.history, about)
   if (missing) return {...missing, loss}
   if (permitted.count > 0) {
@@ -83,7 +103,12 @@ function judgeMissingEvidence(
     const terms = termsWithoutLog(about.lacks)
     const unread = terms ? `not every ${terms.item} was read back` : `not read to the end: ${some(undrained)}`
     const seen = undrained.length > 0 ? unread : 'nothing was read back'
-    return unknown({expected, seen, because: `unread ${terms?.item ?? 'record'}s cannot be checked`})
+    return unknown({
+      reason: 'unreadable',
+      expected,
+      seen,
+      because: `unread ${terms?.item ?? 'record'}s cannot be checked`,
+    })
   }
   const seen = r.unseen?.(reading)
   if (seen === undefined) return undefined
@@ -92,9 +117,17 @@ function judgeMissingEvidence(
 
 function broken(r: Rule, {count: times, examples: found}: Tally, {disks, history}: Evidence, about: About): Judgement {
   const first = found[0]
-  const texts = found.slice(0, 4).map(anomaly => anomalyText(anomaly, history, about.lacks))
+  const anomalies = found.map(one => {
+    const {key: group, kind, offset, operations, value} = one
+    // A loss has happened after its first operation. Any other anomaly shows in its last one.
+    const shownBy = numbered(history, one.lost ? Math.min(...operations) : Math.max(...operations))
+    const facts = {group, value, offset, operations}
+    return described(kind, harmOf(one), anomalyText(one, history, about.lacks), {atMs: shownBy?.endedAtMs, facts})
+  })
+  const texts = anomalies.slice(0, 4).map(({text}) => text)
   return fail({
     expected: r.expected,
+    anomalies,
     seen: `${count(times, 'time')}: ${some(texts)}${times > 4 ? ' …' : ''}`,
     because: r.because,
     lines: [
@@ -167,7 +200,6 @@ function placesOf(found: readonly Anomaly[], disks: readonly DiskReading[]): Cit
 
 export const noLostWrite = rule({
   name: 'no-lost-write',
-  failureMeans: 'data loss',
   title: 'no acknowledged record is lost',
   description: 'No acknowledged record is lost, whatever its `acks`, and no log starts later than requested.',
   expected: 'the final read contains every acknowledged record that was not deleted',
@@ -184,7 +216,6 @@ export const noLostWrite = rule({
 
 export const allReadBack = rule({
   name: 'all-read-back',
-  failureMeans: 'data loss',
   title: 'the final read returns every acknowledged record',
   description: 'The final read contains every acknowledged record.',
   expected: 'a read from the first record to the last returns every acknowledged record',
@@ -202,7 +233,6 @@ export const allReadBack = rule({
 
 export const oneRecordPerOffset = rule({
   name: 'one-record-per-offset',
-  failureMeans: 'client anomaly',
   title: 'no offset is read with two different records',
   needs: ['offsets'],
   description: 'No offset is observed with two values.',
@@ -220,7 +250,6 @@ export const oneRecordPerOffset = rule({
 
 export const noDuplicate = rule({
   name: 'no-duplicate',
-  failureMeans: 'client anomaly',
   title: 'no record is duplicated',
   needs: ['offsets'],
   description: "No value appears at two offsets, and no idempotent producer's next batch is rejected as out of order.",
@@ -240,7 +269,6 @@ export const noDuplicate = rule({
 
 export const orderKept = rule({
   name: 'order-kept',
-  failureMeans: 'client anomaly',
   title: 'records are stored and read in the order they were sent',
   needs: ['offsets'],
   description: "Each client's writes and reads stay in order.",
@@ -253,7 +281,6 @@ export const orderKept = rule({
 
 export const nothingSkipped = rule({
   name: 'nothing-skipped',
-  failureMeans: 'client anomaly',
   title: 'no consumer skips a record',
   needs: ['offsets'],
   description: 'No consumer skips a record.',
@@ -271,7 +298,6 @@ export const nothingSkipped = rule({
 
 export const nothingVanished = rule({
   name: 'nothing-vanished',
-  failureMeans: 'data loss',
   title: 'records that were read do not disappear',
   needs: ['repeatable-reads'],
   description: 'A record that was read does not disappear.',
@@ -291,7 +317,6 @@ export const nothingVanished = rule({
 
 export const noAbortedRead = rule({
   name: 'no-aborted-read',
-  failureMeans: 'client anomaly',
   title: 'no rejected or unsent record is read',
   description: 'No rejected, aborted or unsent record is read.',
   expected: 'every value read comes from a send that did not definitely fail',
@@ -309,7 +334,6 @@ export const noAbortedRead = rule({
 
 export const realTimeOrder = rule({
   name: 'real-time-order',
-  failureMeans: 'client anomaly',
   title: 'operations respect real-time order',
   needs: ['offsets'],
   description:
@@ -335,7 +359,6 @@ export const realTimeOrder = rule({
 
 export const groupOffsetsKept = rule({
   name: 'group-offsets-kept',
-  failureMeans: 'data loss',
   title: 'committed group offsets are not rolled back',
   description: "A group's offset is never older than its last commit.",
   needs: ['groups'],

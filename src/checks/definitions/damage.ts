@@ -1,9 +1,9 @@
-import type {NodeId} from '../../base/ids.ts'
 import {distinct, some} from '../../base/lists.ts'
 import {count} from '../../base/plural.ts'
+import {anomaly, type KnownAnomaly} from '../anomalies/index.ts'
 import {defineCheck} from '../check.ts'
-import type {DiskReading, GroupReading} from '../evidence.ts'
-import {type Cite, fail, pass, unknown} from '../verdict.ts'
+import type {Cite, DiskReading, GroupReading} from '../evidence.ts'
+import {fail, pass, unknown} from '../verdict.ts'
 import {placeCite, placeWords} from '../words.ts'
 
 interface Damaged {
@@ -17,7 +17,6 @@ function name(file: string): string {
 
 export const damageRefused = defineCheck({
   name: 'damage-refused',
-  failureMeans: 'broken invariant',
   title: 'a corrupt log is rejected, not silently truncated',
   description: 'A restarted node refuses a corrupt log, and reports the same file and byte as the inspector.',
   source: 'disk contents',
@@ -29,8 +28,9 @@ export const damageRefused = defineCheck({
     const damaged = disks.flatMap(disk =>
       disk.after === '' ? [] : disk.groups.filter(g => g.damage.length > 0).map((group): Damaged => ({disk, group})),
     )
-    if (damaged.length === 0) return unknown({expected, seen: 'no corrupt log', because: 'no file was corrupted'})
-    const wrong: Array<{node: NodeId; of: Damaged; text: string}> = []
+    if (damaged.length === 0)
+      return unknown({reason: 'not exercised', expected, seen: 'no corrupt log', because: 'no file was corrupted'})
+    const wrong: Array<{of: Damaged; anomaly: KnownAnomaly}> = []
     const silent: string[] = []
     const recut: string[] = []
     for (const of of damaged) {
@@ -46,29 +46,30 @@ export const damageRefused = defineCheck({
         continue
       }
       const where = `n${disk.node} ${group.group}, corrupt at ${placeWords(group.damage[0])}`
+      const when = {nodes: [disk.node], atMs: start?.orderedAtMs}
+      const log = {group: group.group, place: {file, at, bytes: group.damage[0].bytes}}
       if (refused && (name(refused.file) !== name(file) || refused.at !== at))
-        wrong.push({node: disk.node, of, text: `${where}: rejected at ${name(refused.file)}@${refused.at}`})
-      else if (!refused && opened)
         wrong.push({
-          node: disk.node,
           of,
-          text: `${where}: opened with ${opened.recovery?.entries ?? 'its'} entries${opened.recovery?.born ? ', recreated empty' : ''}`,
+          anomaly: anomaly('refused-at-wrong-place', when, {...log, refusedAt: `${name(refused.file)}@${refused.at}`}),
         })
-      else if (!refused) silent.push(where)
+      else if (!refused && opened) {
+        const {entries, born: isRecreated} = opened.recovery ?? {}
+        wrong.push({of, anomaly: anomaly('corrupt-log-opened', when, {...log, entries, isRecreated})})
+      } else if (!refused) silent.push(where)
     }
     if (wrong.length > 0)
       return fail({
         expected,
-        seen: some(wrong.map(w => w.text)),
+        anomalies: wrong.map(w => w.anomaly),
         because: 'entries that other nodes rely on may have been lost silently',
-        nodes: distinct(wrong.map(w => w.node)),
-        lines: wrong.slice(0, 5).map(w => ({label: 'node', text: w.text})),
         cites: wrong
           .slice(0, 10)
           .map(({of: {disk, group}}): Cite => placeCite(disk.node, disk.dir, group.damage[0], group.damage[0].why)),
       })
     if (silent.length > 0)
       return unknown({
+        reason: 'no evidence',
         expected,
         seen: some(silent.map(s => `${s}: the node did not report on it`)),
         because: 'the node must report how it handled the log',

@@ -1,11 +1,13 @@
 import {type HardStateFound, type Place, votesDiffer} from '../../base/contracts/disk-reading.ts'
-import type {GroupName, Index, NodeId, Term} from '../../base/ids.ts'
+import type {Index, NodeId, Term} from '../../base/ids.ts'
 import {distinct, some} from '../../base/lists.ts'
 import {count} from '../../base/plural.ts'
+import {anomaly, describeAnomaly, type FactsOf, type KindName, type KnownAnomaly} from '../anomalies/index.ts'
 import {defineCheck} from '../check.ts'
 import {wasDamaged} from '../damage.ts'
 import {
   type About,
+  type Cite,
   type DiskReading,
   type Evidence,
   type GroupReading,
@@ -16,20 +18,34 @@ import {
 import {wasReplaced} from '../node-changes.ts'
 import {Permissions} from '../promise/permissions.ts'
 import {isChangedByWorkload, wasDeleted} from '../topic-orders.ts'
-import {type Cite, fail, type Judgement, pass, unknown, type VerdictLine} from '../verdict.ts'
-import {changeCite, hardStateWords, nodeWords, placeCite, placeWords, seeCommand} from '../words.ts'
+import {fail, type Judgement, pass, unknown, type VerdictLine} from '../verdict.ts'
+import {changeCite, nodeWords, placeCite, seeCommand} from '../words.ts'
 
 interface Found {
+  anomaly: KnownAnomaly
   node: NodeId
-  group: GroupName
   dir: string
   /** The evidence, if it is a location in the copy. */
   place?: Place
   /** The evidence, if it is a report of a node. */
   cite?: Cite
-  words: string
   /** chronik cannot decode it, which does not make it wrong. */
   unsupported?: true
+}
+
+/** An anomaly of one log in a copy. */
+function inLog<Name extends KindName>(
+  {node, dir, copiedAtMs}: DiskReading,
+  kind: Name,
+  facts: FactsOf<Name> & {place?: Place},
+): Found {
+  const place = facts.place && placeOf(facts.place)
+  return {anomaly: anomaly(kind, {nodes: [node], atMs: copiedAtMs}, {...facts, place}), node, dir, place}
+}
+
+/** Without the other fields of what was found there. */
+export function placeOf({file, at, bytes}: Place): Place {
+  return {file, at, bytes}
 }
 
 /** Checks every group on every disk, and combines what is wrong into one verdict. */
@@ -41,16 +57,22 @@ function judgeGroups(
 ): Judgement {
   const groups = disks.flatMap(d => d.groups)
   if (groups.length === 0)
-    return unknown({expected, seen: 'no groups in the disk copies', because: 'the disk copies contain no log'})
+    return unknown({
+      reason: 'no evidence',
+      expected,
+      seen: 'no groups in the disk copies',
+      because: 'the disk copies contain no log',
+    })
   const all = disks.flatMap(d => d.groups.flatMap(g => look(d, g)))
   const found = all.filter(f => !f.unsupported)
   if (found.length === 0 && all.length > 0) {
-    const seen = some(all.map(f => `n${f.node} ${f.group}: ${f.words}`))
-    return unknown({expected, seen, because: 'the disk reader cannot decode these files'})
+    const seen = some(all.map(f => describeAnomaly(f.anomaly)))
+    return unknown({reason: 'unreadable', expected, seen, because: 'the disk reader cannot decode these files'})
   }
   const without = distinct(disks.flatMap(d => (d.groups.length === 0 ? [d.node] : [])))
   if (found.length === 0 && without.length > 0)
     return unknown({
+      reason: 'no evidence',
       expected,
       seen: `no log of ${nodeWords(without)}`,
       because: 'every node should have a log',
@@ -59,19 +81,12 @@ function judgeGroups(
   if (found.length === 0) return pass({expected, seen: sound(groups)})
   return fail({
     expected,
-    seen: some(found.map(f => `n${f.node} ${f.group}: ${f.words}`)),
-    nodes: distinct(found.map(f => f.node)),
-    lines: [
-      ...found.slice(0, 5).map((f): VerdictLine => {
-        const where = f.place ? `   ${placeWords(f.place)}` : ''
-        return {label: 'disk', text: `n${f.node} ${f.group}  ${f.words}${where}`}
-      }),
-      ...found
-        .slice(0, 1)
-        .flatMap((f): VerdictLine[] => (f.place ? [{label: 'see', text: seeCommand(f.dir, f.place)}] : [])),
-    ],
+    anomalies: found.map(f => f.anomaly),
+    lines: found
+      .slice(0, 1)
+      .flatMap((f): VerdictLine[] => (f.place ? [{label: 'see', text: seeCommand(f.dir, f.place)}] : [])),
     cites: found.flatMap((f): Cite[] =>
-      f.place ? [placeCite(f.node, f.dir, f.place, f.words)] : f.cite ? [f.cite] : [],
+      f.place ? [placeCite(f.node, f.dir, f.place, describeAnomaly(f.anomaly))] : f.cite ? [f.cite] : [],
     ),
   })
 }
@@ -125,7 +140,6 @@ function total(groups: readonly GroupReading[], of: (g: GroupReading) => number)
 
 export const recordsValid = defineCheck({
   name: 'records-valid',
-  failureMeans: 'broken invariant',
   title: 'every record on disk is framed and checksummed',
   description:
     "Every record has a valid frame and checksum. Torn data appears only where a crash can leave it; after a power loss on Kafka, that is anywhere past a partition's recovery point.",
@@ -149,11 +163,7 @@ export const recordsValid = defineCheck({
         group.damage
           .filter(d => !(about.losesUnsynced && d.unflushed))
           .map(d => ({
-            node: disk.node,
-            group: group.group,
-            dir: disk.dir,
-            place: d,
-            words: d.why,
+            ...inLog(disk, 'invalid-record', {group: group.group, place: d, why: d.why}),
             unsupported: d.undecided,
           })),
       ),
@@ -162,7 +172,6 @@ export const recordsValid = defineCheck({
 
 export const payloadsDecode = defineCheck({
   name: 'payloads-decode',
-  failureMeans: 'broken invariant',
   title: 'every payload matches its record type',
   description: 'Every payload decodes as its declared kind and encodes to the same bytes.',
   source: 'disk contents',
@@ -179,23 +188,18 @@ export const payloadsDecode = defineCheck({
         )} decoded`,
       (disk, group) => [
         ...group.undecodable.map(u => ({
-          node: disk.node,
-          group: group.group,
-          dir: disk.dir,
-          place: u as Place,
-          words: u.why,
+          ...inLog(disk, 'invalid-record', {group: group.group, place: u as Place, why: u.why}),
           unsupported: u.unsupported,
         })),
         ...group.terms
           .filter(t => t.term === 0)
-          .map(t => ({node: disk.node, group: group.group, dir: disk.dir, words: `entry ${t.from} has term 0`})),
+          .map(t => inLog(disk, 'entry-without-term', {group: group.group, index: t.from})),
       ],
     ),
 })
 
 export const logWithoutHoles = defineCheck({
   name: 'log-without-holes',
-  failureMeans: 'broken invariant',
   title: 'the log has no gaps and its terms never decrease',
   description: 'Indexes have no gap, and terms never decrease.',
   source: 'disk contents',
@@ -212,15 +216,10 @@ export const logWithoutHoles = defineCheck({
           'entries',
         )} in ${count(groups.length, 'log')}`,
       unlessExplained(e, about, (disk, group) => {
-        const found: Found[] = group.holes.map(h => ({
-          node: disk.node,
-          group: group.group,
-          dir: disk.dir,
-          words: `index ${h.from} to ${h.to} is missing`,
-        }))
-        for (const {file, at, bytes, why, chain} of group.damage)
-          if (chain)
-            found.push({node: disk.node, group: group.group, dir: disk.dir, place: {file, at, bytes}, words: why})
+        const log = {group: group.group}
+        const found = group.holes.map(({from, to}) => inLog(disk, 'gap-in-log', {...log, from, to}))
+        for (const damage of group.damage)
+          if (damage.chain) found.push(inLog(disk, 'broken-chain', {...log, place: damage, why: damage.why}))
         let term: Term = 0
         for (const [at, run] of group.terms.entries()) {
           // Kafka keeps entries that a snapshot covers, and those may have older terms.
@@ -228,22 +227,19 @@ export const logWithoutHoles = defineCheck({
           const reachesSnapshot = (group.terms[at + 1]?.from ?? group.lastIndex + 1) > group.snapshot.index
           if (reachesSnapshot) term = Math.max(term, group.snapshot.term)
           if (run.term < term)
-            found.push({
-              node: disk.node,
-              group: group.group,
-              dir: disk.dir,
-              words: `the term decreases from ${term} to ${run.term} at index ${run.from}`,
-            })
+            found.push(inLog(disk, 'entry-terms-decrease', {...log, from: term, to: run.term, index: run.from}))
           term = run.term
         }
         const kept = group.entries + group.holes.reduce((sum, h) => sum + h.to - h.from + 1, 0)
         if (group.lastIndex - group.firstIndex + 1 !== kept)
-          found.push({
-            node: disk.node,
-            group: group.group,
-            dir: disk.dir,
-            words: `${group.entries} entries in ${group.firstIndex} to ${group.lastIndex}`,
-          })
+          found.push(
+            inLog(disk, 'wrong-entry-count', {
+              ...log,
+              entries: group.entries,
+              from: group.firstIndex,
+              to: group.lastIndex,
+            }),
+          )
         return found
       }),
     ),
@@ -251,7 +247,6 @@ export const logWithoutHoles = defineCheck({
 
 export const hardStateFitsLog = defineCheck({
   name: 'hard-state-fits-log',
-  failureMeans: 'broken invariant',
   title: 'the last HardState is consistent with the log',
   description:
     "The last HardState's term and commit index are consistent with the log and snapshot. With an engine's `disk` function, the commit index may lag behind the snapshot, and so may a term on which the node has not acted.",
@@ -267,25 +262,28 @@ export const hardStateFitsLog = defineCheck({
         const {hardState} = group
         // Raft does not say in which order a program writes these, or how soon it stores a commit index.
         const isAnyOrder = readsItemsOnly(about)
-        const at = {node: disk.node, group: group.group, dir: disk.dir}
         if (!hardState) {
-          const words = `${group.entries} entries and no HardState`
-          return group.entries > 0 ? [{...at, words, unsupported: isAnyOrder || undefined}] : []
+          const found = inLog(disk, 'no-hard-state', {group: group.group, entries: group.entries})
+          return group.entries > 0 ? [{...found, unsupported: isAnyOrder || undefined}] : []
         }
         const newest = group.terms.reduce((most, t) => Math.max(most, t.term), group.snapshot.term)
-        const why: string[] = []
+        const log: Record<string, number> = {}
         const isTermDue = !isAnyOrder || mayHaveActedAfter(hardState.term, disk, group, e)
-        if (hardState.term < newest && isTermDue) why.push(`entries of term ${newest}`)
+        if (hardState.term < newest && isTermDue) log['entries of term'] = newest
         const {commit} = hardState
-        if (commit !== undefined && commit > group.lastIndex) why.push(`last index ${group.lastIndex}`)
+        if (commit !== undefined && commit > group.lastIndex) log['last index'] = group.lastIndex
         if (commit !== undefined && commit < group.snapshot.index && !isAnyOrder)
-          why.push(`snapshot index ${group.snapshot.index}`)
-        return why.length === 0
-          ? []
-          : [{...at, place: hardState, words: `${hardStateWords(hardState)} conflicts with ${why.join(', ')}`}]
+          log['snapshot index'] = group.snapshot.index
+        const facts = {group: group.group, place: hardState, hardState: valuesOf(hardState), log}
+        return Object.keys(log).length === 0 ? [] : [inLog(disk, 'hard-state-conflict', facts)]
       }),
     ),
 })
+
+/** Without its place. */
+export function valuesOf({term, vote, voteId, commit}: HardStateFound): Omit<HardStateFound, keyof Place> {
+  return {term, vote, voteId, commit}
+}
 
 /** False if the node's reports show no action in a later term. A crash may then have come before that was stored. */
 function mayHaveActedAfter(term: Term, {node, copiedAtMs}: DiskReading, {group}: GroupReading, e: Evidence): boolean {
@@ -296,7 +294,6 @@ function mayHaveActedAfter(term: Term, {node, copiedAtMs}: DiskReading, {group}:
 /** Compares the votes on disk with the voters that new leaders reported. */
 export const oneVotePerTerm = defineCheck({
   name: 'one-vote-per-term',
-  failureMeans: 'broken invariant',
   title: 'each node votes at most once per term and persists its vote',
   description:
     "No node ever stored two votes for one term, and every vote that a leader counted is on the voter's disk.",
@@ -332,7 +329,7 @@ export const oneVotePerTerm = defineCheck({
 })
 
 function votesKept(
-  {node, dir}: DiskReading,
+  disk: DiskReading,
   group: GroupReading,
   isPreVote: (state: GroupReading['votes'][number]) => boolean,
 ): Found[] {
@@ -341,13 +338,14 @@ function votesKept(
   const name = ({vote, voteId}: HardStateFound): string | NodeId => voteId ?? vote
   let term: Term = 0
   for (const v of group.votes) {
-    const at = {node, group: group.group, dir, place: v as Place}
+    const at = {group: group.group, place: v, term: v.term}
     const before = voted.get(v.term)
     if (v.vote !== 0 && before !== undefined && votesDiffer(before, v) && !isPreVote(v))
-      found.push({...at, words: `voted for ${name(before)} and for ${name(v)} in term ${v.term}`})
+      found.push(inLog(disk, 'stored-two-votes', {...at, votes: [name(before), name(v)]}))
     if (v.vote === 0 && before !== undefined && v.term === term)
-      found.push({...at, words: `lost its vote for ${name(before)} in term ${v.term}`})
-    if (v.term < term) found.push({...at, words: `the term decreased from ${term} to ${v.term}`})
+      found.push(inLog(disk, 'stored-vote-lost', {...at, vote: name(before)}))
+    if (v.term < term)
+      found.push(inLog(disk, 'stored-term-decreased', {group: group.group, place: v, from: term, to: v.term}))
     if (v.vote !== 0 && before === undefined) voted.set(v.term, v)
     term = Math.max(term, v.term)
   }
@@ -380,8 +378,16 @@ function votesGiven(
         c.term > (group.votes[0]?.term ?? Number.POSITIVE_INFINITY),
     )
     .map(leader => {
-      const words = `voted for n${leader.node} in term ${leader.term} but did not persist the vote`
+      const facts = {group: group.group, term: leader.term, vote: leader.node}
       const kept = group.votes.some(v => v.term === leader.term && !votesDiffer(v, {vote: leader.node}))
-      return {kept, found: {node, group: group.group, dir, words, cite: changeCite(leader)}}
+      return {
+        kept,
+        found: {
+          anomaly: anomaly('vote-not-stored', {nodes: [node], atMs: leader.atMs}, facts),
+          node,
+          dir,
+          cite: changeCite(leader),
+        },
+      }
     })
 }

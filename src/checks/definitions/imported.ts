@@ -2,10 +2,12 @@ import {votesDiffer} from '../../base/contracts/disk-reading.ts'
 import type {GroupName, Index, NodeId} from '../../base/ids.ts'
 import {distinct, some} from '../../base/lists.ts'
 import {count} from '../../base/plural.ts'
+import {anomaly, describeAnomaly, type FactsOf, type KindName, type KnownAnomaly} from '../anomalies/index.ts'
 import {defineCheck} from '../check.ts'
 import {sinceLastDamage} from '../damage.ts'
 import {
   type About,
+  type Cite,
   type DiskReading,
   type EvidenceSet,
   type GroupReading,
@@ -14,15 +16,14 @@ import {
 } from '../evidence.ts'
 import {Permissions} from '../promise/permissions.ts'
 import {wasDeleted} from '../topic-orders.ts'
-import {type Cite, fail, pass, unknown, type VerdictLine} from '../verdict.ts'
-import {hardStateWords, isMetadata, nodeWords, placeCite, placeWords, seeCommand} from '../words.ts'
-import {raftLogs} from './disk.ts'
+import {fail, pass, unknown, type VerdictLine} from '../verdict.ts'
+import {nodeWords, placeCite, placeWords, seeCommand} from '../words.ts'
+import {placeOf, raftLogs, valuesOf} from './disk.ts'
 import {committedRecordsGone} from './topic-replicas.ts'
 
 interface Lost {
   disk: DiskReading
-  group: string
-  words: string
+  anomaly: KnownAnomaly
   /** Where it was in the earlier copy, and where it is in the later one. */
   was?: Place
   is?: Place
@@ -31,7 +32,6 @@ interface Lost {
 /** Compares two copies of the same disks, from before and after a restart. */
 export const persistedStateKept = defineCheck({
   name: 'persisted-state-kept',
-  failureMeans: 'data loss',
   title: 'persisted state survives the restart',
   description:
     'Between two copies of a disk, term, vote and commit index do not regress, and no committed entry changes or disappears. For Kafka topics, this applies below the checkpointed high watermark.',
@@ -62,7 +62,7 @@ export const persistedStateKept = defineCheck({
       const [disk, ...later] = e.disks.filter(d => d.node === node)
       const after = later.at(-1)
       if (!after) continue
-      lost.push(...committedRecordsGone(disk, after, e, about).map(gone => ({disk, ...gone})))
+      lost.push(...committedRecordsGone(disk, after, e, about).map(gone => ({disk, anomaly: gone})))
       for (const g of disk.groups)
         if (g.highWatermark && !after.groups.some(now => now.group === g.group) && !isGone(g, after, e.topicOrders))
           unmatched.push(`n${node} ${g.group}`)
@@ -70,14 +70,15 @@ export const persistedStateKept = defineCheck({
     if (lost.length > 0)
       return fail({
         expected,
-        seen: some(lost.map(l => `n${l.disk.node} ${l.group}: ${l.words}`)),
-        because: lost[0].words,
-        nodes: distinct(lost.map(l => l.disk.node)),
+        anomalies: lost.map(l => l.anomaly),
         lines: [...lost.slice(0, 6).map(lineOf), ...seeLines(lost)],
-        cites: lost.flatMap((l): Cite[] => (l.was ? [placeCite(l.disk.node, l.disk.dir, l.was, l.words)] : [])),
+        cites: lost.flatMap((l): Cite[] =>
+          l.was ? [placeCite(l.disk.node, l.disk.dir, l.was, describeAnomaly(l.anomaly))] : [],
+        ),
       })
     if (alone.length > 0 || pairs.length === 0)
       return unknown({
+        reason: 'no evidence',
         expected,
         seen: alone.length > 0 ? `no later copy of ${nodeWords(alone)}` : 'no earlier copy',
         because: 'two copies of each disk are needed',
@@ -88,19 +89,26 @@ export const persistedStateKept = defineCheck({
     )
     if (aside.length > 0)
       return unknown({
+        reason: 'undecided',
         expected,
         seen: `marked as deleted: ${some(aside)}`,
         because: 'the copies do not show whether a client deleted these topics',
       })
     if (unmatched.length > 0)
       return unknown({
+        reason: 'undecided',
         expected,
         seen: `missing from the later copy: ${some(unmatched)}`,
         because: 'the copies do not show whether these partitions were deleted or reassigned',
       })
     const groups = pairs.flatMap(p => p.before.groups)
     if (groups.length === 0)
-      return unknown({expected, seen: 'no logs in the disk copies', because: 'the disk copies contain no log'})
+      return unknown({
+        reason: 'no evidence',
+        expected,
+        seen: 'no logs in the disk copies',
+        because: 'the disk copies contain no log',
+      })
     return pass({
       expected,
       seen: `${count(groups.length, 'log')} of ${nodeWords(distinct(pairs.map(p => p.before.node)))}, ${count(
@@ -126,10 +134,8 @@ function isPutAside({group, topicId = ''}: GroupReading, {groups, putAside = []}
 }
 
 function lineOf(l: Lost): VerdictLine {
-  const group = isMetadata(l.group) ? '' : `${l.group}  `
-  const was = l.was ? `   ${placeWords(l.was)}` : ''
   const is = l.is ? ` → ${placeWords(l.is)}` : ''
-  return {label: `n${l.disk.node}`, text: `${group}${l.words}${was}${is}`}
+  return {label: `n${l.disk.node}`, text: `${describeAnomaly(l.anomaly)}${is}`}
 }
 
 function seeLines(lost: readonly Lost[]): VerdictLine[] {
@@ -140,7 +146,8 @@ function seeLines(lost: readonly Lost[]): VerdictLine[] {
 /** The index up to which entries must survive, and the reason. */
 interface Kept {
   index: Index
-  because: 'were committed' | 'were stored on a quorum in its latest term'
+  /** Otherwise they were stored on a quorum in its latest term. */
+  wasCommitted: boolean
 }
 
 function keptFrom(
@@ -155,8 +162,8 @@ function keptFrom(
   const committed = isObserved ? 0 : committedBefore(e, disk, g)
   const reported = g.hardState?.commit !== undefined
   const held = about.oneMoment && !reported ? heldByQuorum(first, g.group, about.quorum) : 0
-  if (held > committed) return {index: held, because: 'were stored on a quorum in its latest term'}
-  return {index: committed, because: 'were committed'}
+  if (held > committed) return {index: held, wasCommitted: false}
+  return {index: committed, wasCommitted: true}
 }
 
 /**
@@ -189,9 +196,13 @@ function takenBack(
   permissions: Permissions,
 ): Lost[] {
   const now = after.groups.find(other => other.group === g.group)
-  const of = (words: string, was?: Place, is?: Place): Lost => ({disk: before, group: g.group, words, was, is})
+  const where = {nodes: [before.node], atMs: after.copiedAtMs}
+  const of: Say = (kind, facts, was, is) => {
+    const all = {...facts, group: g.group, place: was && placeOf(was)} as FactsOf<typeof kind>
+    return {disk: before, anomaly: anomaly(kind, where, all), was, is}
+  }
   if (!now && isPutAside(g, after)) return []
-  if (!now) return g.records > 0 ? [of(`its log of ${count(g.records, 'record')} is missing`)] : []
+  if (!now) return g.records > 0 ? [of('log-deleted', {records: g.records})] : []
   return [
     ...hardStateWentBack(g, now, before.node, permissions, of),
     ...votesTwice(g, now, of),
@@ -199,7 +210,7 @@ function takenBack(
   ]
 }
 
-type Say = (words: string, was?: Place, is?: Place) => Lost
+type Say = <Name extends KindName>(kind: Name, facts: Omit<FactsOf<Name>, 'group'>, was?: Place, is?: Place) => Lost
 
 function hardStateWentBack(
   g: GroupReading,
@@ -211,13 +222,13 @@ function hardStateWentBack(
   const was = g.hardState
   const is = now.hardState
   if (!was) return []
-  if (!is) return [of(`Deleted ${hardStateWords(was)}`, was)]
+  if (!is) return [of('hard-state-rolled-back', {before: valuesOf(was)}, was)]
   if (is.term < was.term || (is.commit ?? 0) < (was.commit ?? 0))
-    return [of(`${hardStateWords(was)} was rolled back to ${hardStateWords(is)}`, was, is)]
+    return [of('hard-state-rolled-back', {before: valuesOf(was), after: valuesOf(is)}, was, is)]
   // A follower in Kafka 3 stores the leader in place of its vote (FollowerState.election), and grants no further vote.
   const isDecided = was.vote === node || (g.termLeader === undefined && now.termLeader !== undefined)
   if (is.term === was.term && was.vote !== 0 && is.vote === 0 && !permissions.mayClearVote(isDecided))
-    return [of(`the vote for ${was.vote} in term ${was.term} was lost`, was, is)]
+    return [of('stored-vote-lost', {term: was.term, vote: was.vote}, was, is)]
   return []
 }
 
@@ -225,7 +236,7 @@ function hardStateWentBack(
 function votesTwice(g: GroupReading, now: GroupReading, of: Say): Lost[] {
   return g.votes.flatMap(v => {
     const other = now.votes.find(w => w.term === v.term && w.vote !== 0 && votesDiffer(w, v))
-    return v.vote !== 0 && other ? [of(`voted for ${v.vote} and for ${other.vote} in term ${v.term}`, v, other)] : []
+    return v.vote !== 0 && other ? [of('stored-two-votes', {term: v.term, votes: [v.vote, other.vote]}, v, other)] : []
   })
 }
 
@@ -233,27 +244,18 @@ function votesTwice(g: GroupReading, now: GroupReading, of: Say): Lost[] {
  * What was committed has to be unchanged, unless a snapshot contains it now. Later entries may be replaced by a new
  * leader.
  */
-function entriesGone(g: GroupReading, now: GroupReading, {index: until, because}: Kept, of: Say): Lost[] {
+function entriesGone(g: GroupReading, now: GroupReading, {index: until, wasCommitted}: Kept, of: Say): Lost[] {
   const committed = Math.min(until, g.lastIndex)
   if (g.hasNoEntryList) return []
   const says = g.hardState?.commit === undefined ? undefined : g.hardState
   const from = Math.max(g.firstIndex, now.snapshot.index + 1)
   if (committed < from) return []
   if (now.lastIndex < committed)
-    return [of(`entries ${Math.max(from, now.lastIndex + 1)} to ${committed} ${because}, but are missing`, g.hardState)]
-  if (now.firstIndex > from)
-    return [
-      of(`entries ${from} to ${now.firstIndex - 1} ${because}, but are missing and not covered by a snapshot`, says),
-    ]
+    return [of('entries-missing', {from: Math.max(from, now.lastIndex + 1), to: committed, wasCommitted}, g.hardState)]
+  if (now.firstIndex > from) return [of('entries-missing', {from, to: now.firstIndex - 1, wasCommitted}, says)]
   for (let index = from; index <= committed; index = nextChange(g, now, index)) {
     const [was, is] = [termAt(g, index), termAt(now, index)]
-    if (was !== is)
-      return [
-        of(
-          `${because === 'were committed' ? 'committed entry' : 'entry'} ${index} changed from term ${was} to term ${is}`,
-          says,
-        ),
-      ]
+    if (was !== is) return [of('entry-replaced', {index, from: was, to: is, wasCommitted}, says)]
   }
   return []
 }
@@ -271,7 +273,6 @@ function nextChange(a: GroupReading, b: GroupReading, index: number): number {
 /** Uses only log files: what a node logged after its recovery, and how long it kept logging. */
 export const leaderInLogs = defineCheck({
   name: 'leader-in-logs',
-  failureMeans: 'broken invariant',
   title: 'a leader is elected after the restart',
   description:
     "As `leader-elected`, from log output: after recovery, a node reports leadership in a term that a quorum's disks had not passed.",
@@ -283,7 +284,13 @@ export const leaderInLogs = defineCheck({
     const metadata = metadataGroupOf(about)
     const term = quorumTerm(disks, about.quorum, metadata)
     const expected = `after recovery, a node logs that it leads ${metadata} in term ${term} (persisted by a quorum) or later`
-    if (logs.length === 0) return unknown({expected, seen: 'no log', because: "this check needs the nodes' log files"})
+    if (logs.length === 0)
+      return unknown({
+        reason: 'no evidence',
+        expected,
+        seen: 'no log',
+        because: "this check needs the nodes' log files",
+      })
     const led = logs.flatMap(l => l.told.leaderships.map(line => ({node: l.node as NodeId, file: l.told.file, line})))
     const cites = led.map(
       ({node, file, line}): Cite => ({
@@ -306,9 +313,8 @@ export const leaderInLogs = defineCheck({
     if (led.length > 0)
       return fail({
         expected,
-        seen: some(led.map(l => `n${l.node} leads term ${l.line.term}`)),
+        anomalies: led.map(l => anomaly('leader-in-old-term', {nodes: [l.node]}, {term: l.line.term, knownTerm: term})),
         because: `a quorum had already persisted term ${term}`,
-        nodes: distinct(led.map(l => l.node)),
         lines: led.slice(0, 3).map(l => ({
           label: `n${l.node}`,
           text: `leader at term ${l.line.term}   ${placeWords({file: l.file, ...l.line})}`,
@@ -321,11 +327,12 @@ export const leaderInLogs = defineCheck({
     if (wentOnMs >= about.leaderWithinMs && logs.length === about.nodes.length)
       return fail({
         expected,
-        seen: `none in ${(wentOnMs / 1_000).toFixed(1)} s of every log`,
+        anomalies: [anomaly('no-leader', {}, {withinMs: wentOnMs})],
         because: 'the logs continue, but no node reports becoming leader',
         nodes: logs.map(l => l.node),
       })
     return unknown({
+      reason: 'no evidence',
       expected,
       seen:
         Number.isNaN(wentOnMs) || wentOnMs < 1_000

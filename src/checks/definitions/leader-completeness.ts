@@ -1,8 +1,8 @@
 import {offers} from '../../base/contracts/capabilities.ts'
 import {reportedIndexes} from '../../base/contracts/reported-indexes.ts'
 import type {GroupName, Index, Term} from '../../base/ids.ts'
-import {distinct, some} from '../../base/lists.ts'
 import {count} from '../../base/plural.ts'
+import {anomaly, type KnownAnomaly} from '../anomalies/index.ts'
 import {defineCheck, nothingToCheck} from '../check.ts'
 import type {About, Evidence, PushedChange} from '../evidence.ts'
 import {mayBeNewReplica, wasDeletedIn} from '../lost-state.ts'
@@ -35,7 +35,6 @@ interface OfTerm {
  */
 export const leaderHasCommitted = defineCheck({
   name: 'leader-has-committed',
-  failureMeans: 'broken invariant',
   title: 'a new leader has all committed entries',
   description:
     "A new leader's last index and term are at least those committed in earlier terms. The nodes must report their last index.",
@@ -71,11 +70,9 @@ export const leaderHasCommitted = defineCheck({
       return pass({expected, seen: `${count(compared, 'new leader')}, each with all committed entries`})
     return fail({
       expected,
-      seen: some(lacking.map(inWords)),
+      anomalies: lacking.map(anomalyOf),
       because: "committed entries are missing from the leader's log",
-      nodes: distinct(lacking.map(({leader}) => leader.node)),
       entries: lacking.slice(0, 1).map(lackedEntries),
-      lines: lacking.slice(0, 3).map(one => ({label: 'node', text: inWords(one)})),
       cites: lacking.slice(0, 3).flatMap(({leader, committed}) => [changeCite(leader), changeCite(committed)]),
     })
   },
@@ -145,9 +142,8 @@ function lackedEntries({leader: {group, node}, end, committed: {commit}}: Lackin
   return {group, node, indexes: {from: Math.min(end.index + 1, commit), to: commit}, note: 'lacked when elected'}
 }
 
-function inWords({committed, end, leader}: Lacking): string {
-  const leads = `n${leader.node} leads ${leader.group} at term ${leader.term}`
-  if (end.index < committed.commit)
-    return `${leads} with entries up to ${end.index}; n${committed.node} had reported commit ${committed.commit} at term ${committed.term}`
-  return `${leads} with a log that ends in term ${end.term}; n${committed.node} had committed an entry of term ${committed.term}`
+function anomalyOf({committed, end, leader: {atMs, group, node, term}}: Lacking): KnownAnomaly {
+  const reported = {node: committed.node, index: committed.commit, term: committed.term}
+  const facts = {group, term, lastIndex: end.index, lastTerm: end.term, committed: reported}
+  return anomaly('leader-lacks-entries', {nodes: [node], atMs}, facts)
 }

@@ -7,6 +7,8 @@ import type {GroupName, NodeId, Term} from '../../base/ids.ts'
 import {distinct, some} from '../../base/lists.ts'
 import {majorityOf} from '../../base/majority.ts'
 import {count} from '../../base/plural.ts'
+import {anomaly, type KnownAnomaly} from '../anomalies/index.ts'
+import {notCaughtUp} from '../catch-up.ts'
 import {defineCheck, nothingToCheck} from '../check.ts'
 import {
   type About,
@@ -17,16 +19,16 @@ import {
   type PushedChange,
   type StartRecord,
 } from '../evidence.ts'
-import {STALLED} from '../excuses.ts'
 import {mayBeNewReplica, startsAnew, withoutLateReports} from '../lost-state.ts'
+import {noWrites} from '../no-writes.ts'
 import {Permissions} from '../promise/permissions.ts'
+import {dueTo} from '../timeouts.ts'
 import {fail, type Judgement, notApplicable, pass, unknown} from '../verdict.ts'
 import {changeCite, changeWords, nodeWords} from '../words.ts'
 import {deathsOf, quorumAgain, withoutQuorum} from './downtime.ts'
 
 export const oneLeaderPerTerm = defineCheck({
   name: 'one-leader-per-term',
-  failureMeans: 'broken invariant',
   title: 'at most one leader in each term',
   description: 'A group has at most one leader per term.',
   source: 'Raft state',
@@ -53,8 +55,9 @@ export const oneLeaderPerTerm = defineCheck({
       return pass({expected, seen: `${count(leaders.size, 'leadership')} observed, each in a different term`})
     return fail({
       expected,
-      seen: some(distinct(twice.map(([a, b]) => `n${a.node} and n${b.node} both lead ${a.group} in term ${a.term}`))),
-      nodes: distinct(twice.flatMap(([a, b]) => [a.node, b.node])),
+      anomalies: twice.map(([a, {atMs, group, node, term}]) =>
+        anomaly('two-leaders', {nodes: [a.node, node], atMs}, {group, term}),
+      ),
       cites: twice.flatMap(pair => pair.map(c => changeCite(c))),
     })
   },
@@ -112,7 +115,6 @@ function termsSeen(e: Pick<EvidenceSet, 'changes' | 'readings'>) {
 
 export const termMonotonic = defineCheck({
   name: 'term-monotonic',
-  failureMeans: 'broken invariant',
   title: 'terms never decrease, even across restarts',
   description: "A node's term never decreases, even across restarts.",
   source: 'Raft state',
@@ -126,7 +128,7 @@ export const termMonotonic = defineCheck({
      * a candidate.
      */
     const kept = new Map<string, TermSeen>()
-    const falls: Array<{node: NodeId; text: string}> = []
+    const falls: KnownAnomaly[] = []
     const mayStartAnew = startsAnew(e, about)
     const permissions = new Permissions(e, about)
     const seen = withoutLateReports(termsSeen(e))
@@ -147,10 +149,13 @@ export const termMonotonic = defineCheck({
       const mayBeLost = last && (last.synced !== undefined || last.stands) && last.incarnation !== s.incarnation
       const before = mayBeLost ? kept.get(key) : last
       if (before && s.term < before.term && (s.inOrder || s.incarnation !== before.incarnation))
-        falls.push({
-          node: s.node,
-          text: `n${s.node} ${s.group}: term ${before.term}, then ${s.term}${s.incarnation === before.incarnation ? '' : ' after its restart'}`,
-        })
+        falls.push(
+          anomaly(
+            'term-decreased',
+            {nodes: [s.node], atMs: s.atMs},
+            {group: s.group, from: before.term, to: s.term, isAfterRestart: s.incarnation !== before.incarnation},
+          ),
+        )
       if (!before || s.term >= before.term) newest.set(key, s)
       const term = s.synced ?? (s.stands ? -1 : s.term)
       if (term >= (kept.get(key)?.term ?? 0)) kept.set(key, {...s, term})
@@ -158,11 +163,9 @@ export const termMonotonic = defineCheck({
     if (falls.length === 0) return pass({expected, seen: `${count(newest.size, 'replica', 'replicas')} observed`})
     return fail({
       expected,
-      seen: some(distinct(falls.map(f => f.text))),
-      because: 'a node that forgets its term can vote twice in it',
-      nodes: distinct(falls.map(f => f.node)),
-      lines: falls.slice(0, 1).map(f => ({label: 'node', text: f.text})),
-      cites: distinct(falls.map(f => f.node)).map(node =>
+      anomalies: falls,
+      because: 'a node that returns to an earlier term can vote twice in it',
+      cites: distinct(falls.flatMap(f => f.nodes)).map(node =>
         changeCite(e.changes.filter(c => c.node === node).slice(-1)[0]),
       ),
     })
@@ -171,7 +174,6 @@ export const termMonotonic = defineCheck({
 
 export const commitMonotonic = defineCheck({
   name: 'commit-monotonic',
-  failureMeans: 'broken invariant',
   title: 'the commit index never decreases while a node runs',
   description: 'A commit index never decreases while the node runs.',
   source: 'Raft state',
@@ -184,7 +186,7 @@ export const commitMonotonic = defineCheck({
     if (changes.length === 0) return notApplicable(NO_COMMIT_INDEX)
     const expected = 'the commit index starts at or above its persisted value and is monotonic until the process exits'
     const newest = new Map<string, PushedChange>()
-    const falls: PushedChange[] = []
+    const falls: Array<{change: PushedChange; from: number}> = []
     /** The terms in which a replica has copied a lower commit index from its leader. */
     const permitted = new Set<string>()
     for (const change of changes) {
@@ -197,15 +199,15 @@ export const commitMonotonic = defineCheck({
       if (permissions.mayDiscardCommitted(change, first.atMs)) continue
       const inTerm = `${key} ${change.term}`
       if (permissions.mayLowerCommit(change, permitted.has(inTerm))) permitted.add(inTerm)
-      else falls.push(change)
+      else falls.push({change, from: before.commit})
     }
-    const short = falls.map(c => `n${c.node} ${c.group}: commit decreased to ${c.commit} at term ${c.term}`)
-    if (short.length > 0)
+    if (falls.length > 0)
       return fail({
         expected,
-        seen: some(short),
-        nodes: distinct(falls.map(c => c.node)),
-        cites: falls.map(c => changeCite(c)),
+        anomalies: falls.map(({change: {atMs, commit, group, node, term}, from}) =>
+          anomaly('commit-decreased', {nodes: [node], atMs}, {group, term, from, to: commit}),
+        ),
+        cites: falls.map(({change}) => changeCite(change)),
       })
     const allowed =
       permitted.size > 0 ? `; ${count(permitted.size, 'decrease')} on followers, as the engine declares` : ''
@@ -216,12 +218,9 @@ export const commitMonotonic = defineCheck({
   },
 })
 
-/** The only failure of `leader-elected` that is not a timeout. */
-export const NOT_HIGHER = 'the new term is not higher'
-
 export const leaderElected = defineCheck({
   name: 'leader-elected',
-  failureMeans: 'unavailability',
+  followsWait: true,
   title: 'a leader is elected after the fault, in a higher term',
   description:
     'After a kill, a node reports leadership in a higher term. The time limit starts when a quorum is available.',
@@ -240,6 +239,7 @@ export const leaderElected = defineCheck({
     return (
       judgement ??
       unknown({
+        reason: 'not exercised',
         expected: 'a leader in a higher term than before the fault',
         seen: 'no kill or partition took effect',
         because: 'no node was killed or isolated',
@@ -275,41 +275,33 @@ function electedAfter(kill: FaultRecord, e: Evidence, about: About): Judgement {
   const leads = led.find(c => c.term === before && isLeft(c) && incarnations(c))
   if (!elected && leads && of.findLast(c => c.incarnation === leads.incarnation)?.role === 'leader')
     return unknown({
+      reason: 'not exercised',
       expected,
       seen: `${changeWords(leads)} already`,
       because: `the node that was ${kill.cutOff ? 'cut off' : 'killed'} was no longer the leader, so no election was needed`,
       nodes: [leads.node],
     })
-  const stale = after.find(c => c.role === 'leader')
-  if (elected || stale) {
-    const late = (elected ?? stale) as PushedChange
-    return fail({
-      expected,
-      seen: elected
-        ? `only after ${Math.round(elected.atMs - fromMs)} ms`
-        : `n${late.node} leads term ${late.term}; term ${before} had been seen`,
-      because: elected ? 'too late' : NOT_HIGHER,
-      nodes: [late.node],
-      cites: [changeCite(late)],
-    })
+  const leader = elected ?? after.find(c => c.role === 'leader')
+  if (leader) {
+    const where = {nodes: [leader.node], atMs: leader.atMs}
+    const found = elected
+      ? anomaly('late-leader', where, {tookMs: Math.round(elected.atMs - fromMs)})
+      : anomaly('leader-in-old-term', where, {term: leader.term, knownTerm: before})
+    return fail({expected, anomalies: [found], cites: [changeCite(leader)]})
   }
   const last = [...new Map(after.map(c => [c.node, c])).values()]
   return fail({
     expected,
-    seen: `none within ${formatLimit(about.leaderWithinMs)}`,
+    anomalies: [anomaly('no-leader', {atMs: beganMs}, {withinMs: about.leaderWithinMs})],
     because:
       last.length === 0 ? 'no node reported a change after the fault' : `last reported: ${some(last.map(changeWords))}`,
     cites: last.map(c => changeCite(c)),
   })
 }
 
-function formatLimit(ms: number): string {
-  return ms % 1_000 === 0 ? `${ms / 1_000} s` : `${ms} ms`
-}
-
 export const writesResume = defineCheck({
   name: 'writes-resume',
-  failureMeans: 'unavailability',
+  followsWait: true,
   title: 'writes are acknowledged again',
   description: 'Writes are acknowledged again.',
   source: 'client history',
@@ -329,23 +321,30 @@ export const writesResume = defineCheck({
     )
     const got = (w: (typeof short)[number]): string => (w.idle ? `none by ${w.idle.join(' ')}` : `${w.acknowledged}`)
     const seen = short.map(w => `${got(w)} ${w.what} in ${Math.round(w.toMs - w.fromMs)} ms`).join(', ')
-    if (!earlier) return unknown({expected, seen, because: 'no write was acknowledged earlier either: no workload ran'})
-    if (short.every(w => w.shortened)) return unknown({expected, seen, because: STALLED})
+    if (!earlier)
+      return unknown({
+        reason: 'not exercised',
+        expected,
+        seen,
+        because: 'no write was acknowledged earlier either: no workload ran',
+      })
+    if (short.every(w => w.shortened)) return unknown({expected, seen, ...dueTo('stalled')})
     const none = [brokersOf(about), controllersOf(about)].flatMap(nodes =>
       withoutQuorum(deathsOf(e), nodes, majorityOf(nodes.length)),
     )
     const dead = none.find(({fromMs, toMs}) => fromMs <= first.fromMs && first.toMs <= toMs)?.dead
+    const anomalies = short.map(noWrites)
     if (dead) {
       const because = `${nodeWords(dead)} were killed or stopped, and the remaining nodes are not a majority`
-      return fail({expected, seen, because, lines: [{label: 'cause', text: because}]})
+      return fail({expected, anomalies, seen, because, lines: [{label: 'cause', text: because}]})
     }
-    return fail({expected, seen, because: 'writes are no longer acknowledged although a quorum is running'})
+    return fail({expected, anomalies, seen, because: 'writes are no longer acknowledged although a quorum is running'})
   },
 })
 
 export const rejoinedAndCaughtUp = defineCheck({
   name: 'rejoined-and-caught-up',
-  failureMeans: 'lag',
+  followsWait: true,
   title: 'the restarted node rejoins and catches up',
   description:
     'The node that restarted last follows until elected, and has everything committed before its return. Every other restarted node that the lab has waited for catches up too. On Kafka and attached brokers, it is in the ISR of all its partitions.',
@@ -374,6 +373,7 @@ function judgeRejoin(start: StartRecord, {readings, changes, exits}: Evidence, a
   const own = readings.filter(r => r.incarnation === start.incarnation && r.live)
   if (own.length === 0)
     return unknown({
+      reason: 'no evidence',
       expected,
       seen: `n${start.node} never responded`,
       because: 'the node was not observed after its restart',
@@ -383,23 +383,23 @@ function judgeRejoin(start: StartRecord, {readings, changes, exits}: Evidence, a
   const group = (r: (typeof own)[number]) => r.live?.groups.find(g => g.group === metadata)
   const last = own[own.length - 1]
   const state = group(last)
+  const where = {nodes: [start.node], atMs: start.orderedAtMs}
   const ofNode = {expected, nodes: [start.node], cites: [readingCite(last)]}
   if (start.caughtUpAtMs === undefined && last.live && about.engine.rules.catchesUpByIsr) {
     const behind = outOfSync(last.live).map(p => `${p.topic}/${p.partition}`)
-    if (behind.length > 0) return fail({...ofNode, seen: `n${start.node} is outside the ISR of ${some(behind)}`})
+    if (behind.length > 0) return fail({...ofNode, anomalies: [anomaly('outside-isr', where, {partitions: behind})]})
   }
   const showsOnlyIsr = state ? about.lacks?.['commit-index'] : about.lacking || about.lacks?.['raft-state']
   if (showsOnlyIsr)
     return start.caughtUpAtMs === undefined
-      ? unknown({...ofNode, seen: `n${start.node} responds`, because: 'it was not observed to catch up'})
+      ? unknown({
+          reason: 'no evidence',
+          ...ofNode,
+          seen: `n${start.node} responds`,
+          because: 'it was not observed to catch up',
+        })
       : pass({...ofNode, seen: `n${start.node} is in the ISR of all its partitions again`})
-  if (!state)
-    return fail({
-      expected,
-      seen: `n${start.node} does not run ${metadata}`,
-      nodes: [start.node],
-      cites: [readingCite(last)],
-    })
+  if (!state) return fail({...ofNode, anomalies: [anomaly('group-not-running', where, {group: metadata})]})
   // A leader that a majority has elected since then was a follower before, and has what was committed;
   // `leader-has-committed` checks that.
   const elected = led && (led.votes?.length ?? 0) >= about.quorum ? led : undefined
@@ -411,9 +411,14 @@ function judgeRejoin(start: StartRecord, {readings, changes, exits}: Evidence, a
     !led.votes &&
     !changes.some(c => c.group === metadata && c.role === 'leader' && c.atMs < led.atMs && c.term >= led.term)
   if (led && !elected && !wonNewTerm && led.atMs < (start.caughtUpAtMs ?? Number.POSITIVE_INFINITY))
-    return fail({expected, seen: `it leads term ${led.term}`, nodes: [start.node], cites: [changeCite(led)]})
+    return fail({
+      expected,
+      anomalies: [anomaly('leader-without-election', {...where, atMs: led.atMs}, {term: led.term})],
+      cites: [changeCite(led)],
+    })
   if (start.caughtUpAtMs === undefined && about.lacking !== undefined && state.synced >= state.commit)
     return unknown({
+      reason: 'no evidence',
       expected,
       seen: `n${start.node} ${state.role} at term ${state.term}, 0 behind when it was last seen`,
       because: 'over the Kafka protocol only the leader reports replica progress, and it did not do so in time',
@@ -422,10 +427,8 @@ function judgeRejoin(start: StartRecord, {readings, changes, exits}: Evidence, a
     })
   if (start.caughtUpAtMs === undefined)
     return fail({
-      expected,
-      seen: `it is ${state.role} at term ${state.term} with its log up to ${state.synced} and commit ${state.commit}; it did not catch up in time`,
-      nodes: [start.node],
-      cites: [readingCite(last)],
+      ...ofNode,
+      anomalies: [notCaughtUp(start.node, readings, {atMs: start.orderedAtMs, event: 'its restart'})],
     })
   return pass({
     expected,

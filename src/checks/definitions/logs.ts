@@ -6,11 +6,19 @@ import {type GroupName, type Index, METADATA_GROUP, type NodeId} from '../../bas
 import {distinct, some} from '../../base/lists.ts'
 import {majorityOf} from '../../base/majority.ts'
 import {count} from '../../base/plural.ts'
+import {anomaly, describeAnomaly} from '../anomalies/index.ts'
 import {defineCheck} from '../check.ts'
-import {type DiskReading, type GroupReading, type Operation, type PushedChange, readsItemsOnly} from '../evidence.ts'
+import {
+  type Cite,
+  type DiskReading,
+  type GroupReading,
+  type Operation,
+  type PushedChange,
+  readsItemsOnly,
+} from '../evidence.ts'
 import {Permissions} from '../promise/permissions.ts'
 import {replicasOf} from '../replicas.ts'
-import {type Cite, fail, notApplicable, notTested, pass, unknown} from '../verdict.ts'
+import {fail, notApplicable, notTested, pass, unknown} from '../verdict.ts'
 import {nodeWords, placeCite} from '../words.ts'
 import {lastingRaftLogs, newestCopies, termAt} from './disk.ts'
 import {deathsOf, withoutQuorum} from './downtime.ts'
@@ -99,7 +107,6 @@ function isRecreated(a: GroupReading, b: GroupReading): boolean {
 
 export const logsMatch = defineCheck({
   name: 'logs-match',
-  failureMeans: 'broken invariant',
   title: 'logs match up to any entry with the same index and term',
   description:
     'Logs that share an index and term, or a committed index, are identical up to it. Kafka replicas are compared by offset, leader epoch and checkpointed high watermark, unless compacted.',
@@ -153,6 +160,7 @@ export const logsMatch = defineCheck({
       return notApplicable('the injected faults may have removed any part of these logs')
     if (pairs === 0 || entries === 0)
       return unknown({
+        reason: 'no evidence',
         expected,
         seen: `${count(pairs, 'pair')} of logs without an entry in common`,
         because: 'there is nothing to compare',
@@ -168,21 +176,21 @@ export const logsMatch = defineCheck({
         expected,
         seen: `${count(entries, 'entry', 'entries')} in ${count(pairs, 'pair')} of logs, all identical`,
       })
-    const words = ({a, b, at}: (typeof wrong)[number]): string =>
-      `${a.reading.group} index ${at}: n${a.node} term ${termAt(a.reading, at)}, n${b.node} term ${termAt(b.reading, at)}${termAt(a.reading, at) === termAt(b.reading, at) ? ', different contents' : ''}`
+    const anomalies = wrong.map(({a, b, at}) => {
+      const terms = [termAt(a.reading, at), termAt(b.reading, at)]
+      return anomaly('logs-differ', {nodes: [a.node, b.node]}, {group: a.reading.group, index: at, terms})
+    })
     const [{a, b, at}] = wrong
     return fail({
       expected,
-      seen: some(wrong.map(words)),
+      anomalies,
       because: 'two logs have diverged in a way that Raft cannot detect',
-      nodes: distinct(wrong.flatMap(w => [w.a.node, w.b.node])),
       entries: [a, b].map(({node}) => ({
         group: a.reading.group,
         node,
         indexes: {from: at, to: at},
         note: `differs at ${at}`,
       })),
-      lines: wrong.slice(0, 5).map(w => ({label: 'disk', text: words(w)})),
       cites: wrong
         .slice(0, 5)
         .flatMap(({a, b}): Cite[] =>
@@ -194,7 +202,6 @@ export const logsMatch = defineCheck({
 
 export const sameState = defineCheck({
   name: 'same-state',
-  failureMeans: 'broken invariant',
   title: 'nodes that applied the same entries have the same state',
   description: 'Nodes with the same applied index have the same state. So has a node before and after its restart.',
   source: 'Raft state',
@@ -217,13 +224,12 @@ export const sameState = defineCheck({
           else if (applied > 0 && before.reading.incarnation !== reading.incarnation) twice.add(key)
         }
     if (wrong.length > 0) {
-      const words = (w: (typeof wrong)[number]): string =>
-        `${w.group} at index ${w.applied}: n${w.a.node} ${w.a.node === w.b.node ? 'differs from its earlier state' : `and n${w.b.node} differ`}`
       return fail({
         expected,
-        seen: some(distinct(wrong.map(words))),
+        anomalies: wrong.map(({group, applied, a, b}) =>
+          anomaly('states-differ', {nodes: [a.node, b.node], atMs: b.monotonicMs}, {group, index: applied}),
+        ),
         because: 'the same entries produced different states',
-        nodes: distinct(wrong.flatMap(w => [w.a.node, w.b.node])),
         cites: wrong.slice(0, 3).flatMap(w => [readingCite(w.a), readingCite(w.b)]),
       })
     }
@@ -245,7 +251,6 @@ function readingCite(r: NodeReading): Cite {
  */
 export const nothingWithoutQuorum = defineCheck({
   name: 'nothing-without-quorum',
-  failureMeans: 'client anomaly',
   title: 'no acks=all write is acknowledged without a quorum',
   description: "No `acks=all` write is sent and acknowledged while a majority of the partition's replicas is down.",
   source: 'client history',
@@ -265,24 +270,36 @@ export const nothingWithoutQuorum = defineCheck({
     const windows = new Map(distinct(writes.map(partitionOf)).map(partition => [partition, windowsOf(partition)]))
     const without = [...windows.values()].flat()
     if (without.length === 0 && withoutQuorum(deaths, brokersOf(about), quorum).length === 0)
-      return unknown({expected, seen: 'quorum was never lost', because: 'the fault did not happen'})
+      return unknown({
+        reason: 'not exercised',
+        expected,
+        seen: 'quorum was never lost',
+        because: 'the fault did not happen',
+      })
     const then = (o: Operation): ReturnType<typeof withoutQuorum> =>
       (windows.get(partitionOf(o)) ?? []).filter(w => o.invokedAtMs >= w.fromMs && o.invokedAtMs < w.toMs)
     const tried = writes.filter(o => then(o).length > 0)
     if (tried.length === 0)
-      return unknown({expected, seen: 'no write was sent without a quorum', because: 'no workload ran'})
+      return unknown({
+        reason: 'not exercised',
+        expected,
+        seen: 'no write was sent without a quorum',
+        because: 'no workload ran',
+      })
     const taken = tried.filter(o => o.result === 'ok' && then(o).some(w => (o.endedAtMs ?? 0) < w.toMs))
     if (taken.length === 0)
       return pass({
         expected,
         seen: `${count(tried.length, 'write')} sent while ${some(distinct(without.map(w => nodeWords(w.dead))))} were down, none acknowledged`,
       })
-    const first = taken[0]
+    const [first] = taken
+    const facts = {group: partitionOf(first), value: first.value, offset: first.offset}
+    const found = anomaly('acknowledged-without-quorum', {atMs: first.endedAtMs}, facts)
     return fail({
       expected,
-      seen: `${count(taken.length, 'write')} acknowledged, the first ${first.value} at ${first.topic}/${first.partition} offset ${first.offset ?? '?'}`,
+      anomalies: [found],
+      seen: `${count(taken.length, 'write')}: ${describeAnomaly(found)}`,
       because: 'data stored only on a minority can be lost',
-      lines: [{label: 'client', text: `operation ${first.number}: ${first.value} acknowledged with acks=all`}],
       cites: taken.slice(0, 20).map(o => ({kind: 'operation', operation: o.number})),
     })
   },

@@ -2,8 +2,8 @@ import type {GroupChange, GroupState, MembersInForce} from '../../base/contracts
 import type {NodeReading} from '../../base/contracts/supervisor-protocol.ts'
 import {formatMembers} from '../../base/format-members.ts'
 import type {GroupName, NodeId} from '../../base/ids.ts'
-import {distinct, some} from '../../base/lists.ts'
 import {count} from '../../base/plural.ts'
+import {anomaly, type KnownAnomaly} from '../anomalies/index.ts'
 import {defineCheck} from '../check.ts'
 import {mayHaveMoved} from '../node-changes.ts'
 import {fail, pass} from '../verdict.ts'
@@ -15,7 +15,6 @@ import {noCommonIndex} from './no-common-index.ts'
  */
 export const sameMembers = defineCheck({
   name: 'same-members',
-  failureMeans: 'broken invariant',
   title: 'nodes that applied the same entries have the same membership',
   description:
     'Nodes with the same applied index have the same voters and learners, and the leader is a voter. A single node keeps them across a restart.',
@@ -27,48 +26,46 @@ export const sameMembers = defineCheck({
     const {changes, readings} = evidence
     const expected = 'nodes with the same applied index have the same voters and learners, and every leader is a voter'
     const known = new Map<string, {members: string; reading: NodeReading}>()
-    const wrong: Array<{words: string; nodes: NodeId[]}> = []
+    const wrong: KnownAnomaly[] = []
     const twice = new Set<string>()
     const seen = new Map<GroupName, Set<string>>()
     const judgeLeader = (
       node: NodeId,
+      atMs: number,
       {group, role, term}: GroupState | GroupChange,
       members: MembersInForce,
     ): void => {
       if (role !== 'leader' || [...members.voters, ...(members.votersOutgoing ?? [])].includes(node)) return
-      const words = `n${node} leads ${group} at term ${term}; its voters are ${formatMembers(members)}`
-      wrong.push({words, nodes: [node]})
+      wrong.push(anomaly('leader-not-voter', {nodes: [node], atMs}, {group, term, members: formatMembers(members)}))
     }
-    const compare = (key: string, place: string, members: string, reading: NodeReading): void => {
+    const compare = (
+      key: string,
+      place: {group: GroupName; index?: number},
+      members: string,
+      reading: NodeReading,
+    ): void => {
       const before = known.get(key)
       if (!before) known.set(key, {members, reading})
-      else if (before.members !== members)
-        wrong.push({
-          words: `${place}: n${before.reading.node} has ${before.members}, n${reading.node} ${members}`,
-          nodes: [before.reading.node, reading.node],
-        })
-      else if (before.reading.incarnation !== reading.incarnation) twice.add(key)
+      else if (before.members !== members) {
+        const where = {nodes: [before.reading.node, reading.node], atMs: reading.monotonicMs}
+        wrong.push(anomaly('members-differ', where, {...place, members: [before.members, members]}))
+      } else if (before.reading.incarnation !== reading.incarnation) twice.add(key)
     }
     // A serving leader has applied every change, and nothing changes the members of a node that stays alone.
     const staysAlone = about.nodes.length === 1 && !mayHaveMoved(evidence, {fromMs: -Infinity, toMs: Infinity})
     // Such a leader often steps down before it is polled.
-    for (const change of changes) if (change.members) judgeLeader(change.node, change, change.members)
+    for (const change of changes) if (change.members) judgeLeader(change.node, change.atMs, change, change.members)
     for (const reading of readings)
       for (const g of reading.live?.groups ?? []) {
         const members = formatMembers(g)
         const all = seen.get(g.group) ?? new Set()
         seen.set(g.group, all.add(members))
-        judgeLeader(reading.node, g, g)
-        compare(`${g.group} ${g.topicId} ${g.applied}`, `${g.group} at index ${g.applied}`, members, reading)
-        if (staysAlone && g.serving) compare(g.group, `${g.group} without a change of nodes`, members, reading)
+        judgeLeader(reading.node, reading.monotonicMs, g, g)
+        compare(`${g.group} ${g.topicId} ${g.applied}`, {group: g.group, index: g.applied}, members, reading)
+        if (staysAlone && g.serving) compare(g.group, {group: g.group}, members, reading)
       }
     if (wrong.length > 0)
-      return fail({
-        expected,
-        seen: some(distinct(wrong.map(w => w.words))),
-        because: 'two active configurations can make conflicting decisions',
-        nodes: distinct(wrong.flatMap(w => w.nodes)),
-      })
+      return fail({expected, anomalies: wrong, because: 'two active configurations can make conflicting decisions'})
     if (twice.size === 0) return noCommonIndex(expected, evidence, about)
     const most = Math.max(...[...seen.values()].map(all => all.size))
     if (staysAlone) return pass({expected, seen: 'the same members before and after a restart'})

@@ -9,9 +9,15 @@ import {type Judgement, notOffered, unknown} from '../verdict.ts'
 export function noCommonIndex(expected: string, evidence: Evidence, {nodes, lacks}: About): Judgement {
   const because = 'there is nothing to compare'
   const unmet = nodes.length === 1 && unmetNeed(lacks, ['peers'])
-  if (!unmet) return unknown({expected, seen: 'no two nodes were observed at the same index', because})
+  if (!unmet)
+    return unknown({reason: 'no evidence', expected, seen: 'no two nodes were observed at the same index', because})
   if (!hasRestarted(evidence)) return notOffered(unmet)
-  return unknown({expected, seen: 'the node was not observed at one index before and after its restart', because})
+  return unknown({
+    reason: 'no evidence',
+    expected,
+    seen: 'the node was not observed at one index before and after its restart',
+    because,
+  })
 }
 
 function hasRestarted({readings, starts, runStarts = starts}: Evidence): boolean {

@@ -1,5 +1,7 @@
+import {exitErrorKind} from '../../base/exit-error.ts'
 import {distinct, some} from '../../base/lists.ts'
 import {count} from '../../base/plural.ts'
+import {anomaly, type KnownAnomaly} from '../anomalies/index.ts'
 import {defineCheck} from '../check.ts'
 import type {ExitRecord} from '../evidence.ts'
 import {fail, labelled, pass, unknown, type VerdictLine} from '../verdict.ts'
@@ -7,7 +9,6 @@ import {nodeWords} from '../words.ts'
 
 export const faultHappened = defineCheck({
   name: 'fault-happened',
-  failureMeans: 'missed fault',
   title: 'the injected faults took effect',
   description: 'The fault was observed to take effect. Otherwise the result is unknown.',
   source: 'processes',
@@ -21,6 +22,7 @@ export const faultHappened = defineCheck({
     )
     if (missed.length > 0)
       return unknown({
+        reason: 'not exercised',
         expected,
         seen: some(missed.map(f => `${f.what} ${nodeWords(f.nodes)}: ${f.why ?? 'not seen'}`)),
         because: 'a fault that did not take effect tests nothing',
@@ -38,7 +40,6 @@ export const faultHappened = defineCheck({
 
 export const noUnexpectedExit = defineCheck({
   name: 'no-unexpected-exit',
-  failureMeans: 'crash',
   title: 'no node exits unexpectedly',
   description: 'No process exits unexpectedly.',
   source: 'processes',
@@ -50,16 +51,17 @@ export const noUnexpectedExit = defineCheck({
     if (exits.length === 0)
       return readings.some(({live}) => live)
         ? pass({expected, seen: 'no process has exited'})
-        : unknown({expected, seen: 'no exit and no response', because: 'no node was observed'})
+        : unknown({reason: 'no evidence', expected, seen: 'no exit and no response', because: 'no node was observed'})
     const alone = exits.filter(e => permittedAs(e) === undefined)
     if (alone.length === 0) return pass({expected, seen: describePermitted(exits)})
     const seen = some(alone.map(e => `n${e.node} ${e.how}${e.error ? `: ${e.error.at(-1)}` : ''}`))
     const found = {expected, seen, nodes: distinct(alone.map(e => e.node))}
     const failures = alone.filter(e => whyInconclusive(e) === undefined)
     if (failures.length === 0)
-      return unknown({...found, because: whyInconclusive(alone[0]) ?? '', lines: exitLines(alone)})
+      return unknown({reason: 'undecided', ...found, because: whyInconclusive(alone[0]) ?? '', lines: exitLines(alone)})
     return fail({
       ...found,
+      anomalies: failures.map(exitAnomaly),
       because: failures.every(e => e.notStarted)
         ? 'a node did not become ready although a quorum was running, so chronik killed it'
         : failures.every(e => e.afterDiskError)
@@ -70,6 +72,16 @@ export const noUnexpectedExit = defineCheck({
     })
   },
 })
+
+function exitAnomaly(exit: ExitRecord): KnownAnomaly {
+  const {atMs, callPath, error, how, node} = exit
+  return anomaly('exit', {nodes: [node], atMs, identity: exitIdentity(exit)}, {how, error: error?.at(-1), callPath})
+}
+
+/** Many bugs have the same message, such as that of an index out of range, so its place counts too. */
+export function exitIdentity({error = [], location}: Pick<ExitRecord, 'error' | 'location'>): string[] | undefined {
+  return error.length > 0 ? [exitErrorKind(error), ...(location === undefined ? [] : [location])] : undefined
+}
 
 /** Is this exit a failure of the node? */
 export function isUnexpectedExit(exit: ExitRecord): boolean {

@@ -1,5 +1,6 @@
-import {RAFT_RULES} from '../../base/contracts/raft-story.ts'
+import {BROKEN_RULE, RAFT_RULES} from '../../base/contracts/raft-story.ts'
 import {count} from '../../base/plural.ts'
+import {described} from '../anomalies/index.ts'
 import {defineCheck} from '../check.ts'
 import type {PushedChange} from '../evidence.ts'
 import {Permissions} from '../promise/permissions.ts'
@@ -16,7 +17,6 @@ const withoutViolation = new WeakSet<LogRecording>()
 
 export const raftRules = defineCheck({
   name: 'raft-rules',
-  failureMeans: 'broken invariant',
   title: "the votes, logs and commits follow Raft's rules",
   description:
     "Under rapid faults and in `explore`, each write to a node's disk is compared with [Raft's rules](raft-program.md#rafts-rules). A failure names the first broken rule, and its node.",
@@ -50,20 +50,21 @@ function failureIn(
   const violations = violationsIn(history, commits, permissions)
   if (violations.length === 0) return undefined
   const account = accountOf(history, commits, violations)
-  const {entry, node, rule, term, text} = account.violation
+  const {atMs, entry, node, rule, term, text} = account.violation
   const times = violations.filter(violation => violation.rule === rule).length
   const where = `${entry ? `at index ${entry.index}, ` : ''}in term ${term}`
   const others = times > 1 ? ` It was broken ${times} times.` : ''
+  const facts = {rule, group: recording.group, term, entry, lostEntry: account.lost?.entry}
+  const found = {nodes: [node], atMs, facts, identity: [rule]}
   const judgement = fail({
     expected: RAFT_RULES[rule],
-    seen: text,
-    nodes: [node],
+    anomalies: [described(BROKEN_RULE, account.lost ? 'loss' : 'wrong result', text, found)],
     lines: [
       {label: 'rule', text: `n${node} breaks this rule ${where}: ${RAFT_RULES[rule]}.${others}`},
       ...labelled('harm', account.lost ? [lossWords(account.lost)] : []),
     ],
   })
-  return {...judgement, story: account.story, signature: {check: 'raft-rules', anomalies: [rule]}}
+  return {...judgement, story: account.story}
 }
 
 function lossWords({acknowledgement, entry}: Commit): string {

@@ -1,8 +1,8 @@
 import type {LoggedState, LogLine} from '../../base/contracts/node-state.ts'
 import type {NodeId} from '../../base/ids.ts'
 import {count} from '../../base/plural.ts'
-import type {DiskReading, GroupReading, Place} from '../evidence.ts'
-import {type Cite, labelled, type VerdictLine} from '../verdict.ts'
+import type {Cite, DiskReading, GroupReading, Place} from '../evidence.ts'
+import {labelled, type VerdictLine} from '../verdict.ts'
 import {hardStateWords, nodeWords, placeCite, placeWords, seeCommand} from '../words.ts'
 
 /** A node whose logged recovery contradicts its disk. */

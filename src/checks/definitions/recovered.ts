@@ -4,10 +4,13 @@ import type {NodeReading} from '../../base/contracts/supervisor-protocol.ts'
 import type {GroupName, Index, NodeId} from '../../base/ids.ts'
 import {distinct, some} from '../../base/lists.ts'
 import {count} from '../../base/plural.ts'
+import {fieldWords} from '../anomalies/disks.ts'
+import {anomaly, type FactsOf, type KindName, type KnownAnomaly} from '../anomalies/index.ts'
 import {defineCheck, withNeeds} from '../check.ts'
 import {wasDamaged} from '../damage.ts'
 import {
   type About,
+  type Cite,
   type DiskReading,
   type Evidence,
   type GroupReading,
@@ -19,18 +22,9 @@ import {matchWithDisk, type RecoveredState, recoveredStateOf} from '../recovered
 import {replicasOf} from '../replicas.ts'
 import {wasDeleted} from '../topic-orders.ts'
 import {lacksTopicOf, wasSeenDeleted} from '../topics-gone.ts'
-import {
-  type Cite,
-  type FaultyEntries,
-  fail,
-  type Judgement,
-  notApplicable,
-  pass,
-  unknown,
-  type VerdictLine,
-} from '../verdict.ts'
+import {type FaultyEntries, fail, type Judgement, notApplicable, pass, unknown, type VerdictLine} from '../verdict.ts'
 import {hardStateWords, isMetadata, nodeWords, placeCite, placeWords, seeCommand} from '../words.ts'
-import {lastingRaftLogs} from './disk.ts'
+import {lastingRaftLogs, valuesOf} from './disk.ts'
 import {
   entriesCause,
   entriesLines,
@@ -178,6 +172,8 @@ function incarnationOf(r: NodeReading): string | undefined {
 
 interface Difference {
   pair: Pair
+  anomaly: KnownAnomaly
+  /** The two sides, for a table. */
   disk: string
   node: string
   cause?: string
@@ -209,26 +205,22 @@ function verdict(
   const differences = all.map(p => notOpened(p) ?? differs(p)).filter(d => d !== undefined)
   if (differences.length > 0) {
     const first = differences[0]
-    const seen = some(
-      differences.map(d => `n${d.pair.disk.node} ${d.pair.onDisk.group}: disk ${d.disk}, node ${d.node}`),
-    )
+    const anomalies = differences.map(d => d.anomaly)
     const entries = differences.filter(d => d.pair.onDisk.group === first.pair.onDisk.group).map(unrecovered)
     const wrong = differences.map(d => d.pair).filter(isSaid)
     if (wrong.length === differences.length)
       return fail({
         expected,
-        seen,
+        anomalies,
         because: ofLogs.cause(wrong) ?? "the node's log output contradicts its disk",
-        nodes: distinct(wrong.map(p => p.disk.node)),
         entries,
         lines: ofLogs.lines(wrong),
         cites: wrong.flatMap(ofLogs.cites),
       })
     return fail({
       expected,
-      seen,
+      anomalies,
       because: first.cause ?? "the node's reported state differs from its disk",
-      nodes: distinct(differences.map(d => d.pair.disk.node)),
       entries,
       lines: [...linesOf(first, differences), ...differences.slice(1, 6).map(otherLine)],
       cites: differences.flatMap((d): Cite[] => [
@@ -239,6 +231,7 @@ function verdict(
   }
   if (all.length === 0 || silent.length > 0) {
     const judgement = unknown({
+      reason: 'no evidence',
       expected,
       seen: silent.length > 0 ? some(silent.map(s => `n${s.node}: ${s.why}`)) : 'no disk copy of a stopped node',
       because: 'the node must report what it recovered',
@@ -288,21 +281,34 @@ function readingCite(r: NodeReading): Cite {
   return {kind: 'reading', node: r.node, incarnation: r.incarnation, source: r.source, pushed: r.pushed}
 }
 
+function differenceOf<Name extends KindName>(
+  pair: Pair,
+  kind: Name,
+  facts: Omit<FactsOf<Name>, 'group'>,
+): Pick<Difference, 'pair' | 'anomaly'> {
+  const where = {nodes: [pair.disk.node], atMs: pair.reading.monotonicMs}
+  return {pair, anomaly: anomaly(kind, where, {...facts, group: pair.onDisk.group} as FactsOf<Name>)}
+}
+
 /** A group that is on the disk, but not among those that the node opened. */
 function notOpened(p: Pair): Difference | undefined {
+  const {onDisk, refused, report} = p
+  const ignored = (isRecreated: boolean): Difference => ({
+    ...differenceOf(p, 'log-not-recovered', {disk: onDisk.hardState && valuesOf(onDisk.hardState), isRecreated}),
+    disk: inWords(onDisk),
+    node: isRecreated ? 'recreated empty, ignoring the existing log' : 'the group was not opened',
+  })
   // A group that groups.log does not list was never created. If it holds no state, the node may create it again.
-  const unborn = p.onDisk.records === 0 && p.onDisk.damage.length === 0
-  if (p.report)
-    return p.report.born && !unborn
-      ? {pair: p, disk: inWords(p.onDisk), node: 'recreated empty, ignoring the existing log'}
-      : undefined
-  if (p.refused) {
-    if (p.onDisk.damage.length > 0 || p.onDisk.holes.length > 0) return undefined
-    return {pair: p, disk: 'valid', node: `rejected at ${p.refused.file}@${p.refused.at}: ${p.refused.why}`}
+  const unborn = onDisk.records === 0 && onDisk.damage.length === 0
+  if (report) return report.born && !unborn ? ignored(true) : undefined
+  if (!refused) return onDisk.entries > 0 && p.settled ? ignored(false) : undefined
+  if (onDisk.damage.length > 0 || onDisk.holes.length > 0) return undefined
+  const facts = {refusedAt: `${refused.file}@${refused.at}`, why: refused.why}
+  return {
+    ...differenceOf(p, 'valid-log-refused', facts),
+    disk: 'valid',
+    node: `rejected at ${facts.refusedAt}: ${facts.why}`,
   }
-  return p.onDisk.entries > 0 && p.settled
-    ? {pair: p, disk: inWords(p.onDisk), node: 'the group was not opened'}
-    : undefined
 }
 
 function inWords(g: GroupReading): string {
@@ -320,13 +326,18 @@ function hardStateDifference(p: Pair, about: About): Difference | undefined {
   const {report, onDisk} = p
   const match = hardStateMatch(p, about)
   if (report?.term === undefined || match?.result !== 'differs') return undefined
-  const node = hardStateWords({...report, term: report.term})
-  return {pair: p, disk: inWords(onDisk), node, cause: cause(p, report) ?? match.why, place: onDisk.hardState}
+  const node = {term: report.term, vote: report.vote, commit: report.commit}
+  return {
+    ...differenceOf(p, 'wrong-hard-state-recovered', {disk: onDisk.hardState && valuesOf(onDisk.hardState), node}),
+    disk: inWords(onDisk),
+    node: hardStateWords({...report, ...node}),
+    cause: cause(p, report) ?? match.why,
+    place: onDisk.hardState,
+  }
 }
 
 export const hardStateRecovered = defineCheck({
   name: 'hard-state-recovered',
-  failureMeans: 'broken invariant',
   title: 'the recovered HardState matches the disk',
   description:
     'The recovered term, vote and commit index match the disk copy. A polled state may have a later term, a first vote or another commit index. If the node was killed again before opening a log, the next copy is used.',
@@ -414,10 +425,12 @@ function entriesDifference(p: Pair, e: Needed): Difference | undefined {
   if (wrong.length === 0) return undefined
   const {entries = onDisk.entries, lastIndex = onDisk.lastIndex} = report
   const dropped = (entries < onDisk.entries || report.polled) && lastIndex < onDisk.lastIndex
+  const disk = Object.fromEntries(wrong.map(([what, n]) => [what, n]))
+  const node = Object.fromEntries(wrong.map(([what, , n = 0]) => [what, n]))
   return {
-    pair: p,
-    disk: wrong.map(([what, n]) => `${what} ${n}`).join(', '),
-    node: wrong.map(([what, , n]) => `${what} ${n}`).join(', '),
+    ...differenceOf(p, 'wrong-entries-recovered', {disk, node}),
+    disk: fieldWords(disk),
+    node: fieldWords(node),
     cause: dropped
       ? `entries ${lastIndex + 1} to ${onDisk.lastIndex} are valid on disk but were not recovered`
       : undefined,
@@ -436,7 +449,6 @@ export function recoveryMatch(p: Pair, e: Needed): RecoveryMatch | undefined {
 
 export const entriesRecovered = defineCheck({
   name: 'entries-recovered',
-  failureMeans: 'broken invariant',
   title: 'the recovered entries match the disk',
   description:
     'The recovered index range, entry and record counts, snapshot and truncated bytes match the disk copy, as far as the node reports them. A state that was polled before the node heard from a peer has every entry on the disk, and a later one every committed entry.',

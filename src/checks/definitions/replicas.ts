@@ -3,6 +3,7 @@ import type {GroupName, NodeId, Offset} from '../../base/ids.ts'
 import {distinct, some} from '../../base/lists.ts'
 import {count} from '../../base/plural.ts'
 import {formatCount} from '../../base/units.ts'
+import {anomaly, describeAnomaly, type KnownAnomaly} from '../anomalies/index.ts'
 import {defineCheck} from '../check.ts'
 import type {Operation, ReplicaReading, ReplicaSource} from '../evidence.ts'
 import {promised} from '../history/columns.ts'
@@ -10,7 +11,7 @@ import {storeKeyAt} from '../history/store-keys.ts'
 import {permittedLoss} from '../promise/assess.ts'
 import {Permissions} from '../promise/permissions.ts'
 import {fail, type Judgement, notApplicable, pass, unknown} from '../verdict.ts'
-import {nodeWords, valueWords} from '../words.ts'
+import {nodeWords} from '../words.ts'
 
 const LINES_MAX = 6
 
@@ -35,7 +36,6 @@ interface Divergence {
 
 export const replicasAgree = defineCheck({
   name: 'replicas-agree',
-  failureMeans: 'divergence',
   title: 'every replica has the same records',
   titleWithoutLog: ({item}) => `every replica has the same ${item}s`,
   description:
@@ -67,6 +67,7 @@ export const replicasAgree = defineCheck({
     const stuck = replicas.filter(r => r.failedAsLeader || (r.isDown && !permissions.mayStayBehind(r.node, r.atMs)))
     if (stuck.length > 0)
       return unknown({
+        reason: 'unreadable',
         expected,
         seen: some(stuck.map(r => `n${r.node} ${r.group}: ${r.unread}`)),
         because: stuck.some(r => r.failedAsLeader)
@@ -77,7 +78,7 @@ export const replicasAgree = defineCheck({
     if (divergences.length > 0) {
       const why = distinct(decisions.flatMap(decision => ('why' in decision ? decision.why : []))).join('; ')
       if (decisions.some(({is}) => is === 'undecided'))
-        return {...diverged(divergences, history, terms), result: 'unknown', because: why}
+        return {...diverged(divergences, history, terms), result: 'unknown', reason: 'undecided', because: why}
       const nodes = nodeWords(distinct(divergences.map(d => d.reading.node)))
       const loss = permittedLoss(`${terms.item}s on ${nodes}, so the replicas differ`, why)
       return {...diverged(divergences, history, terms), result: 'not applicable', because: loss.summary, loss}
@@ -138,11 +139,12 @@ function expectation({item}: Terms): string {
 
 function diverged(divergences: readonly Divergence[], history: readonly Operation[], terms: Terms): Judgement {
   const {container, item} = terms
-  const describe = (d: Divergence): string => describeDivergence(d, history, terms)
+  const describe = (d: Divergence): string => describeAnomaly(anomalyOf(d, history, terms))
   const first = divergences.find(({send}) => send) ?? divergences[0]
   const more = divergences.length > 1 ? ` (${divergences.length} replicas differ)` : ''
   return fail({
     expected: expectation(terms),
+    anomalies: [first, ...divergences].map(d => anomalyOf(d, history, terms)),
     seen: `${describe(first)}${more}`,
     because: `a replica has diverged, and clients get its ${item}s if it serves reads or becomes the leader`,
     nodes: distinct(divergences.map(d => d.reading.node)),
@@ -160,16 +162,12 @@ function diverged(divergences: readonly Divergence[], history: readonly Operatio
   })
 }
 
-/** `n2 has no value under the key load-0.3f.9c…, where n1 n3 have v7` */
-function describeDivergence(d: Divergence, history: readonly Operation[], {container, item}: Terms): string {
-  const {reading, offset, value, expected, others} = d
+function anomalyOf(d: Divergence, history: readonly Operation[], {container, item}: Terms): KnownAnomaly {
+  const {reading, offset, value, expected, others, send} = d
   const {node, group} = reading
-  const shown = (one: string | undefined): string => (one === undefined ? `no ${item}` : valueWords(one))
-  const key = container === 'store' && storeKeyAt(history, {group, offset}, [expected, value])
-  const place = container === 'topic' ? `at ${group} offset ${offset}` : `under ${key ? `the key ${key}` : 'a key'}`
-  const holders =
-    others.length === 0 ? 'the final read has' : `${nodeWords(others)} ${others.length > 1 ? 'have' : 'has'}`
-  return `n${node} has ${shown(value)} ${place}, where ${holders} ${shown(expected)}`
+  const key = container === 'store' ? storeKeyAt(history, {group, offset}, [expected, value]) : undefined
+  const facts = {container, item, group, offset, key, value, expected, holders: others}
+  return anomaly('replica-differs', {nodes: [node], atMs: send?.endedAtMs}, facts)
 }
 
 function acknowledgedAt({send}: Divergence): string {

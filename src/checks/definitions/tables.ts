@@ -1,5 +1,6 @@
 import {some} from '../../base/lists.ts'
 import {count} from '../../base/plural.ts'
+import {describeAnomaly} from '../anomalies/index.ts'
 import {defineCheck, nothingToCheck} from '../check.ts'
 import {lostValues, tablesIn} from '../tables.ts'
 import {fail, pass, unknown} from '../verdict.ts'
@@ -8,7 +9,6 @@ const CITES_MAX = 20
 
 export const newestValueStays = defineCheck({
   name: 'newest-value-stays',
-  failureMeans: 'data loss',
   title: 'compaction keeps the latest value of each key',
   description: 'A new consumer of a compacted topic gets the latest value of each key, and no deleted key.',
   source: 'client history',
@@ -26,6 +26,7 @@ export const newestValueStays = defineCheck({
     })
     if (unread.length > 0)
       return unknown({
+        reason: 'unreadable',
         expected,
         seen: `not read to the end: ${some(unread)}`,
         because: 'unread records cannot be checked',
@@ -34,13 +35,13 @@ export const newestValueStays = defineCheck({
     if (lost.length === 0)
       return pass({expected, seen: `${count(keys.size, 'key')} as last written, of ${tables.written.length} writes`})
     const operations = history.filter(o =>
-      lost.some(({at, key}) => key === o.key && at === `${o.topic}/${o.partition}`),
+      lost.some(({facts: {at, key}}) => key === o.key && at === `${o.topic}/${o.partition}`),
     )
     return fail({
       expected,
-      seen: `${count(lost.length, 'key')}: ${some(lost.map(({text}) => text))}`,
+      anomalies: lost,
+      seen: `${count(lost.length, 'key')}: ${some(lost.map(describeAnomaly))}`,
       because: 'a new consumer would see an outdated value',
-      lines: [{label: 'client', text: lost[0].text}],
       cites: operations
         .slice(-CITES_MAX)
         .map(o => ({kind: 'operation', operation: o.number, note: `${o.key} ${o.value ?? 'removed'}`})),

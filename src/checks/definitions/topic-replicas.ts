@@ -1,5 +1,7 @@
 // The part of `persisted-state-kept` for topic partitions that are not Raft groups, as in Apache Kafka.
 
+import type {NodeId} from '../../base/ids.ts'
+import {anomaly, type KnownAnomaly} from '../anomalies/index.ts'
 import type {About, DiskReading, Evidence, GroupReading} from '../evidence.ts'
 import {Permissions} from '../promise/permissions.ts'
 import {isChangedByWorkload} from '../topic-orders.ts'
@@ -14,37 +16,41 @@ export function committedRecordsGone(
   after: DiskReading,
   e: Evidence,
   about: About,
-): Array<{group: string; words: string}> {
+): KnownAnomaly[] {
   const permissions = new Permissions(e, about)
   const between = {fromMs: before.copiedAtMs, toMs: after.copiedAtMs}
   return before.groups.flatMap(was => {
     const {group} = was
     const now = after.groups.find(g => g.group === group)
-    const words = now && difference(was, now)
+    const found = now && difference(was, now, {nodes: [before.node], atMs: after.copiedAtMs})
     if (
-      !words ||
+      !found ||
       isChangedByWorkload(group, e.topicOrders) ||
       permissions.withoutCopy(group, between).includes(before.node)
     )
       return []
-    return permissions.whyCopiesAreGone(group, {...between, fromMs: 0}, Infinity) === undefined ? [{group, words}] : []
+    return permissions.whyCopiesAreGone(group, {...between, fromMs: 0}, Infinity) === undefined ? [found] : []
   })
 }
 
-function difference(was: GroupReading, now: GroupReading): string | undefined {
+function difference(
+  was: GroupReading,
+  now: GroupReading,
+  where: {nodes: NodeId[]; atMs: number},
+): KnownAnomaly | undefined {
+  const {group} = was
   if (was.highWatermark === undefined || was.entries === 0) return undefined
   const committed = Math.min(was.highWatermark - 1, was.lastIndex)
   const end = Math.max(now.lastIndex + 1, now.lastSegmentOffset ?? 0)
-  if (end <= committed) return `offsets ${end} to ${committed} were committed, but are missing`
+  if (end <= committed) return anomaly('offsets-missing', where, {group, from: end, to: committed})
   if (!was.sums || !now.sums) return undefined
   const to = Math.min(committed, now.lastIndex)
   const from = Math.max(was.firstIndex, now.firstIndex)
   for (const offset of [from, ...[...was.terms, ...now.terms].map(t => t.from)].sort((x, y) => x - y))
     if (offset >= from && offset <= to && termAt(was, offset) !== termAt(now, offset))
-      return `committed offset ${offset} changed from leader epoch ${termAt(was, offset)} to ${termAt(now, offset)}`
+      return anomaly('offset-replaced', where, {group, offset, epochs: [termAt(was, offset), termAt(now, offset)]})
   const [a, b] = [{...was.sums}, {...now.sums}]
   for (let offset = Math.max(a.from, b.from); offset <= to; offset++)
-    if (a.crc32[offset - a.from] !== b.crc32[offset - b.from])
-      return `the contents of committed offset ${offset} changed`
+    if (a.crc32[offset - a.from] !== b.crc32[offset - b.from]) return anomaly('offset-replaced', where, {group, offset})
   return undefined
 }

@@ -1,23 +1,15 @@
 import {brokersOf} from '../../base/contracts/layout.ts'
 import type {NodeId} from '../../base/ids.ts'
-import {distinct, some} from '../../base/lists.ts'
 import {count} from '../../base/plural.ts'
 import {defineCheck, nothingToCheck} from '../check.ts'
 import type {MetadataReading} from '../evidence.ts'
-import {
-  disagreements,
-  eachOnce,
-  lastAcknowledged,
-  notCarriedOut,
-  unchangedTopics,
-  type WrongTopic,
-} from '../topic-orders.ts'
+import {disagreements, eachOnce, lastAcknowledged, notCarriedOut, unchangedTopics} from '../topic-orders.ts'
 import {fail, type Judgement, pass, unknown} from '../verdict.ts'
 import {nodeWords} from '../words.ts'
 
 export const sameTopics = defineCheck({
   name: 'same-topics',
-  failureMeans: 'lag',
+  followsWait: true,
   title: 'all nodes have the same topics',
   description: 'All nodes list the same topics, apart from concurrent changes.',
   source: 'client history',
@@ -30,9 +22,14 @@ export const sameTopics = defineCheck({
     const responses = [...asked.newest.values()]
     const names = unchangedTopics(topicOrders, responses)
     if (names.length === 0)
-      return unknown({expected, seen: 'no topic on any node', because: 'there is nothing to compare'})
+      return unknown({
+        reason: 'not exercised',
+        expected,
+        seen: 'no topic on any node',
+        because: 'there is nothing to compare',
+      })
     const wrong = disagreements(topicOrders, responses)
-    if (wrong.length > 0) return failed(wrong, {expected})
+    if (wrong.length > 0) return fail({expected, anomalies: wrong})
     const nodes = responses.map(m => m.node).sort((a, b) => a - b)
     return pass({expected, seen: `${count(names.length, 'topic')} on ${nodeWords(nodes)}`})
   },
@@ -40,7 +37,7 @@ export const sameTopics = defineCheck({
 
 export const topicsAsRequested = defineCheck({
   name: 'topics-as-requested',
-  failureMeans: 'lag',
+  followsWait: true,
   title: 'topic creations and deletions reach every node',
   description:
     'Topics whose creation was acknowledged exist on every node with their partitions. Deleted topics exist on none.',
@@ -59,7 +56,7 @@ export const topicsAsRequested = defineCheck({
         about,
       )
     const wrong = notCarriedOut(topicOrders, responses)
-    if (wrong.length > 0) return failed(wrong, {expected, because: 'the broker acknowledged the request'})
+    if (wrong.length > 0) return fail({expected, anomalies: wrong, because: 'the broker acknowledged the request'})
     const open = eachOnce(topicOrders).filter(
       o => o.through !== 0 && (o.result === 'info' || o.result === 'open'),
     ).length
@@ -70,15 +67,6 @@ export const topicsAsRequested = defineCheck({
     })
   },
 })
-
-function failed(wrong: readonly WrongTopic[], words: {expected: string; because?: string}): Judgement {
-  return fail({
-    ...words,
-    seen: some(wrong.map(w => w.text)),
-    nodes: distinct(wrong.map(w => w.node)),
-    lines: wrong.slice(0, 5).map(w => ({label: 'node', text: w.text})),
-  })
-}
 
 /**
  * The topic metadata of all nodes from the last round of requests. The result is unknown if a node did not respond in
@@ -94,5 +82,13 @@ function newestMetadata(
   const missing = nodes.filter(n => !newest.has(n))
   if (missing.length === 0) return {newest}
   const seen = `no response from ${nodeWords(missing)}`
-  return {missing: unknown({expected, seen, because: 'this check needs a response from every node', nodes: missing})}
+  return {
+    missing: unknown({
+      reason: 'no evidence',
+      expected,
+      seen,
+      because: 'this check needs a response from every node',
+      nodes: missing,
+    }),
+  }
 }

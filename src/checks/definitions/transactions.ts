@@ -1,6 +1,7 @@
 import {endOfLimit} from '../../base/cpu-waits.ts'
 import {some} from '../../base/lists.ts'
 import {count} from '../../base/plural.ts'
+import {anomaly, describeAnomaly} from '../anomalies/index.ts'
 import {defineCheck, nothingToCheck} from '../check.ts'
 import type {Operation} from '../evidence.ts'
 import {LEFT_OPEN_MS, offsetsApartFromOutput, tornTransactions, transactionsIn} from '../transactions.ts'
@@ -17,7 +18,6 @@ function committedReads(history: readonly Operation[]): Operation[] {
 
 export const noUncommittedRead = defineCheck({
   name: 'no-uncommitted-read',
-  failureMeans: 'client anomaly',
   title: 'records of open transactions are not visible',
   description: 'A `read_committed` consumer receives a record only after its commit was requested.',
   source: 'client history',
@@ -38,12 +38,14 @@ export const noUncommittedRead = defineCheck({
       }
     if (early.length > 0) {
       const [{read, send}] = early
-      const text = `${read.process} received ${send.value} from ${partitionOf(send)}, whose commit ${send.commitAskedAtMs === undefined ? 'was never requested' : 'was requested later'}`
+      const wasRequested = send.commitAskedAtMs !== undefined
+      const facts = {process: read.process, value: send.value, group: partitionOf(send), wasRequested}
+      const first = anomaly('uncommitted-read', {atMs: read.endedAtMs}, facts)
       return fail({
         expected,
-        seen: `${count(early.length, 'time')}: ${text}`,
+        anomalies: [first],
+        seen: `${count(early.length, 'time')}: ${describeAnomaly(first)}`,
         because: 'the transaction could still be aborted',
-        lines: [{label: 'client', text}],
         cites: early.slice(0, CITES_MAX).flatMap(e => [
           {kind: 'operation', operation: e.send.number},
           {kind: 'operation', operation: e.read.number},
@@ -61,7 +63,6 @@ export const noUncommittedRead = defineCheck({
 
 export const transactionsAtomic = defineCheck({
   name: 'transactions-atomic',
-  failureMeans: 'client anomaly',
   title: 'transactions are atomic',
   description:
     'A committed transaction is read once and in order in all its partitions, an aborted one in none, and an indeterminate one in all or none. Its offsets are committed exactly if its output is.',
@@ -82,18 +83,19 @@ export const transactionsAtomic = defineCheck({
       return nothingToCheck({expected, seen: 'no transaction', because: 'there was nothing to compare'}, about)
     if (unread.length > 0)
       return unknown({
+        reason: 'unreadable',
         expected,
         seen: `not read to the end: ${some(unread)}`,
         because: 'unread records cannot be checked',
       })
     if (torn.length > 0) {
-      const names = new Set(torn.slice(0, CITES_MAX).map(t => t.value))
+      const names = new Set(torn.slice(0, CITES_MAX).map(t => t.facts.transaction))
       const operations = history.filter(o => o.transaction !== undefined && names.has(o.transaction))
       return fail({
         expected,
-        seen: `${count(torn.length, 'time')}: ${some(torn.map(t => t.text))}`,
+        anomalies: torn,
+        seen: `${count(torn.length, 'time')}: ${some(torn.map(describeAnomaly))}`,
         because: 'consumers see a partial or aborted transaction',
-        lines: [{label: 'client', text: torn[0].text}],
         cites: operations.map(o => ({kind: 'operation', operation: o.number, note: `${o.do} ${o.value ?? ''}`.trim()})),
       })
     }
@@ -108,7 +110,7 @@ export const transactionsAtomic = defineCheck({
 
 export const noTransactionHangs = defineCheck({
   name: 'no-transaction-hangs',
-  failureMeans: 'lag',
+  followsWait: true,
   title: 'no transaction stays open',
   description: 'After the last transaction, `read_committed` consumers reach the high watermark in time.',
   source: 'client history',
@@ -121,27 +123,42 @@ export const noTransactionHangs = defineCheck({
     if (partitions.size === 0 && !history.some(o => o.transaction))
       return nothingToCheck({expected, seen: 'no transaction', because: 'there was nothing to compare'}, about)
     if (partitions.size === 0)
-      return unknown({expected, seen: 'no partition was read to the end', because: 'unread records cannot be checked'})
+      return unknown({
+        reason: 'unreadable',
+        expected,
+        seen: 'no partition was read to the end',
+        because: 'unread records cannot be checked',
+      })
     const stuck = [...partitions].flatMap(([partition, reads]) => {
       const [first, last] = [reads[0], reads[reads.length - 1]]
       if ((last.lastStable ?? 0) >= (last.highWatermark ?? 0)) return []
-      const text = `${partition}: the last stable offset stays at ${last.lastStable}, the high watermark is ${last.highWatermark}`
+      const facts = {partition, stable: last.lastStable, end: last.highWatermark}
+      const found = anomaly('hanging-transaction', {atMs: first.invokedAtMs}, facts)
       const toMs = last.endedAtMs ?? 0
       return [
-        {last, text, forMs: toMs - first.invokedAtMs, isLate: toMs >= endOfLimit(cpuWaits, first.invokedAtMs, limitMs)},
+        {
+          last,
+          found,
+          forMs: toMs - first.invokedAtMs,
+          isLate: toMs >= endOfLimit(cpuWaits, first.invokedAtMs, limitMs),
+        },
       ]
     })
     const [one] = stuck
     if (!one) return pass({expected, seen: `reached in ${count(partitions.size, 'partition')}`})
-    const seen = some(stuck.map(s => s.text))
+    const seen = some(stuck.map(s => describeAnomaly(s.found)))
     if (!stuck.some(s => s.isLate))
-      return unknown({expected, seen, because: `the wait was too short: ${Math.round(one.forMs)} ms`})
+      return unknown({
+        reason: 'not exercised',
+        expected,
+        seen,
+        because: `the wait was too short: ${Math.round(one.forMs)} ms`,
+      })
     return fail({
       expected,
-      seen,
+      anomalies: stuck.map(s => s.found),
       because: 'a transaction is still open in a partition and blocks all later records',
-      lines: [{label: 'client', text: one.text}],
-      cites: stuck.map(s => ({kind: 'operation', operation: s.last.number, note: s.text})),
+      cites: stuck.map(s => ({kind: 'operation', operation: s.last.number, note: describeAnomaly(s.found)})),
     })
   },
 })

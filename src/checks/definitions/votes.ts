@@ -1,6 +1,6 @@
 import type {GroupName} from '../../base/ids.ts'
-import {distinct, some} from '../../base/lists.ts'
 import {count} from '../../base/plural.ts'
+import {anomaly, type KnownAnomaly} from '../anomalies/index.ts'
 import {defineCheck} from '../check.ts'
 import type {About, Evidence, PushedChange} from '../evidence.ts'
 import {startsAnew, withoutLateReports} from '../lost-state.ts'
@@ -17,7 +17,6 @@ interface ChangedVote {
 
 export const voteKept = defineCheck({
   name: 'vote-kept',
-  failureMeans: 'broken invariant',
   title: 'a node keeps its vote for the whole term, even across restarts',
   description:
     'A vote that a node reports neither changes nor disappears within its term. Across a restart, that holds once the node has acted on the vote, because it may report one before it has stored it.',
@@ -33,10 +32,8 @@ export const voteKept = defineCheck({
       return pass({expected, seen: `${count(votes, 'vote')} observed, ${restarts} of them again after a restart`})
     return fail({
       expected,
-      seen: some(distinct(changed.map(inWords))),
+      anomalies: changed.map(anomalyOf),
       because: 'a node that forgets or changes its vote can help to elect two leaders in one term',
-      nodes: distinct(changed.map(({voted}) => voted.node)),
-      lines: changed.slice(0, 3).map(one => ({label: 'node', text: inWords(one)})),
       cites: changed.slice(0, 3).flatMap(({voted, later}) => [changeCite(voted), changeCite(later)]),
     })
   },
@@ -82,8 +79,7 @@ function hasCurrentVote({node, role, vote}: PushedChange): boolean {
   return vote !== undefined && (role !== 'candidate' || vote === node)
 }
 
-function inWords({voted, later}: ChangedVote): string {
-  const then = later.vote ? `a vote for n${later.vote}` : 'no vote'
-  const when = voted.incarnation === later.incarnation ? 'then' : 'after its restart'
-  return `n${voted.node} ${voted.group}, term ${voted.term}: a vote for n${voted.vote}, and ${when} ${then}`
+function anomalyOf({voted: {group, incarnation, node, term, vote = 0}, later}: ChangedVote): KnownAnomaly {
+  const kind = incarnation === later.incarnation ? 'vote-changed' : 'vote-forgotten'
+  return anomaly(kind, {nodes: [node], atMs: later.atMs}, {group, term, vote, laterVote: later.vote ?? 0})
 }

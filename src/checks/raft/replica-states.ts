@@ -22,6 +22,11 @@ export interface Replica {
   changes: Change[]
 }
 
+/** Whether the stored vote may be for this candidate. */
+export function isFor({vote}: StoredState, candidate: NodeId): boolean {
+  return vote === candidate || vote === UNNAMED_VOTE
+}
+
 export function replicasOf({first, fromMs, writes}: LogRecording): Replica[] {
   return first.map(state => {
     const own = writes.filter(({node}) => node === state.node)

@@ -1,9 +1,10 @@
 import type {WorkloadName} from '../../base/contracts/workload-names.ts'
 import type {KafkaCluster} from '../../protocol/client/metadata.ts'
+import type {ApiName} from '../../protocol/kafka/generated/api-keys.ts'
 import type {WorkloadClient, WorkloadDefinition} from './definition.ts'
 
-/** For each API: its key, and the first and last version that a client can use. */
-export type KafkaApis = Record<string, readonly [key: number, first: number, last: number]>
+/** For each API: the first and last version that a client can use. */
+export type KafkaApis = Partial<Record<ApiName, readonly [first: number, last: number]>>
 
 export interface BuiltInWorkload<Client extends WorkloadClient> extends WorkloadDefinition<Client> {
   name: WorkloadName

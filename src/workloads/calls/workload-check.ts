@@ -1,9 +1,12 @@
 // Turns the anomalies that a workload finds into a verdict. The rules are the same for every workload.
 
 import {inspect} from 'node:util'
+import type {AnomalyHarm, DescribedAnomaly} from '../../base/contracts/anomaly.ts'
 import {endOfLimit} from '../../base/cpu-waits.ts'
+import {groupedBy} from '../../base/lists.ts'
 import {oneLine} from '../../base/one-line.ts'
 import {formatCount, formatDuration} from '../../base/units.ts'
+import {described} from '../../checks/anomalies/index.ts'
 import {type Check, nothingToCheck} from '../../checks/check.ts'
 import type {About, Call, Evidence} from '../../checks/evidence.ts'
 import {permittedLoss} from '../../checks/promise/assess.ts'
@@ -15,6 +18,7 @@ import {lastFinalRead} from './whole-reads.ts'
 
 const ANOMALIES_SHOWN = 3
 const CALLS_SHOWN = 6
+const UNAVAILABLE = 'unavailable'
 
 type Checked = Pick<AnyWorkload, 'name' | 'title' | 'check'>
 
@@ -32,7 +36,6 @@ export function checkOf(definition: Checked & {description?: string}, {mayBeEmpt
   const judge = (evidence: Evidence, about: About): Judgement => judgeCalls(definition, evidence, about, mayBeEmpty)
   return {
     name: checkNameOf(name),
-    failureMeans: 'client anomaly',
     title,
     description,
     source: 'client history',
@@ -61,15 +64,21 @@ function judgeCalls(definition: Checked, evidence: Evidence, about: About, mayBe
   ]
   const having = (is: Decision['is']): Decided[] => decided.filter(({decision}) => decision.is === is)
   const [violations, undecided, permitted] = [having('violation'), having('undecided'), having('permitted loss')]
-  if (violations.length > 0) return failure(expected, violations, calls)
+  if (violations.length > 0) return failure(definition, violations, calls)
   const why = reasonsOf(permitted)
   const loss = permitted.length > 0 ? permittedLoss(`in ${name}: ${countKinds(permitted)}`, why) : undefined
   if (undecided.length > 0)
-    return {...failure(expected, undecided, calls), result: 'unknown', because: reasonsOf(undecided), loss}
+    return {
+      ...failure(definition, undecided, calls),
+      result: 'unknown',
+      reason: 'undecided',
+      because: reasonsOf(undecided),
+      loss,
+    }
   const {seen} = findings
   const whyUnknown = findings.unknown ?? unreadReplicaIn(recorded, permissions)
   const because = (mayBeEmpty ? undefined : findings.insufficient) ?? whyUnknown
-  if (whyUnknown !== undefined) return {...unknown({expected, seen, because}), loss}
+  if (whyUnknown !== undefined) return {...unknown({reason: 'unreadable', expected, seen, because}), loss}
   if (because !== undefined) return {...nothingToCheck({expected, seen, because}, about), loss}
   return loss ? {...notApplicable(why), loss} : pass({expected, seen})
 }
@@ -107,22 +116,40 @@ function reasonsOf(decided: readonly Decided[]): string {
   return [...new Set(decided.flatMap(({decision}) => ('why' in decision ? decision.why : [])))].join('; ')
 }
 
-function failure(expected: string, violations: readonly Anomaly[], calls: readonly Call[]): Judgement {
+function failure({name, title}: Checked, violations: readonly Anomaly[], calls: readonly Call[]): Judgement {
   const [first] = violations
   const failed = fail({
-    expected,
+    expected: title,
+    anomalies: [...groupedBy(violations, ({kind}) => kind).values()].map(ofKind => anomalyOf(name, ofKind, calls)),
     seen: `${countKinds(violations)}: ${first.text}`,
     because: first.text,
     nodes: [...new Set(violations.flatMap(anomaly => anomaly.nodes ?? []))].sort((a, b) => a - b),
     lines: violations.slice(0, ANOMALIES_SHOWN).flatMap(anomaly => linesOf(anomaly, calls)),
   })
-  const texts = new Map<string, string>()
-  for (const {kind, text} of violations) if (!texts.has(kind)) texts.set(kind, text)
-  const anomalies = [...texts].map(([kind, text]) => {
-    const undone = new Set(violations.flatMap(one => (one.kind === kind && one.undone) || []))
-    return {kind, text, ...(undone.size > 0 && {undone: [...undone]})}
+  return {...failed, calls: citedBy(first, calls).map(({number, text}) => ({number, text}))}
+}
+
+export function harmOfWorkload(kind: string): AnomalyHarm {
+  if (kind === 'lost') return 'loss'
+  return kind === 'diverged' ? 'divergence' : 'wrong result'
+}
+
+/** The first anomaly of a kind stands for all of them. */
+function anomalyOf(workload: string, ofKind: readonly Anomaly[], calls: readonly Call[]): DescribedAnomaly {
+  const [first] = ofKind
+  const {kind, text, nodes} = first
+  const cited = citedBy(first, calls)
+  const undone = new Set(ofKind.flatMap(one => one.undone || []))
+  const isUnavailable = kind === UNAVAILABLE && cited.some(call => call.unavailableMs !== undefined)
+  return described(kind, isUnavailable ? 'timeout' : harmOfWorkload(kind), text, {
+    nodes,
+    atMs: (kind === 'lost' ? cited.at(0) : cited.at(-1))?.endedAtMs,
+    facts: {workload, count: ofKind.length, calls: cited.map(({number}) => number)},
+    identity: [kind],
+    // The cluster has served other reads meanwhile.
+    ...(isUnavailable && {isConfirmed: true}),
+    ...(undone.size > 0 && {undone: [...undone]}),
   })
-  return {...failed, anomalies, calls: citedBy(first, calls).map(({number, text}) => ({number, text}))}
 }
 
 export function effectsOf(evidence: Evidence, about: About): FaultEffects {
@@ -154,7 +181,7 @@ function unavailableIn(calls: readonly Call[], {history, calls: all}: Evidence, 
     const decided = permissions.decideUnavailable({write: lastCreation ?? calls[0], missedBy: call})
     const isOfFollower = decided.is === 'violation' && call.f === 'get' && oneNodeReads
     const decision = isOfFollower ? permissions.decideReadsOnOneNode() : decided
-    return {kind: 'unavailable', text, calls: [call], nodes: node === undefined ? [] : [node], decision}
+    return {kind: UNAVAILABLE, text, calls: [call], nodes: node === undefined ? [] : [node], decision}
   })
 }
 

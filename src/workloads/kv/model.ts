@@ -109,9 +109,12 @@ function unexpected({key, all}: KeyHistory, calls: readonly KvCall[]): Anomaly |
   return {kind: 'unexpected', text, calls: [...refused.map(describeRefused), ...callsOf(reads)], nodes: nodesOf(reads)}
 }
 
-function describeRefused({number, f, node, request}: KvCall): {number: number; text: string} {
+function describeRefused({number, error, f, node, request}: KvCall): {number: number; text: string} {
   const value = 'value' in request ? ` ${show(request.value)}` : ''
-  return {number, text: `${f}${value}${node === undefined ? '' : ` on n${node}`} -> refused`}
+  return {
+    number,
+    text: `${f}${value}${node === undefined ? '' : ` on n${node}`} -> refused${error === undefined ? '' : `: ${error}`}`,
+  }
 }
 
 function nonlinearizable(key: string, operations: readonly KeyOperation[], budget: SearchBudget): Anomaly {

@@ -171,6 +171,44 @@ describe('a truncation', () => {
   })
 })
 
+describe("a truncation of the leader's entries before a snapshot", () => {
+  // n1 shares entries 3 and 4 with its leader n2. Its entry 5 conflicts.
+  const diverged = (ofFollower = [1, 1, 1, 1, 1]) =>
+    cluster()
+      .store([2, 3], [1, 1, 1, 1])
+      .store([1], ofFollower)
+      .elect([2, 3], 2)
+      .store([2, 3], [1, 1, 1, 1, 2, 2])
+      .writes(1, {term: 2, vote: 0})
+  const compacted = (snapshot: number) => diverged().writes(2, {snapshot})
+
+  it('passes if the snapshot covers a conflict, also in several steps', () => {
+    expect(diverged().store([1], [1, 1]).writes(1, {snapshot: 5}).outcome()).toBe('pass')
+    const inSteps = diverged().store([1], [1, 1, 1, 1]).store([1], [1, 1]).writes(1, {snapshot: 1})
+    expect(inSteps.writes(1, {snapshot: 6}).outcome()).toBe('pass')
+  })
+
+  it('fails if the log has no conflict, or the snapshot ends before it', () => {
+    const withoutConflict = diverged([1, 1, 1, 1]).writes(2, {snapshot: 6}).store([1], [1, 1])
+    expect(withoutConflict.writes(1, {snapshot: 6}).outcome()).toBe('n1 truncate-at-conflict')
+    expect(diverged().store([1], [1, 1]).writes(1, {snapshot: 4}).outcome()).toBe('n1 truncate-at-conflict')
+  })
+
+  it('fails if the node appends entries first', () => {
+    const appended = compacted(6).store([1], [1, 1]).store([1], [1, 1, 1])
+    expect(appended.writes(1, {snapshot: 6}).outcome()).toBe('n1 truncate-at-conflict')
+  })
+
+  it('passes without the installation, after a kill, only if the leader has such a snapshot', () => {
+    const killed = (snapshot: number) =>
+      compacted(snapshot)
+        .store([1], [1, 1])
+        .writes(1, {log: [1, 1, 1]}, {isAfterStart: true})
+        .outcome()
+    expect([killed(5), killed(4)]).toEqual(['pass', 'n1 truncate-at-conflict'])
+  })
+})
+
 it('fails an entry that follows another one than in the log of its leader', () => {
   const elected = cluster().store([1], [1, 1, 1]).elect([2, 3], 2).store([2], [1, 1, 2, 2])
   expect(elected.writes(1, {term: 2, vote: 0, log: [1, 1, 1, 2]}).outcome()).toBe('n1 log-matching')
@@ -226,7 +264,7 @@ describe('the story', () => {
   }
 
   it('is about the violation that has lost a write, and follows that entry to its end', () => {
-    const {story, signature} = withLoss().verdict()
+    const {story, anomalies} = withLoss().verdict()
     expect(story?.entry).toEqual({index: 4, term: 1})
     expect(story?.events.map(({node, source, breaks}) => [node, breaks ?? source])).toEqual([
       [1, 'disk'],
@@ -236,7 +274,7 @@ describe('the story', () => {
       [2, 'disk'],
       [1, 'disk'],
     ])
-    expect(signature).toEqual({check: 'raft-rules', anomalies: ['truncate-at-conflict']})
+    expect(anomalies).toMatchObject([{kind: 'broken-rule', identity: ['truncate-at-conflict']}])
   })
 
   it('shows the logs before the write that broke the rule, and at the end', () => {

@@ -3,9 +3,10 @@ import type {NodeId, Term} from '../../../base/ids.ts'
 import {nodeWords} from '../../words.ts'
 import type {RaftHistory} from '../history.ts'
 import type {Acknowledgement, EntryId} from '../recording.ts'
-import type {ReplicaState} from '../replica-states.ts'
+import type {Change, ReplicaState} from '../replica-states.ts'
 import {entryAt, holds, lastEntryOf} from '../stored-log.ts'
 import {entryWords, type Violation} from '../violation.ts'
+import {mayShareBatch} from '../write-order.ts'
 
 /** A leader's report of its commit index, or an acknowledgement: either says that an entry is committed. */
 export interface Commit {
@@ -25,10 +26,11 @@ export function commitsIn(history: RaftHistory): Commit[] {
   const reported = history.reports.flatMap(({atMs, commit, node, role, term}) => {
     const log = role === 'leader' && history.leaderOf(term) === node ? history.leaderStates(term).at(-1) : undefined
     const entry = log && commit > log.snapshot ? entryAt(log, commit) : undefined
-    return entry ? {entry, atMs, node, term, isJustified: mayBeCommitted(history, entry, atMs)} : []
+    return entry ? {entry, atMs, node, term, isJustified: mayBeCommitted(history, entry, atMs, node)} : []
   })
   const acknowledged = history.recording.acknowledgements.flatMap(acknowledgement => {
     const {atMs, entries} = acknowledgement
+    // The node may have forwarded the write, so it need not know of the commit itself.
     const justified = entries.filter(entry => mayBeCommitted(history, entry, atMs))
     const [entry] = [...justified, ...entries]
     const node = acknowledgement.node ?? history.leaderOf(entry.term)
@@ -41,8 +43,9 @@ export function commitsIn(history: RaftHistory): Commit[] {
 }
 
 /** An entry is committed once a majority has acknowledged it, or a later one, to the leader that created that. */
-function mayBeCommitted(history: RaftHistory, entry: EntryId, atMs: number): boolean {
-  const isOnMajority = (one: EntryId): boolean => history.acknowledgersOf(one, atMs).length >= history.majority
+function mayBeCommitted(history: RaftHistory, entry: EntryId, atMs: number, reporter?: NodeId): boolean {
+  const isOnMajority = (one: EntryId): boolean =>
+    history.acknowledgersOf(one, atMs, reporter).length >= history.majority
   if (entry.term < history.firstTerm || isOnMajority(entry)) return true
   return history.elections.some(({firstSign, term}) => {
     const first = firstSign?.change
@@ -111,22 +114,31 @@ export function* incompleteLeaders(history: RaftHistory, commits: readonly Commi
   }
 }
 
-/**
- * A follower may report a commit before it has stored the leader's entries. It has stored them once its disk has a
- * later term, unless it was killed in between.
- */
+/** A follower may report a commit before it has stored the leader's entries. */
 export function* wrongEntriesCommitted(history: RaftHistory): Generator<Violation> {
   for (const {atMs, commit, node, role, term} of history.reports) {
-    if (role !== 'follower') continue
-    const later = history.replica(node).changes.filter(change => change.atMs > atMs)
-    const leaves = later.findIndex(change => change.term > term)
-    const meanwhile = later.slice(0, leaves + 1)
-    if (leaves < 0 || meanwhile.some(({write}) => write.isAfterStart)) continue
-    const states = [history.stateAt(node, atMs), ...meanwhile]
+    const pending = role === 'follower' ? writesUntilStored(history, node, term, atMs) : undefined
+    if (!pending) continue
+    const states = [history.stateAt(node, atMs), ...pending]
     const [own, log] = [entryAt(states[0], commit), history.leaderStates(term).at(-1)]
     const ofLeader = log && commit > log.snapshot ? entryAt(log, commit) : undefined
     if (!own || !ofLeader || own.term === ofLeader.term || !states.every(state => holds(state, own))) continue
     const text = `n${node} reports ${entryWords(own)} as committed; its leader has one of term ${ofLeader.term} there`
     yield {rule: 'state-machine-safety', node, term, atMs, source: 'state', entry: own, text}
   }
+}
+
+/**
+ * The writes after this time with which a node has stored all that it had accepted in this term. Undefined if it may
+ * not have done so, because it was killed or the recording ends.
+ */
+function writesUntilStored(history: RaftHistory, node: NodeId, term: Term, atMs: number): Change[] | undefined {
+  const later = history.replica(node).changes.filter(change => change.atMs > atMs)
+  const leaves = later.findIndex(change => change.term > term)
+  if (leaves < 0) return undefined
+  const end = later.findIndex((change, at) => at > leaves && !mayShareBatch(history, later[leaves], change, term))
+  if (end < 0 && history.recording.unreadMs > 0) return undefined
+  const untilNext = end < 0 ? later : later.slice(0, end + 1)
+  if (untilNext.some(({write}) => write.isAfterStart)) return undefined
+  return end < 0 ? later : later.slice(0, end)
 }

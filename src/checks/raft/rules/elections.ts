@@ -1,5 +1,4 @@
 // The rules for terms, votes and elections (Raft, sections 5.2 and 5.4.1).
-import {UNNAMED_VOTE} from '../../../base/contracts/disk-reading.ts'
 import type {NodeId, Term} from '../../../base/ids.ts'
 import {groupedBy} from '../../../base/lists.ts'
 import type {PushedChange} from '../../evidence.ts'
@@ -8,9 +7,10 @@ import type {Permissions} from '../../promise/permissions.ts'
 import {hardStateWords, nodeWords} from '../../words.ts'
 import type {Election, LeaderSign, RaftHistory} from '../history.ts'
 import type {EntryId} from '../recording.ts'
-import type {Change} from '../replica-states.ts'
+import {type Change, isFor} from '../replica-states.ts'
 import {isMoreUpToDate, lastEntryOf} from '../stored-log.ts'
 import {byWrite, entryWords, type Violation} from '../violation.ts'
+import {logsAtVote} from '../write-order.ts'
 
 export type VotePermissions = Pick<Permissions, 'isPreVote' | 'mayClearVote' | 'mayRestartWithVote'>
 
@@ -70,12 +70,14 @@ export function* votesForOlderLogs(history: RaftHistory): Generator<Violation> {
     for (const [at, vote] of votes.entries()) {
       const {node, vote: candidate, write} = vote
       const earlier = votes.slice(0, at).filter(other => other.vote === candidate)
-      // Some libraries store the leader as their vote once they hear from it, whatever its log was.
-      const isNeeded = earlier.length < history.majority && earlier.some(other => other.node === candidate)
+      const campaign = earlier.find(other => other.node === candidate)
       const changesLog = write.adds || write.removesFrom !== undefined || write.replacesLog
-      if (candidate === node || !isNeeded || changesLog) continue
-      const [own, offered] = [lastEntryOf(vote), offeredEntry(history, candidate, term)]
-      if (!own || !offered || !isMoreUpToDate(own, offered)) continue
+      // Some libraries store the leader as their vote once they hear from it, whatever its log was.
+      if (candidate === node || !campaign || earlier.length >= history.majority || changesLog) continue
+      const [own, offered] = [lastEntryOf(vote), offeredEntry(history, campaign)]
+      if (!own || !offered) continue
+      const isNewer = (end: EntryId | undefined): boolean => end !== undefined && isMoreUpToDate(end, offered)
+      if (!isNewer(own) || !logsAtVote(history, vote).map(lastEntryOf).every(isNewer)) continue
       const logs = `whose log ends with ${entryWords(offered)}; its own ends with ${entryWords(own)}`
       yield {
         ...byWrite(vote),
@@ -86,11 +88,14 @@ export function* votesForOlderLogs(history: RaftHistory): Generator<Violation> {
 }
 
 /** The newest entry that a candidate may have named in its requests. It may store entries after it has sent them. */
-function offeredEntry(history: RaftHistory, candidate: NodeId, term: Term): EntryId | undefined {
-  const states = history.replica(candidate).states.filter(state => state.term === term)
-  const ends = states.map(({runs, snapshot}) => lastEntryOf({runs: runs.filter(run => run.term < term), snapshot}))
+function offeredEntry(history: RaftHistory, campaign: Change): EntryId | undefined {
+  const {node, term} = campaign
+  const possible = logsAtVote(history, campaign).map(lastEntryOf)
+  if (possible.includes(undefined)) return undefined
+  const states = history.replica(node).states.filter(state => state.term === term)
   // A later snapshot may hide the end, but it cannot change it.
-  return ends[0] && ends.reduce((newest, end) => (newest && end && isMoreUpToDate(end, newest) ? end : newest))
+  const later = states.map(({runs, snapshot}) => lastEntryOf({runs: runs.filter(run => run.term < term), snapshot}))
+  return [...possible, ...later].reduce((newest, end) => (newest && end && isMoreUpToDate(end, newest) ? end : newest))
 }
 
 export function* leadersWithoutMajority(history: RaftHistory): Generator<Violation> {
@@ -116,10 +121,6 @@ function signsOfLeaders({reports}: RaftHistory, {firstSign, term}: Election): Le
   const claims = reports.filter(report => report.role === 'leader' && report.term === term)
   const firstClaims = [...groupedBy(claims, ({node}) => node)].map(([node, [{atMs}]]) => ({atMs, node}))
   return firstSign ? [firstSign, ...firstClaims] : []
-}
-
-function isFor({vote}: Change, candidate: NodeId): boolean {
-  return vote === candidate || vote === UNNAMED_VOTE
 }
 
 /** A node that stores several changes at once may respond with a vote that a later term has replaced on its disk. */

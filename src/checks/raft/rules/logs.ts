@@ -3,8 +3,9 @@ import type {Index, Term} from '../../../base/ids.ts'
 import type {RaftHistory} from '../history.ts'
 import type {EntryId} from '../recording.ts'
 import type {Change, ReplicaState} from '../replica-states.ts'
-import {entryAt, holds} from '../stored-log.ts'
+import {changeBetween, clipped, entryAt, holds} from '../stored-log.ts'
 import {byWrite, entryWords, type Violation} from '../violation.ts'
+import {mayRewriteBefore} from '../write-order.ts'
 
 export function* needlessTruncations(history: RaftHistory): Generator<Violation> {
   for (const {changes} of history.replicas) {
@@ -25,9 +26,32 @@ function needlesslyRemoved(history: RaftHistory, change: Change): EntryId | unde
   // A node may discard its whole log for a snapshot, and may truncate it before it stores the term of a new leader.
   if (write.removesFrom === undefined || write.removesFrom <= snapshot || snapshot !== before.snapshot) return undefined
   const entry = entryAt(before, write.removesFrom)
-  if (!entry || history.mayHaveLeaderAfter(term, atMs)) return undefined
+  if (!entry || history.mayHaveLeaderAfter(term, atMs) || mayRewriteBefore(history, change, term)) return undefined
   const [elected] = history.leaderStates(term)
-  return entry.term === term || (elected && holds(elected, entry)) ? entry : undefined
+  if (entry.term === term) return entry
+  return elected && holds(elected, entry) && !precedesSnapshot(history, change, elected) ? entry : undefined
+}
+
+/**
+ * Before it installs a snapshot that conflicts with its log, openraft removes all entries that it does not know to be
+ * committed (`install_full_snapshot` in its following_handler). That is safe only because of the conflict: the leader's
+ * entry there is committed, so a majority without this node has it, and all entries before it.
+ */
+function precedesSnapshot(history: RaftHistory, removal: Change, leader: ReplicaState): boolean {
+  const {atMs, node, write} = removal
+  const {changes, states} = history.replica(node)
+  // The entries may be removed in several steps, from the end.
+  const whole = states[changes.findLastIndex(change => change.atMs < atMs && change.write.adds) + 1]
+  const [own, ofLeader] = [whole, leader].map(({runs}) => clipped(runs, write.removesFrom ?? 0, Infinity))
+  const conflict = changeBetween(own, ofLeader).removesFrom
+  if (conflict === undefined) return false
+  const next = changes
+    .slice(changes.indexOf(removal))
+    .find(({snapshot, write}) => snapshot >= conflict || write.adds || write.replacesLog || write.isAfterStart)
+  if (next && next.snapshot >= conflict) return true
+  // A kill, the end of the recording or the purge of the log may come before the snapshot.
+  const appends = next?.write.adds && !next.write.replacesLog && !next.write.isAfterStart
+  return !appends && history.stateAt(leader.node, atMs).snapshot >= conflict
 }
 
 function truncation(history: RaftHistory, change: Change, entry: EntryId): Violation {
