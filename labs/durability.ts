@@ -300,6 +300,7 @@ class Incident {
     const offset = await this.#writer.committed({withinMs: cluster.failoverTimeoutMs})
     const isKept = offset === undefined ? undefined : offset === this.#committed
     check.that('the committed offset survives', isKept, {
+      harm: 'loss',
       expected: `offset ${this.#committed}`,
       seen: offset === undefined ? 'no response' : offset < 0 ? 'the group has no offset' : `offset ${offset}`,
     })

@@ -84,6 +84,7 @@ export default lab(
     const checkStepsDown = async (old: NodeHandle, cut: CompletedAction): Promise<void> => {
       const change = await cluster.seen(steppedDown(old.id), within)
       check.that(STEPS_DOWN, change !== undefined, {
+        harm: 'timeout',
         expected: `n${old.id} reports within ${within.withinMs} ms that it no longer leads`,
         seen: change
           ? `n${old.id} ${change.role} after ${Math.max(0, Math.round(change.atMs - cut.atMs))} ms`
@@ -141,6 +142,7 @@ export default lab(
         } else if (cluster.checksQuorum) {
           const led = await cluster.seen(s => s.readings.length === cluster.nodes.length && hasNoLeader(s), within)
           check.that(NO_LEADER, led !== undefined, {
+            harm: 'timeout',
             expected: `within ${within.withinMs} ms no node serves as leader of the metadata`,
             seen: led ? 'no leader' : 'a node still leads',
           })

@@ -69,6 +69,7 @@ async function singleElections({cluster, load, check, step, note}: LabContext): 
     await cluster.seen(old.caughtUp, within)
     await load.acknowledged(40, {...within, what: 'after it resumed'})
     check.that('a new leader is elected during the pause', deposed !== undefined, {
+      harm: 'timeout',
       expected: `a leader in a higher term within ${cluster.failoverTimeoutMs / 1_000} s`,
       seen: deposed ? `n${deposed.node} leads term ${deposed.term}` : 'none',
     })

@@ -275,6 +275,7 @@ export default lab(
         const hashes = new Set<string>()
         for (const n of cluster.nodes) hashes.add(await n.logHash())
         check.that('the same committed log on every node', hashes.size === 1, {
+          harm: 'divergence',
           expected: 'the same hash on every node',
           seen: hashes.size === 1 ? 'one' : `${hashes.size} different hashes`,
         })

@@ -91,6 +91,7 @@ export default lab(
       if (whyUnobserved === undefined) {
         const firsts = await cluster.seen(compacted(cluster.nodes, 0), untilTruncated)
         check.that('every node truncates its metadata log after a snapshot', firsts !== undefined, {
+          harm: 'timeout',
           expected: 'a first index above 1 on every node',
           seen: firsts
             ? `first indexes ${firsts.join(', ')}`
@@ -141,6 +142,7 @@ export default lab(
       await load.acknowledged(40, {...within, what: 'after the restart'})
       if (whyUnobserved === undefined) {
         check.that('the follower installs a snapshot', beyond !== undefined && itself !== undefined, {
+          harm: 'timeout',
           expected: `all logs start after index ${last}, where the follower’s log ended`,
           seen: `others ${beyond?.join(', ') ?? 'not truncated'}; follower ${itself?.join() ?? 'not truncated'}`,
         })

@@ -26,6 +26,7 @@ export default lab(
     const commitsResume = async (what: string): Promise<void> => {
       const committed = await load.committed(SOME, within)
       check.that(`transactions are committed ${what}`, committed >= SOME, {
+        harm: 'timeout',
         expected: `${SOME} within ${cluster.failoverTimeoutMs / 1_000} s`,
         seen: `${committed}`,
       })

@@ -62,6 +62,7 @@ export default lab(
       if (!hasTransactions) return
       const committed = await load.committed(COMMITS, within)
       check.that(`transactions are committed ${what}`, committed >= COMMITS, {
+        harm: 'timeout',
         expected: `${COMMITS}`,
         seen: `${committed}`,
       })

@@ -114,6 +114,7 @@ export async function crashAtNamedPoints({
   /** It does not matter whether it follows or is elected leader meanwhile. */
   const recovers = (victim: NodeHandle, seen: unknown): void => {
     check.that('the node restarts and catches up', seen !== undefined, {
+      harm: 'timeout',
       expected: `n${victim.id} has all committed entries within ${within.withinMs / 1_000} s`,
       seen: seen ? 'caught up' : 'timed out',
     })

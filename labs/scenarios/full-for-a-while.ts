@@ -22,6 +22,7 @@ export default lab(
         WITHIN,
       )
       check.that(title, next !== undefined, {
+        harm: 'timeout',
         expected: `a node other than n${old.id} leads within ${WITHIN.withinMs / 1_000} s`,
         seen: next ? `n${next.id} leads` : 'no new leader',
       })

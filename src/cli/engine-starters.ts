@@ -89,6 +89,10 @@ export default defineEngine({
 
   // Use 'in-page-cache' if the broker acknowledges a write before it calls fsync.
   durability: {acknowledged: 'fsynced'},
+
+  // Tests are faster if they skip idle time. That is safe unless the broker reads the times of files, or waits for a
+  // process that chronik has not started.
+  // skipsIdleTime: true,
 ${client}
   // Optional: maxNodes, ports, env, config, format, ready, state, disk, damage, rules, install.
 })

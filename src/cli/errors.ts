@@ -12,7 +12,9 @@ import {
 } from '../base/errors.ts'
 import {makeFolder} from '../base/io/node/make-folder.ts'
 import {nearest} from '../base/nearest.ts'
-import {echoRedactor, redactArguments} from '../base/secrets.ts'
+import {secretsGiven} from '../base/redaction/collect.ts'
+import {knownSecrets} from '../base/redaction/known-secrets.ts'
+import {redactArguments} from '../base/secrets.ts'
 import {withSourceLines} from '../base/source-lines.ts'
 import {withCommand} from '../base/wrap.ts'
 import {runsRoot} from '../cluster/supervisor/registry.ts'
@@ -116,7 +118,8 @@ function printable(error: ChronikError, json: boolean): string {
 
 /** An error may quote the command line. */
 function withoutSecrets(text: string): string {
-  return echoRedactor(redactArguments(process.argv.slice(2)).secrets)?.(text) ?? text
+  knownSecrets.add(secretsGiven({words: process.argv.slice(2)}))
+  return knownSecrets.redact(text)
 }
 
 /** Saves the stack trace of an internal error to a file, for a bug report. */
@@ -126,7 +129,7 @@ function saveTrace(error: ChronikError): string {
   const stacks: string[] = []
   for (let e: unknown = error; e instanceof Error && stacks.length < 8; e = e.cause) stacks.push(e.stack ?? e.message)
   const commandLine = redactArguments(process.argv.slice(2))
-  const text = `${new Date().toISOString()}\n${commandLine.shown.join(' ')}\nNode.js ${process.version} ${process.platform} ${process.arch}\n\n${withoutSecrets(withSourceLines(stacks.join('\n\n')))}\n`
+  const text = `${new Date().toISOString()}\n${withoutSecrets(commandLine.shown.join(' '))}\nNode.js ${process.version} ${process.platform} ${process.arch}\n\n${withoutSecrets(withSourceLines(stacks.join('\n\n')))}\n`
   if (process.env.DEBUG) process.stderr.write(text)
   try {
     makeFolder(dir)

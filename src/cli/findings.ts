@@ -63,6 +63,7 @@ function findingText({
   originalFaults,
   replays,
   steps,
+  writeError,
 }: FindingSummary): string {
   const rate = replays.total > 0 ? `fails ${replays.failed} of ${count(replays.total, 'replay')}` : 'not replayed'
   return [
@@ -70,7 +71,7 @@ function findingText({
     ...(needs ? [needsWords(needs)] : []),
     ...steps.map((step, at) => `${String(at + 1).padStart(3)}  ${step}`),
     ...briefKillLines(kills).map((line, at) => `${at === 0 ? '' : '     '}${oneLine(line)}`),
-    `wrote ${lab} and ${markdown}`,
+    writeError ?? `wrote ${lab} and ${markdown}`,
     'Run it:',
   ].join('\n')
 }

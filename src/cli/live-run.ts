@@ -1,11 +1,13 @@
 import {join} from 'node:path'
 import {wrapWords} from '../base/wrap.ts'
+import {restartOf} from '../checks/verdict.ts'
 import {runsRoot} from '../cluster/supervisor/registry.ts'
 import type {RunRequest} from '../lab/request.ts'
 import {runName} from '../lab/request.ts'
 import type {NumberedVerdict, StepReport} from '../lab/results.ts'
 import type {HostLine} from '../lab/run-events.ts'
 import type {Report} from '../report/report.ts'
+import {storedForm} from '../report/stored-form.ts'
 import {suspectLine} from '../report/text.ts'
 import {
   afterSteps,
@@ -22,6 +24,7 @@ import {
   stepLines,
 } from '../report/tty.ts'
 import {progressOf} from '../run/batch/required-suites.ts'
+import {isStored} from '../run/storing.ts'
 import {withInvocation} from './invocation.ts'
 import {clearLine, showProgress, showRunEvent, showWaiting} from './progress.ts'
 import {runArgument} from './reported-run.ts'
@@ -86,7 +89,7 @@ export class LiveRun {
     } else if (line.say === 'step' && this.#isOfCommand) this.#during(commandStepLines(line, this.#look))
     else if (line.say === 'suspect') this.#announce(wrapWords(suspectLine(line.text), terminalColumns()))
     else if (line.say === 'show') this.#show(line.verdict)
-    else if (line.say === 'verdict' && line.verdict.restart?.dir) this.#show(line.verdict)
+    else if (line.say === 'verdict' && restartOf(line.verdict) && line.verdict.finding?.dir) this.#show(line.verdict)
     else showRunEvent(this.#screen, line, this.#prefix, this.#position)
   }
 
@@ -113,17 +116,19 @@ export class LiveRun {
     clearLine(this.#screen)
     if (this.#screen.asJson) {
       printNotes?.()
-      this.#screen.json(report)
+      this.#screen.json(storedForm(report))
       return
     }
-    const look = this.#look
+    // `latest` is another run, and no command can read this one.
+    const look = isStored(report) ? this.#look : {...this.#look, runPath: tildePath(this.dir), run: undefined}
     this.#print(this.#kept)
     this.#print(afterSteps(report, look))
     printNotes?.()
     const onStderr = {...look, columns: terminalColumns(process.stderr)}
-    if (report.error && !report.interrupted) process.stderr.write(`${errorLine(report.error, onStderr)}\n`)
-    if (!report.interrupted) this.#print([reportWords(look)])
-    if (report.interrupted) process.stderr.write(`${interruptedLine(report, onStderr)}\n`)
+    if (report.error && (!report.interrupted || !isStored(report)))
+      process.stderr.write(`${errorLine(report.error, onStderr)}\n`)
+    if (!report.interrupted && isStored(report)) this.#print([reportWords(look)])
+    if (report.interrupted && isStored(report)) process.stderr.write(`${interruptedLine(report, onStderr)}\n`)
     this.#print([lastLine(report, look)])
   }
 

@@ -1,7 +1,7 @@
 import {Flags, type Interfaces} from '@oclif/core'
-import {kafkaApi} from '../base/contracts/kafka-apis.ts'
 import {type ExitCode, UsageError} from '../base/errors.ts'
 import type {RequestFault} from '../cluster/faults/kinds/request.ts'
+import {kafkaApi} from '../protocol/kafka/api-names.ts'
 import {duration, integer} from './base.ts'
 import {FaultCommand} from './fault.ts'
 import {nodeFlags, nodeOf, selectorOf} from './nodes.ts'

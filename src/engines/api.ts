@@ -360,6 +360,11 @@ export interface EngineDefinition<Port extends string = never> {
    */
   intercept?: boolean
   /**
+   * True: tests may skip the time in which all nodes and clients are idle, such as an election timeout. That is safe
+   * unless the program or its clients read the times of files, or wait for a process that chronik has not started.
+   */
+  skipsIdleTime?: boolean
+  /**
    * The program is a single process, and exits when its standard input closes. It then runs without the guard process
    * that kills a node whose supervisor has died.
    */

@@ -9,6 +9,7 @@ import type {Program, ReusableProcess} from '../base/contracts/reusable-process.
 import type {NodeReading} from '../base/contracts/supervisor-protocol.ts'
 import type {GroupName, NodeId} from '../base/ids.ts'
 import type {Mechanism} from '../disk/power-loss/undo/mechanism.ts'
+import type {TracerWatch} from '../disk/tracer/tracer-watch.ts'
 import type {EngineNode, PowerLoss, Repair} from './api.ts'
 import type {CommandResult} from './attached/command.ts'
 import type {Definition, ListingRepair, Relisted} from './defined/definition.ts'
@@ -136,6 +137,8 @@ export interface NodeLaunch {
   guarded: boolean
   /** True for a script that may start the program as its child: then both get every signal. */
   launcher?: boolean
+  /** Says whether a tracer that the command starts has died. */
+  tracer?: TracerWatch
   /** The command as an error shows it. */
   shown?: string
   /** Absent: the engine does not need it. */

@@ -54,11 +54,13 @@ export class IncarnationReporter {
       commit,
       applied,
       lastIndex,
+      lastTerm: state.lastTerm,
       synced,
+      syncedTerm: state.syncedTerm,
       unreported: state.unreported,
       serving,
       votes,
-    })
+    } satisfies Record<Exclude<keyof GroupChange, 'members'>, unknown>)
   }
 
   /** A change must not arrive before the supervisor knows the process. */

@@ -12,6 +12,7 @@ import {libraryFor} from '../disk/tracer/library.ts'
 import {chooseMechanism} from '../disk/tracer/mechanism.ts'
 import {programAt} from '../disk/tracer/program.ts'
 import {tracerPath} from '../disk/tracer/tracer.ts'
+import {TracerWatch} from '../disk/tracer/tracer-watch.ts'
 import type {NodeLaunch} from './engine.ts'
 
 const ENV = '/usr/bin/env'
@@ -21,6 +22,7 @@ interface PrefixOptions {
   routesFile?: string
   /** The program's own LD_PRELOAD. */
   preloaded?: string
+  tracer?: TracerWatch
 }
 
 export async function withWriteTracking(
@@ -28,17 +30,18 @@ export async function withWriteTracking(
   launch: NodeLaunch,
   routesFile?: string,
 ): Promise<NodeLaunch> {
-  const prefix = await trackingPrefix(node, launch.command, {routesFile, preloaded: launch.env?.LD_PRELOAD})
+  const tracer = new TracerWatch(`${node.dataDir}.tracer.pid`)
+  const prefix = await trackingPrefix(node, launch.command, {routesFile, preloaded: launch.env?.LD_PRELOAD, tracer})
   const [command, ...args] = [...prefix, launch.command, ...launch.args]
   const ofHooks = node.unsyncedDir && new InterpreterHooks(node.unsyncedDir).variables(launch.env)
-  return {...launch, command, args, ...(ofHooks && {env: {...launch.env, ...ofHooks}})}
+  return {...launch, command, args, tracer, ...(ofHooks && {env: {...launch.env, ...ofHooks}})}
 }
 
 /** The prefix of the command for the next start. Empty on a plain disk without routes. */
 export async function trackingPrefix(
   {node, unsyncedDir, dataDir}: NodeConfig,
   command: string,
-  {routesFile, preloaded}: PrefixOptions = {},
+  {routesFile, preloaded, tracer}: PrefixOptions = {},
 ): Promise<string[]> {
   if (unsyncedDir === undefined && routesFile === undefined) return []
   const program = programAt(command)
@@ -52,7 +55,7 @@ export async function trackingPrefix(
     const isDiscarded = unsyncedDir !== undefined && journal.length === 0
     return [
       ...(variables.length > 0 ? [ENV, ...variables] : []),
-      tracerPath(),
+      ...(tracer?.command ?? [tracerPath()]),
       ...(isDiscarded ? ['--no-sync'] : []),
       ENV,
     ]

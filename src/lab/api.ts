@@ -5,6 +5,7 @@
 
 import type {App} from '../app/api.ts'
 import type {ActionResult, LinkShape, Selector} from '../base/contracts/action.ts'
+import type {AnomalyHarm} from '../base/contracts/anomaly.ts'
 import type {Need} from '../base/contracts/capabilities.ts'
 import type {EngineContract, KafkaDifference} from '../base/contracts/engine.ts'
 import type {LinkView} from '../base/contracts/faults.ts'
@@ -12,6 +13,7 @@ import type {GroupState, NodeLive} from '../base/contracts/node-state.ts'
 import type {ClusterSnapshot, NodeReading} from '../base/contracts/supervisor-protocol.ts'
 import type {WorkloadName} from '../base/contracts/workload-names.ts'
 import type {GroupName, Index, NodeId, Term} from '../base/ids.ts'
+import type {ReportedAnomaly} from '../checks/anomalies/index.ts'
 import type {CheckName} from '../checks/definitions/index.ts'
 import type {Call, DiskReading, Operation, PushedChange} from '../checks/evidence.ts'
 import type {ShortId} from '../checks/short-ids.ts'
@@ -421,13 +423,22 @@ export interface Load {
   stop(o?: {withinMs: number}): Promise<History>
 }
 
+export interface AssertionOptions {
+  expected?: string
+  seen?: string
+  /** What a failure means. Default: `wrong result`. A `timeout` is unknown if chronik's own load has caused it. */
+  harm?: AnomalyHarm
+  /** What a failure has found, in place of one anomaly with that harm. */
+  anomalies?: readonly ReportedAnomaly[]
+}
+
 export interface Check {
   /** Runs built-in checks on the evidence collected in this step. docs/checks.md lists them. */
   <T extends string>(...checks: Array<T & Known<T>>): Promise<Verdict[]>
   /** Asserts that the actual value `a` equals the expected value `b`. */
   equal(title: string, a: unknown, b: unknown): Verdict
   /** Asserts a condition. Pass undefined if it could not be observed; the result is then unknown. */
-  that(title: string, holds: boolean | undefined, o?: {expected?: string; seen?: string}): Verdict
+  that(title: string, holds: boolean | undefined, o?: AssertionOptions): Verdict
   /** Records that a check does not apply to this cluster, and why. A run with no applicable check does not pass. */
   notApplicable(title: string, because: string): Verdict
   /**
@@ -516,14 +527,16 @@ export interface LabContext {
   ): Promise<void>
   /**
    * Injects the steps of one incident, heals all faults and starts all nodes. Then every node must catch up without
-   * further writes, every partition must accept writes, and Raft's rules must have held. Without steps, it is only that
-   * wait for a recovery. Call it in a step, after `load.start`.
+   * further writes, and every partition must accept writes. If the lab sets `cluster.tracesLogs`, the writes to the
+   * disks must also have followed Raft's rules. Without steps, it is only that wait for a recovery. Call it in a step,
+   * after `load.start`.
    */
   incident(steps: Incident, listener?: IncidentListener): Promise<IncidentResult>
   /**
    * Injects quick, overlapping faults, while writes and reads go to every node that may lead. After each round it heals
-   * the cluster, and checks safety and progress. Call it in a step, after `load.start`. It needs `links` and
-   * `failover`. Only the final read of `load.stop` shows every lost record of a log.
+   * the cluster, and checks safety and progress. Raft's rules on the disks need `cluster.tracesLogs`. Call it in a
+   * step, after `load.start`. It needs `links` and `failover`. Only the final read of `load.stop` shows every lost
+   * record of a log.
    */
   rapidFaults(spec: RapidSpec): Promise<RapidResult>
   /** The value of `--leader-changes`. */

@@ -1,5 +1,6 @@
 import * as z from 'zod'
 import {SELECTOR_ROLES} from '../base/contracts/action.ts'
+import {ANOMALY_HARMS} from '../base/contracts/anomaly.ts'
 import {NEED_NAMES} from '../base/contracts/capabilities.ts'
 import {DEFAULT_SETTINGS} from '../base/contracts/node-config.ts'
 import {RAPID_PATTERNS} from '../base/contracts/rapid-faults.ts'
@@ -98,6 +99,7 @@ export const LAB_OPTIONS = z.strictObject({
   survivesOneNode: flag.optional(),
   needs,
   continueOnFailure: flag.optional(),
+  skipsIdleTime: flag.optional(),
   steps: count.optional(),
   typicalMs: ms.optional(),
   hasBriefForm: flag.optional(),
@@ -409,6 +411,14 @@ const testCase = z.enum(
 )
 
 /** Every method that a lab can call. */
+/** Any value may be shown as what was expected or seen. */
+const assertionOptions = z
+  .unknown()
+  .refine(
+    options => ANOMALY_HARMS.includes(Object(options).harm ?? 'loss'),
+    `harm must be one of: ${ANOMALY_HARMS.join(', ')}`,
+  )
+
 export const RULES = {
   cluster,
   node,
@@ -452,7 +462,7 @@ export const RULES = {
   saved: {restore: {}},
   check: {
     equal: {title: text, actual: z.unknown(), expected: z.unknown()},
-    that: {title: text, holds: z.unknown(), options: z.unknown()},
+    that: {title: text, holds: z.unknown(), options: assertionOptions},
     replicas: {},
     workloads: {},
     notApplicable: {title: text, because: text},

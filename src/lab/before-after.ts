@@ -1,5 +1,6 @@
+import {unmetNeed} from '../base/contracts/capabilities.ts'
 import type {NodeId} from '../base/ids.ts'
-import {type Pair, pairCopies, recoveryMatch} from '../checks/definitions/recovered.ts'
+import {hardStateRecovered, type Pair, pairCopies, recoveryMatch} from '../checks/definitions/recovered.ts'
 import {type About, type DiskReading, type Evidence, type GroupReading, metadataGroupOf} from '../checks/evidence.ts'
 import type {Verdict} from '../checks/verdict.ts'
 import {RESTARTS_HOLD} from './implied-checks.ts'
@@ -7,9 +8,11 @@ import type {BeforeAfter} from './results.ts'
 
 /**
  * One row for each node whose disk was copied while it was down. It shows the metadata group at the last such restart,
- * or the first log that has made a check of the node's recovery fail.
+ * or the first log that has made a check of the node's recovery fail. There are none if that check does not apply.
  */
 export function beforeAndAfter(evidence: Evidence, about: About, verdicts: readonly Verdict[]): BeforeAfter[] {
+  // The disks of an attached cluster are shown even without the nodes' logs.
+  if (unmetNeed(about.lacks, hardStateRecovered.needs) && !about.lacking) return []
   const all = {...evidence, about}
   const {pairs} = pairCopies(all)
   const metadata = metadataGroupOf(about)

@@ -131,6 +131,7 @@ export async function labClients(cluster: LabCluster): Promise<LabClients> {
       source?.violation === undefined
         ? undefined
         : unknown({
+            reason: 'error',
             expected: 'results as the LogClient interface defines them',
             seen: source.violation,
             because: `the history cannot be trusted: ${source.violation}`,

@@ -24,7 +24,6 @@ import {timeoutClock} from '../base/io/node/timeout-clock.ts'
 import {SeededRandom} from '../base/random.ts'
 import {lastingDamage} from '../checks/damage.ts'
 import type {DiskReading} from '../checks/evidence.ts'
-import {exitWords} from '../checks/excuses.ts'
 import {replicasOf} from '../checks/replicas.ts'
 import {type ActionRecord, actionRecord} from '../cluster/faults/action-record.ts'
 import type {Action} from '../cluster/faults/catalogue.ts'
@@ -59,7 +58,7 @@ import type {KillTraces} from './kill-traces.ts'
 import {watchForLeader} from './leader-by-traffic.ts'
 import {leaderOf, leaderOfPartition, majorityCrashed, presumedLeader} from './leaders.ts'
 import {NodeDisks} from './node-disks.ts'
-import {exitedNodes} from './unexpected-exits.ts'
+import {exitedNodes, exitWords} from './unexpected-exits.ts'
 import {ClusterUnusable} from './unusable.ts'
 import {type Limit, WaitLimits} from './wait-limits.ts'
 
@@ -85,6 +84,7 @@ export class LabCluster implements Cluster {
   readonly logRecorder: LogRecorder
   /** For `report shrink`. */
   readonly actions: ActionRecord[] = []
+  hasHadNemesis = false
   readonly #observer: ClusterObserver
   readonly #catchUp: CatchUp
   readonly #handles = new Map<NodeId, NodeHandle>()
@@ -421,6 +421,7 @@ export class LabCluster implements Cluster {
   }
 
   nemesis(spec: NemesisSpec): Promise<NemesisResult> {
+    this.hasHadNemesis = true
     const nodes = this.nodes.map(node => node.id)
     const lacks = {...this.#brokerLacks, links: this.whyNot('peers'), ...this.cannot}
     const driver = {

@@ -1,5 +1,7 @@
 // Conditions and waits that many labs need.
+
 import {nodeNames} from '../base/node-names.ts'
+import {anomaly} from '../checks/anomalies/index.ts'
 import type {CompletedAction, Condition, LabContext, NodeHandle, NodeId, PushedChange} from './api.ts'
 import {described} from './condition-info.ts'
 
@@ -19,8 +21,10 @@ export async function expectCaughtUp(
   }: {nodes?: readonly NodeHandle[]; withinMs?: number} = {},
 ): Promise<void> {
   const seen = await Promise.all(nodes.map(node => cluster.seen(node.caughtUp, {withinMs})))
+  const behind = nodes.filter((_, at) => !seen[at])
   const state = cluster.has('replica-state') ? 'caught up' : 'ready'
   check.that(`${nodes.length === cluster.nodes.length ? 'all' : 'restarted'} nodes are ${state}`, seen.every(Boolean), {
+    anomalies: behind.map(({id}) => anomaly('not-caught-up', {nodes: [id]}, {})),
     expected: `${nodeNames(nodes.map(n => n.id))} ${state} within ${withinMs / 1_000} s`,
     seen: `${state}: ${nodeNames(nodes.flatMap((n, at) => (seen[at] ? n.id : []))) || 'none'}`,
   })

@@ -1,4 +1,5 @@
 // What the nodes printed and what the clients were told, for a verdict that is not a pass.
+
 import {statSync} from 'node:fs'
 import type {NodeId} from '../base/ids.ts'
 import {formatCount} from '../base/units.ts'
@@ -6,6 +7,8 @@ import {changesFiles} from '../checks/damage.ts'
 import {CHECKS} from '../checks/definitions/index.ts'
 import type {Evidence, FaultRecord} from '../checks/evidence.ts'
 import type {Verdict, VerdictLine} from '../checks/verdict.ts'
+import {crashOf} from '../checks/verdict.ts'
+import {repeatedLineIn} from '../cluster/output/repeated-line.ts'
 import {describePanic, type Panic, panicIn, quoted} from '../cluster/supervisor/processes/node-panics.ts'
 
 const NODES_SHOWN = 3
@@ -37,8 +40,9 @@ export class FailureContext {
   }
 
   /** Empty for a verdict of a crash search, which is about other clusters. */
-  linesFor({check, crash, lines, result, work}: Verdict): VerdictLine[] {
-    if (crash || work || !(result === 'fail' || (result === 'unknown' && needsProgress(check)))) return []
+  linesFor(verdict: Verdict): VerdictLine[] {
+    const {check, lines, result, work} = verdict
+    if (crashOf(verdict) || work || !(result === 'fail' || (result === 'unknown' && needsProgress(check)))) return []
     const isNew = ({message, location}: Panic): boolean => !lines.some(({text}) => text.includes(location ?? message))
     const panics = [...this.#sources.logFiles()].flatMap(([node, file]) => {
       const inStep = this.#panic(file, this.#stepFrom.get(node))
@@ -48,7 +52,21 @@ export class FailureContext {
     })
     const error = this.#commonestError()
     const errors = error === undefined ? [] : [{label: 'error', text: error}]
-    return [...panics.slice(0, NODES_SHOWN), ...errors].map(line => ({...line, context: true}))
+    return [...panics.slice(0, NODES_SHOWN), ...this.#repeatedOutput(verdict), ...errors].map(line => ({
+      ...line,
+      context: true,
+    }))
+  }
+
+  /** A node that is stuck often says why, again and again. */
+  #repeatedOutput({anomalies = []}: Verdict): VerdictLine[] {
+    const stuck = anomalies.flatMap(({harm, nodes}) =>
+      harm === 'timeout' || (harm === 'divergence' && nodes.length === 1) ? nodes : [],
+    )
+    return [...this.#sources.logFiles()].flatMap(([node, file]) => {
+      const repeated = stuck.includes(node) ? repeatedLineIn(file, this.#stepFrom.get(node)) : undefined
+      return repeated ? {label: 'node', text: `n${node} keeps printing: ${quoted(repeated)}`} : []
+    })
   }
 
   #panic(file: string, from = 0): Panic | undefined {
@@ -93,7 +111,7 @@ export function damageLines(faults: readonly FaultRecord[]): VerdictLine[] {
 /** Whether a check is unknown when the cluster makes no progress, because it needs a wait or the final read. */
 function needsProgress(name: string): boolean {
   const check = CHECKS.get(name)
-  return !check || check.source === 'client history' || ['unavailability', 'lag'].includes(check.failureMeans)
+  return !check || check.source === 'client history' || check.followsWait === true
 }
 
 function sizeOf(file: string): number {

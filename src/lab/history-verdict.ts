@@ -18,7 +18,8 @@ export function historyVerdict(title: string, all: Evidence, about: About, again
     .flatMap(c => (c ? [runCheck(c, evidence, about, again)] : []))
   const result = worstOfStep(parts)
   const worst = parts.find(p => p.result === result) as Verdict
-  return {...worst, check: 'history', title, loss: worstLoss(parts)}
+  const anomalies = worst.anomalies && parts.flatMap(part => (part.result === result && part.anomalies) || [])
+  return {...worst, check: 'history', title, anomalies, loss: worstLoss(parts)}
 }
 
 /** A history in the form of the lab API. */

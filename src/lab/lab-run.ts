@@ -1,14 +1,18 @@
+import type {UnknownReason} from '../base/contracts/anomaly.ts'
 import {type Need, unmetNeed} from '../base/contracts/capabilities.ts'
 import {RAPID_FAULTS_NEED} from '../base/contracts/rapid-faults.ts'
 import type {OpenItem} from '../base/contracts/work.ts'
 import {ChronikError, EXIT} from '../base/errors.ts'
+import {described} from '../checks/anomalies/index.ts'
 import {type Check as CheckDefinition, isMeaningless, runCheck} from '../checks/check.ts'
 import {changesFiles} from '../checks/damage.ts'
-import {type CheckName, findCheck, meaningOf, showsLoss} from '../checks/definitions/index.ts'
+import {type CheckName, findCheck} from '../checks/definitions/index.ts'
 import type {About, Evidence, WindowRecord} from '../checks/evidence.ts'
-import {INTERRUPTED, STALLED} from '../checks/excuses.ts'
+import {metadataGroupOf} from '../checks/evidence.ts'
 import {lostRecords} from '../checks/promise/assess.ts'
-import {fail, nothingApplies, unknown, type Verdict} from '../checks/verdict.ts'
+import {dueTo, excused} from '../checks/timeouts.ts'
+import {fail, isFoundBySearch, nothingApplies, unknown, type Verdict} from '../checks/verdict.ts'
+import {afterwardsOf} from './afterwards.ts'
 import type {App, Check, Cluster, ConformanceClient, LabContext, LateRequests, Load, Logs, Topics} from './api.ts'
 import {NotSeen} from './cluster-observer.ts'
 import {hasLeader, isClusterError, restoreCluster} from './continue-on-failure.ts'
@@ -34,9 +38,12 @@ import {runName} from './request.ts'
 import type {Restarts} from './restart/api.ts'
 import {NO_RESTARTS} from './restart/unavailable.ts'
 import type {StepReport} from './results.ts'
+import {revertedLines} from './reverted-operations.ts'
 import type {Incidents} from './schedule/incidents.ts'
 import {type Incident, type IncidentListener, type IncidentResult, RECOVERS} from './schedule/model.ts'
 import {recoveryWords} from './schedule/recovery.ts'
+import {explanationOf} from './schedule/story/explanation.ts'
+import {recordedFaults} from './schedule/story/recorded-faults.ts'
 import {incidentError} from './schedule/validate.ts'
 import {messageInPlace} from './source-location.ts'
 import {
@@ -90,6 +97,7 @@ export interface LabRunOptions extends Omit<StepRecorderOptions, 'now'> {
   deadline?: Deadline
   /** If present, the deadline holds only for the steps with these titles, and the lab goes on without the late ones. */
   timedSteps?: readonly string[]
+  hasHadNemesis?: () => boolean
   beforeStep?: () => void
   stepOver?: (step: {passed: boolean}) => void
 }
@@ -110,18 +118,16 @@ export class OutOfTime extends LabStopped {
 }
 
 /** Whether the verdict fails if an awaited event has not happened yet. A lab's own assertion may do so. */
-function followsWait(verdict: Pick<Verdict, 'check'>): boolean {
-  return verdict.check === 'lab-assertion' || meaningOf(verdict) === 'lag'
+function followsWait(check: string): boolean {
+  return check === 'lab-assertion' || findCheck(check)?.followsWait === true
 }
 
-const INVARIANT_NAMES: ReadonlySet<string> = new Set(RAFT_INVARIANTS)
-
-/**
- * An interrupt ends every wait early, and the lab may go on to judge what it was waiting for. It cannot cause a broken
- * invariant, or a record that a completed read has missed.
- */
-function mayComeFromInterrupt({check, loss, result}: Verdict): boolean {
-  return result === 'fail' && !loss && !INVARIANT_NAMES.has(check)
+/** A workload's anomalies count too: a lost write may show only as a stale read. */
+function showsLoss({anomalies = [], loss, result}: Verdict): boolean {
+  const mayBeLoss = anomalies.some(
+    ({facts, harm}) => harm === 'loss' || (facts.workload !== undefined && harm !== 'timeout'),
+  )
+  return loss !== undefined || (result === 'fail' && mayBeLoss)
 }
 
 /**
@@ -176,6 +182,8 @@ export class LabRun extends StepRecorder implements LabContext {
   #lastRun: StepReport | undefined
   #restoredAfter: StepReport | undefined
   readonly #exits: UnexpectedExits
+  readonly #failedAtMs = new Map<string, number>()
+  readonly #hasHadNemesis: () => boolean
 
   constructor(o: LabRunOptions) {
     super({...o, now: () => o.book.now()})
@@ -210,6 +218,7 @@ export class LabRun extends StepRecorder implements LabContext {
     this.#failureContext = o.failureContext
     this.#workloadChecks = o.workloadChecks ?? (() => [])
     this.#stepOver = o.stepOver
+    this.#hasHadNemesis = o.hasHadNemesis ?? (() => false)
     this.check = this.#checks()
     // Labs destructure the context: `async ({fitting}) => …`.
     this.incident = this.incident.bind(this)
@@ -231,13 +240,17 @@ export class LabRun extends StepRecorder implements LabContext {
       if (this.#timedSteps) return
       throw new OutOfTime()
     }
-    if (this.#limits?.isStalled && needsLeader) return this.#skipAsUnknown(name, 'the step was skipped', STALLED)
+    if (this.#limits?.isStalled && needsLeader)
+      return this.#skipAsUnknown(name, 'the step was skipped', dueTo('stalled'))
     const failed =
       this.#continueOnFailure && (this.#lastRun?.result === 'fail' || this.#limits?.isStalled)
         ? this.#lastRun
         : undefined
     if (failed && !(await this.#mayFollow(failed, needsLeader)))
-      return this.#skipAsUnknown(name, `no leader since step ${failed.number}`, 'the step was skipped')
+      return this.#skipAsUnknown(name, `no leader since step ${failed.number}`, {
+        reason: 'not exercised',
+        because: 'the step was skipped',
+      })
     const isGuessed = titleIfGuessed !== undefined && !(await this.cluster.showsLeader())
     const step = this.begin(isGuessed ? {...name, title: titleIfGuessed} : name)
     try {
@@ -322,9 +335,9 @@ export class LabRun extends StepRecorder implements LabContext {
     return hasNoElection || (number === this.#failedStep && this.failure instanceof NotSeen)
   }
 
-  #skipAsUnknown(name: StepName, seen: string, because: string): void {
+  #skipAsUnknown(name: StepName, seen: string, why: {reason: UnknownReason; because: string}): void {
     const step = this.begin(name)
-    const judgement = unknown({expected: 'a leader at the start of the step', seen, because})
+    const judgement = unknown({expected: 'a leader at the start of the step', seen, ...why})
     this.add({...this.ownFields(name.title), ...judgement, onAnyMachine: true})
     this.finish(step)
   }
@@ -337,7 +350,11 @@ export class LabRun extends StepRecorder implements LabContext {
     const {noMajority, wasDisturbed} = this.#book
     const judgement =
       thrown instanceof LoadNotStarted && noMajority !== undefined && wasDisturbed
-        ? fail({expected: 'the workload starts', seen: `${messageInPlace(thrown)}; ${noMajority}`, because: noMajority})
+        ? fail({
+            anomalies: [described('no-majority', 'wrong result', `${messageInPlace(thrown)}; ${noMajority}`)],
+            expected: 'the workload starts',
+            because: noMajority,
+          })
         : judgeError(thrown)
     this.addError(thrown, this.#continueOnFailure ? 'step' : 'lab', judgement)
   }
@@ -387,6 +404,11 @@ export class LabRun extends StepRecorder implements LabContext {
   /** For checks that a step repeats. It runs these, and those of the workloads that have been read back since. */
   findFailures(names: readonly CheckName[]): FoundFailure[] {
     return this.#failuresOf([...names.map(namedCheck), ...this.#workloadChecks()])
+  }
+
+  /** Do the nodes' reports so far break one of Raft's invariants? It adds no verdict. */
+  hasBrokenInvariant(): boolean {
+    return this.#failuresOf(RAFT_INVARIANTS.map(namedCheck)).length > 0
   }
 
   /** Returns whether the step has a failure. */
@@ -439,7 +461,12 @@ export class LabRun extends StepRecorder implements LabContext {
 
   /** So does a broken invariant of Raft. A lab that damages disks has to say itself which ones still hold. */
   #judgeUncheckedStates(): void {
-    if (!this.#hasFailed && !this.#damages && !this.#wasDamaged()) this.#addFailed(RAFT_INVARIANTS)
+    if (!this.#damages && !this.#wasDamaged()) this.#addFailed(this.#notFailed(RAFT_INVARIANTS))
+  }
+
+  /** A list may accept the failures so far, so the other checks still have to run. */
+  #notFailed(names: readonly CheckName[]): CheckName[] {
+    return names.filter(name => !this.verdicts.some(({check, result}) => check === name && result === 'fail'))
   }
 
   get #hasFailed(): boolean {
@@ -456,11 +483,13 @@ export class LabRun extends StepRecorder implements LabContext {
   }
 
   /** Would this failure need a longer wait than its step was given? */
-  #isPremature({check, result}: Verdict): boolean {
+  #isPremature({check}: Verdict): boolean {
     const now = this.#limits?.ranOut
     const before = this.#stepStart?.ranOut
-    if (result !== 'fail' || !now || !before || now.shortened === before.shortened) return false
-    return check === 'leader-elected' ? now.full === before.full : followsWait({check})
+    if (!now || !before || now.shortened === before.shortened) return false
+    // That check knows for itself which of its waits were shortened.
+    if (check === 'writes-resume') return false
+    return check !== 'leader-elected' || now.full === before.full
   }
 
   #checks(): Check {
@@ -502,7 +531,7 @@ export class LabRun extends StepRecorder implements LabContext {
   async finishWithReplicas(): Promise<void> {
     // The steps that were left out would have checked these.
     const isShortened = this.isBrief || this.leftOpen.length > 0
-    if (isShortened && !this.#hasFailed) this.#addFailed(ALWAYS_HOLD)
+    if (isShortened) this.#addFailed(this.#notFailed(ALWAYS_HOLD))
     if (!this.#replicas?.pending().length || this.#limits?.isStalled) return
     if (this.openStep) this.#judgeWaits()
     if (this.openStep) this.finish(this.openStep)
@@ -555,22 +584,47 @@ export class LabRun extends StepRecorder implements LabContext {
   protected override add({onAnyMachine = false, ...found}: NewVerdict): Verdict {
     if (!onAnyMachine) Object.assign(found, this.#exits.review(found, this.openStep?.beganMs))
     if (!onAnyMachine) Object.assign(found, this.#storms?.explain(found))
-    if (this.signal.aborted && !onAnyMachine && mayComeFromInterrupt(found))
-      Object.assign(found, {result: 'unknown', because: INTERRUPTED})
-    if (this.#isPremature(found)) Object.assign(found, {result: 'unknown', because: STALLED})
+    if (this.signal.aborted && !onAnyMachine) Object.assign(found, excused(found, 'interrupted'))
+    if (this.#isPremature(found)) Object.assign(found, excused(found, 'stalled'))
     if (found.result === 'fail') this.#limits?.checkFailed()
     const mayHaveCause =
-      found.result === 'unknown' && !onAnyMachine && found.because !== STALLED && !this.signal.aborted
+      found.result === 'unknown' && !onAnyMachine && found.reason !== 'stalled' && !this.signal.aborted
     const why = mayHaveCause ? this.#causeOfUnknown(found.check) : undefined
     const verdict = why === undefined ? found : {cause: found.because, ...found, because: `${found.because}; ${why}`}
     if (!onAnyMachine) verdict.lines = [...verdict.lines, ...(this.#failureContext?.linesFor(verdict) ?? [])]
-    if (verdict.result === 'fail' && !verdict.crash) {
-      const {faults} = this.#evidenceOfStep()
-      if (verdict.story || this.rapidRuns.length > 0) Object.assign(verdict, this.#incidents?.explain(verdict))
-      verdict.lines = [...verdict.lines, ...damageLines(faults)]
+    if (verdict.result === 'fail' && !isFoundBySearch(verdict)) this.#explain(verdict, onAnyMachine)
+    if (!this.isClosed && showsLoss(verdict) && !isFoundBySearch(verdict)) this.#addKills(verdict)
+    const added = super.add(verdict)
+    const number = this.openStep?.checks.at(-1)?.number
+    if (added.result === 'fail' && !onAnyMachine && !this.isClosed && number) this.#failedAtMs.set(number, this.now())
+    return added
+  }
+
+  /** Adds the faults and the leaders at the time of a failure, and what the faults have done to the files. */
+  #explain(verdict: Verdict, isOfOtherCluster: boolean): void {
+    const {evidence} = this.#book
+    const [first] = verdict.anomalies ?? []
+    const {faults} = this.#evidenceOfStep()
+    if (this.#incidents && (verdict.story || this.rapidRuns.length > 0))
+      Object.assign(verdict, this.#incidents.explain(verdict))
+    else if (!isOfOtherCluster && evidence.faults.length > 0) {
+      const timeline = {faultsFor: recordedFaults.bind(undefined, evidence)}
+      const sources = {group: metadataGroupOf(this.#about()), evidence, timeline, nowMs: this.now()}
+      Object.assign(verdict, explanationOf(verdict, sources))
     }
-    if (!this.isClosed && showsLoss(verdict) && !verdict.crash) this.#addKills(verdict)
-    return super.add(verdict)
+    const reverted = first && !isOfOtherCluster ? revertedLines(first, evidence.faults) : []
+    verdict.lines = [...verdict.lines, ...reverted, ...damageLines(faults)]
+  }
+
+  /** By the number of each failure: whether its nodes have recovered since. */
+  get afterwards(): Record<string, string[]> {
+    const failed = this.verdicts.flatMap(({nodes, number}) => {
+      const atMs = this.#failedAtMs.get(number)
+      return atMs === undefined
+        ? []
+        : [[number, nodes.flatMap(node => afterwardsOf(node, atMs, this.#book.evidence) ?? [])]]
+    })
+    return Object.fromEntries(failed)
   }
 
   /** Several checks report the same loss, and only the first gets its kills. */
@@ -586,7 +640,7 @@ export class LabRun extends StepRecorder implements LabContext {
   /** Built-in checks say themselves which evidence they lack. A busy machine explains only a wait that timed out. */
   #causeOfUnknown(check: string): string | undefined {
     const noMajority = check === 'lab-assertion' || check === 'history' ? this.#book.noMajority : undefined
-    return noMajority ?? (followsWait({check}) || check === 'writes-resume' ? this.#waits?.busy : undefined)
+    return noMajority ?? (followsWait(check) ? this.#waits?.busy : undefined)
   }
 
   /** The evidence for the checks of the open step, or that of the whole run if no step is open. */
@@ -615,7 +669,10 @@ export class LabRun extends StepRecorder implements LabContext {
     const powerLosses = this.#evidenceOfStep().faults.flatMap(fault => fault.removed ?? [])
     this.#stepStart = undefined
     this.#killTraces?.inStep(undefined)
-    super.finish(step, powerLosses.length > 0 ? {powerLosses} : {})
+    super.finish(step, {
+      ...(powerLosses.length > 0 && {powerLosses}),
+      ...(this.#hasHadNemesis() && {followsRandomFaults: true}),
+    })
     this.#stepOver?.({passed: this.finishedSteps.at(-1)?.result === 'pass'})
   }
 }

@@ -71,7 +71,14 @@ export class LabLateRequests implements LateRequests {
         this.#topic = undefined
         if (attempt < ATTEMPTS) continue
         const because = `the test case did not complete in ${ATTEMPTS} attempts`
-        return {judgement: unknown({expected: 'the request is delivered late', seen: error.message, because})}
+        return {
+          judgement: unknown({
+            reason: 'not exercised',
+            expected: 'the request is delivered late',
+            seen: error.message,
+            because,
+          }),
+        }
       }
   }
 

@@ -22,6 +22,11 @@ export interface LabOptions {
    * failed check, timeouts are shortened and steps that need a leader are skipped.
    */
   continueOnFailure?: boolean
+  /**
+   * True: the clock may skip the time in which the lab and its cluster are idle. That is safe unless the lab reads the
+   * times of files, or waits for a process that it has not started. An engine file has to permit it too.
+   */
+  skipsIdleTime?: boolean
   /** The seed of its runs, as 1 to 16 hex digits. `--seed` overrides it. Default: a new one for each run. */
   seed?: string
   /** The number of steps, if known in advance. Used to show progress. */
@@ -60,8 +65,8 @@ export interface LabOptions {
      */
     testsDiskFaults?: boolean | 'if-possible'
     /**
-     * Traces the writes of an external broker that has `state` and `disk`, so that `rapidFaults` checks Raft's rules on
-     * each of them. Where that cannot be done, the lab runs without that check.
+     * Traces the writes of an external broker that has `state` and `disk`, so that `rapidFaults` and `incident` check
+     * Raft's rules on each of them. Where that cannot be done, the lab runs without that check.
      */
     tracesLogs?: boolean
   }

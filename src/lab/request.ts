@@ -1,7 +1,9 @@
 // What a run was asked to do, as data. The report stores it, and the rerun command is rendered from it.
 
 import type {FileSystemModel} from '../base/contracts/power-loss.ts'
-import {echoRedactor, type Redaction, redactArguments, redactText, redactWord} from '../base/secrets.ts'
+import {secretsGiven, secretsInShell} from '../base/redaction/collect.ts'
+import {KnownSecrets, knownSecrets} from '../base/redaction/known-secrets.ts'
+import {type Redaction, redactArguments, redactText, redactWord, withoutSpans} from '../base/secrets.ts'
 import {shellWord} from '../base/shell-word.ts'
 import {formatRate} from '../base/units.ts'
 import type {PromiseName} from '../checks/promise/names.ts'
@@ -97,29 +99,34 @@ export function optionArguments(options: RunOptions): string[] {
   })
 }
 
-/** The request as it may be written out, and the secrets that were removed from it. */
-export function redactRequest(request: RunRequest): Redaction<RunRequest> {
-  const secrets: string[] = []
-  const take = <T>({shown, secrets: found}: Redaction<T>): T => {
-    secrets.push(...found)
-    return shown
-  }
-  const set = request.set?.map(pair => take(redactWord(pair)))
-  const flags = Object.entries(request.app?.flags ?? {}).map(
-    ([name, values]) =>
-      [name, values.map(value => take(PAIR_FLAGS.has(name) ? redactWord(value) : redactText(value)))] as const,
-  )
-  const words = take(redactArguments(request.app?.command ?? []))
-  const commands = COMMAND_PARTS.flatMap(part => (request[part] ? [[part, take(redactText(request[part]))]] : []))
+/** The request as it may be written out, and its own secrets. */
+export function redactRequest<Request extends Partial<RunRequest>>(request: Request): Redaction<Request> {
+  const {set, app} = request
+  const flags = Object.entries(app?.flags ?? {})
+  const commands = COMMAND_PARTS.flatMap(part => (request[part] ? {part, text: request[part]} : []))
+  const byName = (flag: string, value: string): Redaction =>
+    PAIR_FLAGS.has(flag) ? redactWord(value) : redactText(value)
+  const secrets = [
+    ...secretsGiven({words: [...(set ?? []), ...(app?.command ?? [])]}),
+    ...flags.flatMap(([flag, values]) => values.flatMap(value => byName(flag, value).secrets)),
+    ...commands.flatMap(({text}) => secretsInShell(text)),
+  ]
   // A secret may be repeated where nothing marks it as one.
-  const redact = echoRedactor(secrets) ?? String
-  const app = request.app && {
-    flags: Object.fromEntries(flags.map(([name, values]) => [name, values.map(redact)])),
-    command: words.map(redact),
+  const own = new KnownSecrets()
+  own.add(secrets)
+  const redact = (text: string): string => withoutSpans(text, [...own.spansIn(text), ...knownSecrets.spansIn(text)])
+  const shown = {
+    ...request,
+    ...Object.fromEntries(commands.map(({part, text}) => [part, redact(text)])),
+    set: set?.map(pair => redactWord(redact(pair)).shown),
+    app: app && {
+      flags: Object.fromEntries(
+        flags.map(([flag, values]) => [flag, values.map(value => byName(flag, redact(value)).shown)]),
+      ),
+      command: redactArguments(app.command.map(redact)).shown,
+    },
   }
-  const shown = Object.fromEntries(commands.map(([part, text]) => [part, redact(text)]))
-  const inValue = (pair: string): string => pair.replace(/(?<==).*/s, value => redact(value))
-  return {shown: {...request, ...shown, set: set?.map(inValue), app}, secrets}
+  return {shown, secrets}
 }
 
 /** The command that repeats a run, without its secrets. */

@@ -24,6 +24,8 @@ export interface StepReport {
   missed?: string
   /** It has injected rapid faults. */
   hasRapidFaults?: true
+  /** `nemesis` has injected faults in it or before it. */
+  followsRandomFaults?: true
   checks: NumberedVerdict[]
   loss?: DataLoss
   /** What each power loss of the step removed, by node. */

@@ -31,7 +31,14 @@ export type HostLine =
   | {say: 'search'; coverage: CrashCoverage; pending: Array<{title: string; judgement: Judgement; number?: string}>}
   | {say: 'stepDone'; step: StepReport}
   /** How long the run has waited for a CPU, how much idle time it has skipped, and why it has not skipped more. */
-  | {say: 'clock'; withheldMs: number; skippedMs: number; whyRealTime?: string}
+  | {
+      say: 'clock'
+      withheldMs: number
+      skippedMs: number
+      whyRealTime?: string
+      skippedByOptIn?: true
+      mostlyIdle?: {files: string[]}
+    }
   | {
       say: 'end'
       times: Record<string, number>
@@ -46,6 +53,10 @@ export type HostLine =
       findings?: string[]
       limits?: Limit[]
       table: BeforeAfter[]
+      /** By the number of each failure: whether its nodes have recovered since. */
+      afterwards?: Record<string, string[]>
+      /** An error or `--fail-fast` has ended the lab before its last step. */
+      hasEndedEarly?: boolean
       interrupted: boolean
       /** Processes of the scratch cluster that were ended. */
       stopped: number

@@ -1,6 +1,10 @@
+import type {UnknownReason} from '../base/contracts/anomaly.ts'
 import type {Need, UnmetNeed} from '../base/contracts/capabilities.ts'
 import {ChronikError, EXIT} from '../base/errors.ts'
+import {described} from '../checks/anomalies/index.ts'
+import {ASSERTION, NOT_SEEN} from '../checks/timeouts.ts'
 import {
+  crashOf,
   fail,
   type Judgement,
   notApplicable,
@@ -10,7 +14,7 @@ import {
   worstLoss,
   worstOfStep,
 } from '../checks/verdict.ts'
-import type {Check, Impact, LabContext} from './api.ts'
+import type {AssertionOptions, Check, Impact, LabContext} from './api.ts'
 import {NotSeen} from './cluster-observer.ts'
 import {LACKS} from './evidence/lacking.ts'
 import {isMistakeOfLab} from './mistake-of-lab.ts'
@@ -18,7 +22,7 @@ import {type OpenStep, withTimes} from './open-step.ts'
 import type {NumberedVerdict, StepReport} from './results.ts'
 import type {HostLine} from './run-events.ts'
 import {inPlace, labLine, messageInPlace} from './source-location.ts'
-import {compared, notAValue, shown} from './values.ts'
+import {type Comparison, compared, notAValue, shown} from './values.ts'
 
 export type StepName = Pick<StepReport, 'id' | 'title'>
 
@@ -192,6 +196,7 @@ export class StepRecorder {
     this.add({
       ...this.ownFields('every action of the lab was awaited'),
       ...unknown({
+        reason: 'error',
         expected: 'an await for each',
         seen: calls.join(', '),
         because: 'its outcome is unknown: await it',
@@ -249,7 +254,7 @@ export class StepRecorder {
         const found = compared(a, b)
         const because = found.because && `${found.because}${inPlace()}`
         const isMistake = (notAValue(a) ?? notAValue(b)) !== undefined
-        return this.add({...this.ownFields(title), ...found, because, onAnyMachine: isMistake})
+        return this.#asserted(title, {...found, because}, isMistake)
       },
       that: (title, holds, words) => {
         const expected = shown(words?.expected ?? 'true')
@@ -258,11 +263,24 @@ export class StepRecorder {
         const because = unfit ? `${unfit}${inPlace()}` : holds === undefined ? 'it could not be seen' : ''
         const result = because !== '' ? 'unknown' : holds ? 'pass' : 'fail'
         const cause = holds === undefined ? {cause: `${title}: ${seen}`} : {}
-        const onAnyMachine = unfit !== undefined
-        return this.add({...this.ownFields(title), result, expected, seen, because, ...cause, onAnyMachine})
+        return this.#asserted(title, {result, expected, seen, because, ...cause}, unfit !== undefined, words ?? {})
       },
       notApplicable: (title, because) => this.add({...this.ownFields(title), ...notApplicable(because)}),
     }
+  }
+
+  #asserted(
+    title: string,
+    found: Comparison & Pick<Verdict, 'cause'>,
+    isMistake: boolean,
+    options: AssertionOptions = {},
+  ): Verdict {
+    const {expected, result, seen} = found
+    const {harm = 'wrong result', anomalies = [described(ASSERTION, harm, `${title}: ${seen}`, {identity: [title]})]} =
+      options
+    const reason: UnknownReason = isMistake ? 'error' : 'no evidence'
+    const more = result === 'fail' ? fail({expected, seen, anomalies}) : result === 'unknown' && {reason}
+    return this.add({...this.ownFields(title), ...more, ...found, onAnyMachine: isMistake})
   }
 
   /** The common fields of a verdict for the lab's own assertion. */
@@ -272,7 +290,7 @@ export class StepRecorder {
 
   /** Numbers and emits a verdict. One that is made outside of a step begins a step, which the next one ends. */
   protected add({onAnyMachine: _, number, ...verdict}: NewVerdict): Verdict {
-    const line = verdict.result === 'fail' && !verdict.crash ? labLine() : undefined
+    const line = verdict.result === 'fail' && !crashOf(verdict) ? labLine() : undefined
     if (line !== undefined) verdict.lines = [...verdict.lines, {label: 'lab', text: line, context: true}]
     if (this.isClosed) return verdict
     const step = this.#stepOfVerdict()
@@ -309,7 +327,7 @@ export class StepRecorder {
   }
 
   /** Ends a step, unless it has ended already. `details` are added to its report. */
-  protected finish(step: OpenStep, details: Pick<StepReport, 'powerLosses'> = {}): void {
+  protected finish(step: OpenStep, details: Pick<StepReport, 'powerLosses' | 'followsRandomFaults'> = {}): void {
     if (this.openStep !== step) return
     this.openStep = undefined
     const report = withTimes(step, this.now())
@@ -328,8 +346,12 @@ export class StepRecorder {
 export function judgeError(thrown: unknown): Judgement {
   const seen = messageInPlace(thrown)
   return thrown instanceof NotSeen
-    ? fail({expected: 'the awaited condition is met', seen, because: 'the wait timed out'})
-    : unknown({expected: 'the lab runs to its end', seen, because: 'the lab could not continue'})
+    ? fail({
+        anomalies: [described(NOT_SEEN, 'timeout', seen)],
+        expected: 'the awaited condition is met',
+        because: 'the wait timed out',
+      })
+    : unknown({reason: 'error', expected: 'the lab runs to its end', seen, because: 'the lab could not continue'})
 }
 
 /** A lab continues after a step that has used a capability which is not offered. */

@@ -1,11 +1,11 @@
 // A node that exits by itself is the finding. What the cluster then fails to do without it is only a consequence.
+
 import type {NodeId} from '../base/ids.ts'
 import {distinct} from '../base/lists.ts'
-import {meaningOf} from '../checks/definitions/index.ts'
-import {NOT_HIGHER} from '../checks/definitions/live.ts'
+import {nodeNames} from '../base/node-names.ts'
 import {isUnexpectedExit} from '../checks/definitions/process.ts'
 import type {Evidence} from '../checks/evidence.ts'
-import {exitWords} from '../checks/excuses.ts'
+import {excused, isExcusable} from '../checks/timeouts.ts'
 import type {Verdict} from '../checks/verdict.ts'
 
 export class UnexpectedExits {
@@ -33,10 +33,10 @@ export class UnexpectedExits {
    */
   review(verdict: Verdict, stepBeganMs: number | undefined): Verdict {
     if (verdict.check === 'no-unexpected-exit' && verdict.result === 'fail') this.#reported = this.#count
-    const exited = needsQuorum(verdict) ? exitedNodes(this.#evidence, stepBeganMs) : []
+    const exited = isExcusable(verdict, 'node exited') ? exitedNodes(this.#evidence, stepBeganMs) : []
     if (exited.length === 0) return verdict
     this.reportNew()
-    return {...verdict, result: 'unknown', because: exitWords(exited)}
+    return excused(verdict, 'node exited', exitWords(exited))
   }
 
   get #count(): number {
@@ -52,8 +52,6 @@ export function exitedNodes({exits, starts}: Pick<Evidence, 'exits' | 'starts'>,
   return distinct(exited.map(({node}) => node))
 }
 
-/** Does this failure only say that something which needs a quorum did not happen in time? */
-function needsQuorum({because, check, errorCode, result}: Verdict): boolean {
-  if (result !== 'fail') return false
-  return errorCode === 'CHRONIK_NOT_SEEN' || (meaningOf({check}) === 'unavailability' && because !== NOT_HIGHER)
+export function exitWords(nodes: readonly NodeId[]): string {
+  return `${nodeNames(nodes)} had exited unexpectedly`
 }

@@ -37,6 +37,7 @@ export class WaitLimits {
   readonly #whyClusterIsDown: WhyImpossible
   #hasFailed = false
   #isStalled = false
+  #hasShortReads = false
   #wasRestarted = false
   #busy: string | undefined
   /** The number of waits that have timed out since the first failure. */
@@ -66,6 +67,11 @@ export class WaitLimits {
 
   checkFailed(): void {
     this.#hasFailed = true
+  }
+
+  /** The run has a failure that nothing can clear, so a final read only adds to its report. */
+  shortenReads(): void {
+    this.#hasShortReads = true
   }
 
   /** A restart of all nodes may end the stall, so the next wait gets the time of an election. */
@@ -112,7 +118,7 @@ export class WaitLimits {
 
   /** The limit for the final read, which gets longer because it measures the loss. */
   forFinalRead(wantedMs: number): number {
-    return this.#isStalled ? Math.min(wantedMs, SHORT_READ * this.#electionMs) : wantedMs
+    return this.#isStalled || this.#hasShortReads ? Math.min(wantedMs, SHORT_READ * this.#electionMs) : wantedMs
   }
 }
 

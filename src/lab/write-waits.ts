@@ -1,4 +1,5 @@
 import type {WindowRecord} from '../checks/evidence.ts'
+import {noWrites} from '../checks/no-writes.ts'
 import {fail, type Judgement, unknown} from '../checks/verdict.ts'
 
 const ADVICE = 'pass mayTimeOut: true if the lab expects this timeout'
@@ -32,8 +33,19 @@ export function judgeTimeout({window, mayBeAsserted}: TimedOutWait, noMajority: 
   const seen = `${window.acknowledged} of ${window.wanted} in ${Math.round(window.toMs - window.fromMs)} ms`
   if (noMajority !== undefined && !mayBeAsserted) {
     const lines = [{label: 'hint', text: ADVICE, context: true as const}]
-    return fail({expected: `${window.wanted}`, seen: `${seen} (${noMajority})`, because: noMajority, lines})
+    return fail({
+      anomalies: [noWrites(window)],
+      expected: `${window.wanted}`,
+      seen: `${seen} (${noMajority})`,
+      because: noMajority,
+      lines,
+    })
   }
   const advice = mayBeAsserted ? `warning: an assertion on its result is not enough, so ${ADVICE}` : ADVICE
-  return unknown({expected: `${window.wanted} acknowledged`, seen, because: `load.acknowledged timed out; ${advice}`})
+  return unknown({
+    reason: 'not exercised',
+    expected: `${window.wanted} acknowledged`,
+    seen,
+    because: `load.acknowledged timed out; ${advice}`,
+  })
 }

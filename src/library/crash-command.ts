@@ -8,7 +8,7 @@ import type {OpenItem} from '../base/contracts/work.ts'
 import {ChronikError, EXIT, type ExitCode} from '../base/errors.ts'
 import {packageRoot} from '../base/package-root.ts'
 import {outcomeOf} from '../checks/verdict.ts'
-import type {Report} from '../report/report.ts'
+import type {StoredReport} from '../report/stored-form.ts'
 
 export type CrashCommandOptions = CrashProgram & CrashSearchOptions
 
@@ -41,6 +41,9 @@ export interface CrashSearchOptions {
   signal?: AbortSignal
 }
 
+/** `dir`: its folder, relative to that of the run. */
+type CrashCommandFinding = CrashFinding & {dir?: string}
+
 export interface CrashCommandResult {
   /** Only `pass` shows that all required work was done, and that nothing was found. */
   result: 'pass' | 'fail' | 'unknown'
@@ -53,9 +56,9 @@ export interface CrashCommandResult {
   /** One sentence for each check that has failed, is unknown, or warns with `strict`. Empty if the exit code is 0. */
   problems: string[]
   /** The bugs that fail the run. Their `dir` is relative to the one below. */
-  findings: CrashFinding[]
+  findings: CrashCommandFinding[]
   /** The bugs that `accepted` lists, and its entries that were not found again, which fail the run. */
-  accepted: CrashFinding[]
+  accepted: CrashCommandFinding[]
   gone: AcceptedFinding[]
   coverage?: CrashCoverage
   /** The run folder, with report.html and report.json. */
@@ -71,7 +74,7 @@ export async function crashCommand(options: CrashCommandOptions): Promise<CrashC
   const ended = await execa(process.execPath, args, {cwd, env, extendEnv: false, cancelSignal: signal, reject: false})
   signal?.throwIfAborted()
   if (!ended.stdout) throw ended
-  const report: Partial<Report> = JSON.parse(ended.stdout)
+  const report: Partial<StoredReport> = JSON.parse(ended.stdout)
   const {error, steps = [], result, partial, exitCode = EXIT.unknown, open = [], coverage, run = ''} = report
   if (error) throw new ChronikError(error.code, (error.exitCode ?? EXIT.unknown) as ExitCode, error.message)
   const outcomes = ['fail', 'unknown', 'partial', ...(options.strict ? ['warning'] : [])]

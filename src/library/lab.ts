@@ -17,6 +17,7 @@ export type {
   Trigger,
 } from '../lab/schedule/model.ts'
 export {runSchedule} from '../lab/schedule/run.ts'
+export {secretFromEnv} from '../lab/secret-from-env.ts'
 export {
   type CrashCommandOptions,
   type CrashCommandResult,

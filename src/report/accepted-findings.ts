@@ -1,4 +1,5 @@
 // Finds the accepted findings that have gone. Each fails its run, or else its entry would excuse the bug's return.
+
 import {createHash} from 'node:crypto'
 import type {
   AcceptedFinding,
@@ -10,6 +11,7 @@ import type {CrashCoverage} from '../base/contracts/crash-search.ts'
 import {oneLine} from '../base/one-line.ts'
 import {shellWord} from '../base/shell-word.ts'
 import {describeEntry, isMetBy, isOfCrash, isOfRestart, isOfTest} from '../checks/accepted-findings.ts'
+import {described} from '../checks/anomalies/index.ts'
 import {fail, type Judgement} from '../checks/verdict.ts'
 
 export const GONE_TITLE = 'an accepted finding was not found again'
@@ -92,7 +94,10 @@ export function judgeGone(entry: AcceptedFinding, file: string): Judgement {
     {label: 'fix', text: 'if the bug is fixed, remove its entry:'},
     {label: 'see', text: removalCommand(entry, file)},
   ]
-  return fail({expected: 'each entry of the list is found', seen: `it is still in ${file}`, lines})
+  const anomalies = [
+    described('entry-expired', 'wrong result', `it is still in ${file}`, {facts: {id: idOfEntry(entry)}}),
+  ]
+  return fail({expected: 'each entry of the list is found', anomalies, lines})
 }
 
 /** For merged shards, which have no verdicts of their own. */

@@ -4,28 +4,24 @@ import {distinct} from '../base/lists.ts'
 import {oneLine} from '../base/one-line.ts'
 import {count} from '../base/plural.ts'
 import {hanging} from '../base/wrap.ts'
-import {isOfCrash} from '../checks/accepted-findings.ts'
-import {meaningOf} from '../checks/definitions/index.ts'
-import {errorsOf, kindsOf, RULES_CHECK} from '../checks/failure-kinds.ts'
-import {findingOf} from '../checks/verdict.ts'
+import {crashOf, restartOf} from '../checks/verdict.ts'
 import {runName} from '../lab/request.ts'
-import type {NumberedVerdict} from '../lab/results.ts'
-import {checkNameOf} from '../workloads/calls/workload-check.ts'
-import {failuresIn} from './findings.ts'
-import {type DistinctFailure, type Report, verdictsOf} from './report.ts'
+import {type Failure, failuresOf, groupFailures, workloadOf} from './failure-groups.ts'
+import {headlineOf} from './headline.ts'
+import type {DistinctFailure, Report} from './report.ts'
 
-const SEEN_MAX = 200
+const HEADLINE_MAX = 260
 
-/** A finding of `explore`. Its verdict has only its own kind of anomaly. */
-export interface ExploredFailure extends Pick<DistinctFailure, 'needs'> {
-  verdict: NumberedVerdict
+/** A finding of `explore`. */
+export interface ExploredFailure extends Pick<DistinctFailure, 'needs' | 'again'> {
+  failure: Failure
   report: Report
   /** How many runs had it. */
   runs: number
 }
 
 interface Met {
-  verdict: NumberedVerdict
+  failure: Failure
   report: Report
   keys: string[]
   explored?: ExploredFailure
@@ -37,13 +33,13 @@ export function distinctFailures(
   explored: readonly ExploredFailure[] = [],
 ): DistinctFailure[] {
   const all: Met[] = [
-    ...explored.map(one => ({verdict: one.verdict, report: one.report, keys: keysOf(one.verdict), explored: one})),
-    ...reports.flatMap(report => leadingFailures(report).map(verdict => ({verdict, report, keys: keysOf(verdict)}))),
+    ...explored.map(one => ({...one, keys: keysOf(one.failure, one.report), explored: one})),
+    ...reports.flatMap(report => findingsOf(report).map(failure => ({failure, report, keys: keysOf(failure, report)}))),
   ]
   const groups: Met[][] = []
-  // The failure that says the most heads its entry: a diagnosis, or else a finding, which has a regression test.
-  const rankOf = ({explored, verdict}: Met): number =>
-    verdict.crash?.cause ? 0 : explored || findingOf(verdict) ? 1 : 2
+  // The failure that says the most heads its entry: a diagnosis, or else one whose test does not repeat a whole suite.
+  const rankOf = ({explored, failure: {verdict}}: Met): number =>
+    crashOf(verdict)?.cause ? 0 : explored || (verdict.finding?.of ?? 'run') !== 'run' ? 1 : 2
   for (const met of all.toSorted((a, b) => rankOf(a) - rankOf(b))) {
     // `explore` has told its own findings apart.
     const open = groups.filter(some => !met.explored || !some.some(({explored}) => explored))
@@ -55,54 +51,39 @@ export function distinctFailures(
 }
 
 function entryOf(group: readonly Met[]): DistinctFailure {
-  const [{verdict, report}] = group
-  const {title, seen, again} = verdict
-  const also = distinct(
-    group.flatMap(one => (findingOf(one.verdict) && one.verdict.title !== title ? one.verdict.title : [])),
-  )
+  const [{failure, report, explored: first}] = group
+  const {title, again} = failure.verdict
+  const seen = workloadOf(failure) === undefined ? failure.verdict.seen : failure.anomaly.text
+  const ofSearches = group.map(one => one.failure.verdict).filter(({finding}) => finding && finding.of !== 'run')
+  const also = distinct(ofSearches.map(one => one.title)).filter(other => other !== title)
   const explored = group.find(one => one.explored)?.explored
   const runs = [
     ...distinct(group.flatMap(one => (one.explored ? [] : one.report))).map(runName),
     ...Array<string>(explored?.runs ?? 0).fill('explore'),
   ]
-  const needs = group[0].explored?.needs
-  return {title, seen, also: also.length > 0 ? also : undefined, runs, needs, again: again || report.again}
+  const headline = headlineOf({...failure.verdict, anomalies: [failure.anomaly]})
+  const found = {headline, title, seen, also: also.length > 0 ? also : undefined}
+  return {...found, runs, needs: first?.needs, again: first?.again ?? (again || report.again)}
 }
 
-/** Each finding of a search is a bug of its own. In a suite, a broken rule, a loss or an exit stands for the rest. */
-function leadingFailures(report: Report): NumberedVerdict[] {
-  const failed = failuresIn(verdictsOf(report)).flatMap(([first]) => (first.result === 'fail' ? first : []))
-  const rapid = failed.find(({faults}) => faults?.isRapid)
-  if (rapid) return [rapid]
-  const findings = failed.filter(({crash, restart}) => crash ?? restart)
-  const others = failed.filter(verdict => !findings.includes(verdict))
-  const causes = [
-    others.find(({check}) => check === RULES_CHECK) ?? others.find(({loss}) => loss),
-    others.find(one => meaningOf(one) === 'crash'),
-  ].flatMap(one => one ?? [])
-  return [...findings, ...(causes.length > 0 ? causes : others)]
+/** The first failure of each group. A finding of a search is one bug, whatever anomalies it has. */
+function findingsOf({steps}: Report): Failure[] {
+  const firsts = groupFailures(failuresOf(steps)).map(([first]) => first)
+  return firsts.filter(
+    (failure, at) => !crashOf(failure.verdict) || firsts.findIndex(({verdict}) => verdict === failure.verdict) === at,
+  )
 }
 
-/** Failures that share a key show the same bug. Numbers, such as those of nodes and terms, do not tell them apart. */
-function keysOf(verdict: NumberedVerdict): string[] {
-  const {check, crash, loss, restart, seen, signature, title} = verdict
-  const errors = errorsOf(verdict).map(error => `exit ${error}`)
-  if (crash?.cause) return [...errors, [crash.cause, crash.call, crash.file, crash.harm].join(' ')]
-  if (crash) {
-    const {workload, anomalies = []} = signature && isOfCrash(signature) ? signature : {}
-    return [
-      ...errors,
-      title + crash.harm,
-      ...(workload ? anomalies.map(kind => `${checkNameOf(workload)} ${kind}`) : []),
-    ]
-  }
-  if (restart) return [...errors, `${title} ${restart.kind}`]
-  if (errors.length > 0) return errors
-  const kinds = kindsOf(verdict)
-  if (kinds.length > 0) return kinds.map(kind => `${check} ${kind}`)
-  if (loss) return ['loss']
-  const detail = meaningOf(verdict) === 'crash' || check === 'lab-assertion' ? seen : ''
-  return [`${check} ${title} ${detail.replace(/\d+/g, '#')}`]
+/** Failures that share a key show the same bug. A search adds the site or the calls that it has found. */
+function keysOf(failure: Failure, {steps}: Report): string[] {
+  const {verdict} = failure
+  const [crash, restart] = [crashOf(verdict), restartOf(verdict)]
+  if (!crash && !restart) return [failure.key]
+  const specific = failuresOf(steps).filter(
+    one => one.verdict === verdict && one.anomaly.identity && (one.anomaly.harm === 'crash' || !crash?.cause),
+  )
+  const site = crash && JSON.stringify([crash.cause ?? crash.selector, crash.call, crash.file, crash.harm])
+  return [...specific.map(({key}) => key), site ?? JSON.stringify([restart?.kind, restart?.restarts])]
 }
 
 /** `in 3 runs: network --brief, recovery --brief, chaos` */
@@ -117,9 +98,9 @@ export function needsWords(needs: readonly string[]): string {
 
 /** The terminal's lines for a failure, without its command. */
 export function failureLines(failure: DistinctFailure, columns: number | undefined): string[] {
-  const seen = failure.seen.length > SEEN_MAX ? `${failure.seen.slice(0, SEEN_MAX)} …` : failure.seen
+  const text = failure.headline
   return [
-    ...hanging('FAIL  ', oneLine(`${failure.title}: ${seen}`), columns),
+    ...hanging('FAIL  ', oneLine(text.length > HEADLINE_MAX ? `${text.slice(0, HEADLINE_MAX)} …` : text), columns),
     ...(failure.also ?? []).flatMap(title => hanging('      also  ', oneLine(title), columns)),
     ...hanging('      ', runsOfFailure(failure), columns),
   ]

@@ -1,36 +1,37 @@
-// Groups the verdicts of a run into distinct findings, for the terminal. The report keeps every verdict.
+// The findings and the unknown verdicts of a run, in the order in which they are shown.
 
+import {ANOMALY_HARMS, harmRank} from '../base/contracts/anomaly.ts'
 import type {KillTrace} from '../base/contracts/kill-trace.ts'
+import {BROKEN_RULE} from '../base/contracts/raft-story.ts'
 import {groupedBy} from '../base/lists.ts'
-import {meaningOf} from '../checks/definitions/index.ts'
-import {isViolation} from '../checks/verdict.ts'
+import {isFoundBySearch, isViolation} from '../checks/verdict.ts'
 import type {NumberedVerdict} from '../lab/results.ts'
 
-/** Verdicts that say the same, in the order of the run. */
+/** Verdicts that belong together. The first stands for them all. */
 export type VerdictGroup = [NumberedVerdict, ...NumberedVerdict[]]
 
-/** The distinct failures: a finding of rapid faults, data loss, and then the order of the run. Warnings come last. */
-export function failuresIn(verdicts: readonly NumberedVerdict[]): VerdictGroup[] {
-  // A lab may use one title for different things, so its own checks differ by what was seen, numbers aside.
-  const keyOf = ({check, crash, faults, loss, number, restart, seen, title}: NumberedVerdict): string =>
-    ((crash ?? restart ?? faults?.isRapid) && number) ??
-    loss?.summary ??
-    (check === 'lab-assertion' ? `${title} ${seen.replace(/\d+/g, '#')}` : `${check} ${title}`)
-  const rank = ([first]: VerdictGroup): number => {
-    if (first.faults?.isRapid) return -1
-    if (first.warning) return 3
-    if (first.loss) return 0
-    return meaningOf(first) === 'data loss' ? 1 : 2
-  }
-  const failed = verdicts.filter(isViolation)
-  const groups = groupedBy(failed, v => `${v.result} ${keyOf(v)} ${fixOf(v)}`)
-  return [...groups.values()].sort((a, b) => rank(a) - rank(b))
+/** Each finding with its consequences, and any other failure or warning alone. Warnings come last. */
+export function findingsIn(verdicts: readonly NumberedVerdict[]): VerdictGroup[] {
+  const violations = verdicts.filter(isViolation)
+  const followers = new Set(violations.flatMap(({finding}) => finding?.consequences ?? []))
+  return violations
+    .filter(({number}) => !followers.has(number))
+    .toSorted((a, b) => rankOf(a) - rankOf(b))
+    .map(first => [first, ...violations.filter(({number}) => first.finding?.consequences.includes(number))])
+}
+
+/** A search has put its own findings in order. */
+function rankOf({anomalies = [], finding, warning}: NumberedVerdict): number {
+  if (warning) return 2 * ANOMALY_HARMS.length
+  if (isFoundBySearch({finding})) return ANOMALY_HARMS.length
+  if (anomalies[0]?.kind === BROKEN_RULE) return -1
+  return Math.min(ANOMALY_HARMS.length, ...anomalies.map(harmRank))
 }
 
 /** The kills of the first failure that has any. */
 export function killsIn(verdicts: readonly NumberedVerdict[]): KillTrace[] {
   return (
-    failuresIn(verdicts)
+    findingsIn(verdicts)
       .flat()
       .find(v => v.kills)?.kills ?? []
   )
@@ -40,11 +41,6 @@ export function killsIn(verdicts: readonly NumberedVerdict[]): KillTrace[] {
 export function unknownsIn(verdicts: readonly NumberedVerdict[]): VerdictGroup[] {
   const unknown = verdicts.filter(v => v.result === 'unknown')
   return [...groupedBy(unknown, causeOf).values()]
-}
-
-/** The change that a verdict advises; empty if it advises none. */
-export function fixOf({lines}: NumberedVerdict): string {
-  return lines.find(line => line.label === 'fix')?.text ?? ''
 }
 
 export function causeOf({because, cause}: NumberedVerdict): string {

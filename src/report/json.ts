@@ -6,12 +6,17 @@ import {htmlReport, htmlSummary} from './html/page.ts'
 import {junitReport, junitSummary} from './junit.ts'
 import {markdownReport, markdownSummary} from './markdown.ts'
 import type {Report, SummaryReport} from './report.ts'
+import {storedForm} from './stored-form.ts'
 
 /** `report.json` is written first, atomically. Every other report is made from it. */
 export function writeReports(dir: string, report: Report): void {
-  put(dir, 'report.json', `${JSON.stringify(report, null, 2)}\n`)
+  put(dir, 'report.json', `${JSON.stringify(storedForm(report), null, 2)}\n`)
   put(dir, 'report.xml', junitReport(report))
   put(dir, 'report.md', markdownReport(report))
+  writePage(dir, report)
+}
+
+export function writePage(dir: string, report: Report): void {
   put(
     dir,
     'report.html',

@@ -46,7 +46,7 @@ export function junitReport(report: Report): string {
 /** A run is one test case here, and has its checks in its own file. The runs of `explore` show only as failures. */
 export function junitSummary(summary: SummaryReport): string {
   const why = whyOnlySummaryFails(summary)
-  const failures = (summary.failures ?? []).map(({title, seen}) => `${title}: ${seen}`)
+  const failures = (summary.failures ?? []).map(({headline}) => headline)
   const reasons = summary.explored?.failed ? failures : why && [why]
   const endings = [...summary.runs.map(endingOfRun), endingOfWork(summary)]
   if (reasons) endings.push('failure')

@@ -1,12 +1,14 @@
 import {describeRemoved} from '../base/contracts/power-loss.ts'
 import {codeBlock, codeCell, codeSpan, labelledCommand, text} from '../base/markdown-text.ts'
-import {outcomeOf, type VerdictLine} from '../checks/verdict.ts'
+import {isViolation, outcomeOf, type VerdictLine} from '../checks/verdict.ts'
 import {hardStateWords} from '../checks/words.ts'
 import {coverageWords, describeCoverage, gapsOf} from '../search/crash/summary/coverage-words.ts'
 import {goneLines} from './accepted-findings.ts'
 import {claimRows} from './claims.ts'
+import {clockAdvice} from './clock-words.ts'
 import {runsOfFailure} from './distinct-failures.ts'
 import {adviceInstructions, INCIDENT_COLUMNS, incidentRows} from './durability-table.ts'
+import {detailsOf, headlineOf} from './headline.ts'
 import {killCaption, killLines} from './kill-traces.ts'
 import {reachCells} from './reach.ts'
 import {recordsLine} from './records-line.ts'
@@ -56,6 +58,8 @@ export function markdownReport(report: Report): string {
   out.push(facts.join(' · '), '')
   for (const warning of cluster?.warnings ?? []) out.push(`**Warning:** ${text(warning)}`, '')
   for (const finding of report.findings ?? []) out.push(text(finding), '')
+  const aboutClock = clockAdvice(report)
+  if (aboutClock) out.push(text(aboutClock), '')
   if (report.error) out.push(`The run ended early: ${text(report.error.message)}`, '')
 
   const incidents = incidentRows(report.steps).map(row => `| ${row.map(text).join(' | ')} |`)
@@ -66,10 +70,12 @@ export function markdownReport(report: Report): string {
   const bad = notPassed(verdictsOf(report))
   for (const v of bad) {
     const nodes = v.nodes.length > 0 ? ` (${v.nodes.map(n => `n${n}`).join(' ')})` : ''
-    out.push(`## ${WORD[outcomeOf(v)]} ${v.number} ${text(v.title)}${nodes}`, '')
+    const heading = isViolation(v) ? text(headlineOf(v)) : text(v.title) + nodes
+    const details = isViolation(v) ? detailsOf(v) : v.lines
+    out.push(`## ${WORD[outcomeOf(v)]} ${v.number} ${heading}`, '')
     out.push(`- expected: ${text(v.expected)}`, `- seen: ${text(v.seen)}`)
     if (v.because) out.push(`- because: ${text(v.because)}`)
-    if (v.lines.length > 0) out.push('', codeBlock(labelledLines(v.lines).map(line => atRun(line, '.'))))
+    if (details.length > 0) out.push('', codeBlock(labelledLines(details).map(line => atRun(line, '.'))))
     for (const kill of v.kills ?? []) out.push('', `${text(killCaption(kill))}:`, '', codeBlock(killLines(kill)))
     out.push('')
   }
@@ -159,7 +165,7 @@ export function markdownSummary(summary: SummaryReport): string {
   for (const failure of summary.failures ?? [])
     out.push(
       text(
-        `FAIL ${failure.title}: ${[failure.seen, ...(failure.also ?? [])].join('; also ')}; ${runsOfFailure(failure)}. To repeat it:`,
+        `FAIL ${[failure.headline, ...(failure.also ?? [])].join('; also ')}; ${runsOfFailure(failure)}. To repeat it:`,
       ),
       '',
       codeBlock([failure.again]),

@@ -1,5 +1,6 @@
 // Converts the report.json of any release to today's `Report`. No other code knows what earlier releases wrote.
 // A step recognizes old data by its shape, and adds only what the report implies: it never makes a run look better.
+
 import {parseArgs} from 'node:util'
 import {split} from 'shlex'
 import type {Need} from '../base/contracts/capabilities.ts'
@@ -12,18 +13,20 @@ import {siteName} from '../disk/tracer/sites.ts'
 import {type RunRequest, rerunCommand} from '../lab/request.ts'
 import type {BeforeAfter, NumberedVerdict, StepReport} from '../lab/results.ts'
 import {isCovered} from '../search/crash/check/coverage.ts'
+import {findingOfStored, withAnomalies, withMissingFindings} from './migration-of-failures.ts'
 import {type Report, verdictsOf} from './report.ts'
 import {concludeRun} from './run-work.ts'
+import type {StoredReport, StoredVerdict} from './stored-form.ts'
 
 /** `stored` may lack fields that the type requires. Today's reports come out unchanged. */
-export function migrateReport(stored: Report): Report {
+export function migrateReport(stored: StoredReport): Report {
   const again = migrateCommand(stored.again)
   const request = stored.request ? migrateRequest(stored.request, stored.again) : requestOf(again)
   return withConclusion({
     ...stored,
     again,
     request,
-    steps: stored.steps.map(migrateStep),
+    steps: withMissingFindings(stored.steps.map(migrateStep), stored),
     table: stored.table.map(migrateRow),
     ...(stored.basis && {basis: {...stored.basis, lacks: stored.basis.lacks?.map(need => migrateNeed(need))}}),
     coverage: stored.coverage && migrateCoverage(stored.coverage, request),
@@ -31,7 +34,7 @@ export function migrateReport(stored: Report): Report {
 }
 
 /** Up to 0.6.0, the times in a step's note left out its waits for a CPU, which were stored in `withheldMs`. */
-function migrateStep({withheldMs = 0, ...step}: StepReport & {withheldMs?: number}): StepReport {
+function migrateStep({withheldMs = 0, ...step}: StoredReport['steps'][number] & {withheldMs?: number}): StepReport {
   const leftOut = withheldMs > step.tookMs / 10 ? ` (without ${formatDuration(withheldMs)} of waits for a CPU)` : ''
   return {...step, note: step.note + leftOut, checks: step.checks.map(migrateVerdict)}
 }
@@ -113,11 +116,12 @@ function migrateRow(row: BeforeAfter): BeforeAfter {
   return {...row, match: {result: isSame ? 'same' : 'differs'}}
 }
 
-function migrateVerdict(stored: NumberedVerdict): NumberedVerdict {
+function migrateVerdict({crash, restart, faults, finding, ...stored}: StoredVerdict): NumberedVerdict {
   const again = stored.again && migrateCommand(stored.again)
   const check = nameOfStoredCheck(stored.check)
   const verdict = {...stored, check, again, ...(stored.lacks && {lacks: migrateNeed(stored.lacks, check)})}
-  return verdict.crash ? {...verdict, crash: migrateFinding(verdict.crash, verdict)} : verdict
+  const found = findingOfStored({crash: crash && migrateFinding(crash, verdict), restart, faults, finding})
+  return withAnomalies(found ? {...verdict, finding: found} : verdict)
 }
 
 /** `internals` stood for all capabilities that only the embedded broker had. */
@@ -128,7 +132,7 @@ function migrateNeed(stored: Need | 'internals', check = ''): Need {
 }
 
 /** A finding of 0.3.0 has its details only in the lines of its verdict. Up to 0.5.0, it lists no cells. */
-function migrateFinding(stored: CrashFinding, {lines, loss}: NumberedVerdict): CrashFinding {
+function migrateFinding<Stored extends CrashFinding>(stored: Stored, {lines, loss}: NumberedVerdict): Stored {
   const [, failed = 1, tried = 1] =
     lines.find(({label}) => label === 'state')?.text.match(/^fails (\d+) of (\d+)/) ?? []
   return {

@@ -1,6 +1,5 @@
 // The commands with which a user acts on a finding of a stored run.
 import {oneLine} from '../base/one-line.ts'
-import {findingOf} from '../checks/verdict.ts'
 import {shellArgument} from '../lab/request.ts'
 import type {NumberedVerdict} from '../lab/results.ts'
 
@@ -12,13 +11,13 @@ export interface NextCommand {
 
 /** `run`: the run's id or folder. */
 export function nextCommands(verdict: NumberedVerdict, run: string): NextCommand[] {
-  const {number, result, signature} = verdict
-  if (result !== 'fail' || !findingOf(verdict)) return []
+  const {finding: found, number, result, signature} = verdict
+  if (result !== 'fail' || !found) return []
   const finding = oneLine(`${shellArgument(run)} ${shellArgument(number)}`)
   const save = `chronik finding save ${finding}`
   const accept = `chronik finding accept ${finding} --reason 'WHY'`
   return [
-    ...(findingOf(verdict)?.dir ? [{purpose: 'Save it in your project', command: save}] : []),
+    ...(found.test ? [{purpose: 'Save it in your project', command: save}] : []),
     ...(signature ? [{purpose: 'Accept the bug', command: accept}] : []),
   ]
 }

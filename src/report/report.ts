@@ -28,6 +28,10 @@ export interface Report {
   skippedMs?: number
   /** Why the clock could not skip idle time, for all of the run or a part of it. */
   whyRealTime?: string
+  /** The clock has skipped time because the user's engine file or lab sets `skipsIdleTime`. */
+  skippedByOptIn?: true
+  /** The run was idle for most of its time, and did not skip it because these files lack `skipsIdleTime`. */
+  mostlyIdle?: {files: string[]}
   result: Result
   /** With `unknown`: nothing failed, and `--for` or `--shard` accepts all that is open. */
   partial?: true
@@ -90,6 +94,8 @@ export interface Report {
   error?: {code: string; message: string; exitCode: number; next?: string}
   /** What was asked for, without secrets. Absent if no request describes the run, as for `verify from`. */
   request?: RunRequest
+  /** The files of the copied data directories that hold a secret, relative to the run folder. A bundle omits them. */
+  filesWithSecrets?: string[]
   /** The command that repeats it. */
   again: string
   /**
@@ -114,6 +120,8 @@ export interface ReachRow {
 
 /** A failure that one or more runs have met. */
 export interface DistinctFailure {
+  /** What went wrong, in one sentence. */
+  headline: string
   title: string
   /** What its first run has seen. */
   seen: string
@@ -183,7 +191,7 @@ export interface SummaryReport {
   engines?: SideBySide[]
 }
 
-export function verdictsOf(report: {steps: readonly StepReport[]}): NumberedVerdict[] {
+export function verdictsOf<V = NumberedVerdict>(report: {steps: ReadonlyArray<{checks: readonly V[]}>}): V[] {
   return report.steps.flatMap(s => s.checks)
 }
 

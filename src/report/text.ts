@@ -149,17 +149,6 @@ export function cut(text: string, most = TEXT_MAX): string {
   return text.length > most ? `${line}… (${text.length.toLocaleString('en')} characters)` : line
 }
 
-/** Less skipped time than both of these is not worth a line. */
-const SKIPPED_MIN = {ms: 5_000, share: 1 / 4}
-
-/** How the cluster's clock has run. Undefined if it has stayed near real time without an obstacle. */
-export function clockWords({skippedMs = 0, tookMs, whyRealTime}: Report): string | undefined {
-  const isNotable = skippedMs >= Math.max(SKIPPED_MIN.ms, SKIPPED_MIN.share * tookMs)
-  const skipped = isNotable && `${seconds(tookMs + skippedMs)} on the run's clock, which skips idle time`
-  if (whyRealTime === undefined) return skipped || undefined
-  return skipped ? `${skipped}, except while ${whyRealTime}` : `no idle time was skipped, because ${whyRealTime}`
-}
-
 /** `Node.js 20.1.0, linux x64, 2 CPUs`, and how long the run had to wait for them where that was long. */
 export function machineWords({machine, tookMs}: Pick<Report, 'machine' | 'tookMs'>): string {
   const {withheldMs = 0} = machine

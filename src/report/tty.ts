@@ -1,17 +1,27 @@
 import {describeRemoved} from '../base/contracts/power-loss.ts'
 import {beforeTry} from '../base/errors.ts'
+import {groupedBy} from '../base/lists.ts'
 import {oneLine} from '../base/one-line.ts'
 import {count} from '../base/plural.ts'
 import {hanging, visibleLength, withCommand, wrapText, wrapWords} from '../base/wrap.ts'
-import {meaningOf} from '../checks/definitions/index.ts'
-import {isViolation, labelled, linesWith, type Outcome, outcomeOf, type VerdictLine} from '../checks/verdict.ts'
+import {
+  crashOf,
+  isViolation,
+  labelled,
+  linesWith,
+  type Outcome,
+  outcomeOf,
+  type VerdictLine,
+} from '../checks/verdict.ts'
 import {hardStateWords} from '../checks/words.ts'
 import {runName} from '../lab/request.ts'
 import type {BeforeAfter, ClusterReport, NumberedVerdict, StepReport} from '../lab/results.ts'
 import {progressAtEnd} from '../search/crash/summary/progress.ts'
 import {evidenceWords} from './basis.ts'
+import {clockWords} from './clock-words.ts'
 import {adviceInstructions, INCIDENT_COLUMNS, incidentRows} from './durability-table.ts'
-import {causeOf, failuresIn, fixOf, unknownsIn, type VerdictGroup} from './findings.ts'
+import {causeOf, findingsIn, unknownsIn, type VerdictGroup} from './findings.ts'
+import {detailsOf, headlineOf, labelledGroups} from './headline.ts'
 import {briefKillLines} from './kill-traces.ts'
 import {lastLines} from './last-line.ts'
 import {nextCommands} from './next-commands.ts'
@@ -21,7 +31,6 @@ import type {Concluded} from './run-work.ts'
 import {topicsOfService} from './service-name.ts'
 import {
   atRun,
-  clockWords,
   clusterWords,
   groupOfRow,
   groupOfTable,
@@ -120,7 +129,7 @@ function stepHead({number}: Pick<StepReport, 'number'>, look: Look): string {
 /** A verdict that is printed while its run goes on. */
 export function shownLines(v: NumberedVerdict, look: Look, isAgain = false): string[] {
   if (v.result === 'pass') return headed(v, `${oneLine(v.title)}: ${oneLine(v.seen)}; the wider search follows`, look)
-  if (v.faults) return evidenceLines(v, look)
+  if (v.finding?.of === 'faults') return evidenceLines(v, look)
   const again = {label: 'note', text: `this replaces the earlier example of ${v.number}, and needs less to happen`}
   return verdictLines(isAgain ? {...v, lines: [again, ...v.lines]} : v, look)
 }
@@ -161,78 +170,62 @@ export function stepLines(step: StepReport, look: Look, earlier: readonly StepRe
   return [...lines, ...loss, ...(removed ? hanging(INDENT, oneLine(removed), look.columns) : [])]
 }
 
-/**
- * Each distinct finding once. Lost records, anomalies, diverged replicas, failures with a known fix and the
- * first failure of the run come with their evidence. A crash does not say why it happened, so the other failures of its
- * step do, too.
- */
-function findingLines(report: Report, look: Look): string[] {
+/** Each finding once, with its evidence, and then the verdicts that are unknown. */
+function findingLines(report: Report, look: Look): {failures: string[]; undecided: string[]} {
   const verdicts = verdictsOf(report)
-  const first = verdicts.find(v => v.result === 'fail')
-  const isCrash = first !== undefined && meaningOf(first) === 'crash'
-  const inFull = (isCrash && report.steps.find(s => s.checks.includes(first))?.checks) || [first]
+  const hasFailed = verdicts.some(v => v.result === 'fail')
   const shown = new Set<string>()
   const withNewSymptoms = (v: NumberedVerdict): NumberedVerdict => {
     const isNew = ({text}: VerdictLine): boolean => !shown.has(symptomKey(text)) && Boolean(shown.add(symptomKey(text)))
     return {...v, lines: v.lines.filter(line => !isSymptom(line) || isNew(line))}
   }
-  const groups = failuresIn(verdicts)
-  const failures = groups.flatMap(finding => {
-    const [v] = finding
-    if (v.faults?.isRapid) return rapidFindingLines(v, groups, look)
-    if (groups[0][0].faults?.isRapid && groups[0][0].faults.consequences.includes(v.number)) return []
-    if (look.shown?.has(v.number)) return reminderLines(v, look)
-    // Several checks report the same loss.
-    const times = finding.filter(other => other.check === v.check).length
-    const title = `${v.title}${v.loss && !v.crash ? `: ${v.loss.summary}` : ''}${times > 1 ? ` (${times} times)` : ''}`
-    const titled = withNewSymptoms({...v, title})
-    const isOfData = v.loss || v.anomalies || meaningOf(v) === 'divergence'
-    if (isOfData || v.crash || v.warning || inFull.includes(v) || fixOf(v)) return verdictLines(titled, look)
-    const context = titled.lines.filter(line => line.label === 'damage' || isSymptom(line))
-    return [...verdictLine(titled, look, true), ...context.flatMap(line => detailLines(line, look))]
-  })
+  const failures = findingsIn(verdicts).flatMap(([v, ...others]) => groupLines([withNewSymptoms(v), ...others], look))
   // A service's set-up error is also recorded as an unknown verdict. `errorLine` prints it.
   const setUpError = report.error?.code === 'CHRONIK_APP_NOT_READY' ? report.error.code : undefined
   const unknowns = unknownsIn(
     verdicts.filter(v => !v.partial && (setUpError === undefined || v.errorCode !== setUpError)),
   )
   const undecided = unknowns.flatMap(finding => [
-    ...unknownLines(finding, look, first !== undefined),
+    ...unknownLines(finding, look, hasFailed),
     ...withNewSymptoms(finding[0])
       .lines.filter(isSymptom)
       .flatMap(line => detailLines(line, look)),
   ])
-  return [...failures, ...undecided]
+  return {failures, undecided}
 }
 
-/** A finding that has been printed is only named, with the similar failures that were found since. */
-function reminderLines(v: NumberedVerdict, look: Look): string[] {
-  const others = labelled('also', v.crash ? linesWith('also', v.lines).flat() : [])
-  return [...headed(v, `${oneLine(v.title)} (see above)`, look), ...others.flatMap(line => detailLines(line, look))]
-}
-
-/** Its consequences get one line each. They and its files are known only now, so they follow even if it was printed. */
-function rapidFindingLines(v: NumberedVerdict, all: readonly VerdictGroup[], look: Look): string[] {
-  const others = all.flatMap(([one]) =>
-    v.faults?.consequences.includes(one.number) && one.title !== v.title ? one : [],
-  )
-  const also = others.map(one => `${one.number} ${one.title}: ${shortened(one.loss?.summary ?? one.seen)}`)
-  const filesAt = v.faults?.dir ? v.lines.findLastIndex(({label}) => label === 'files') : v.lines.length
-  const lines = v.lines.slice(0, filesAt)
+/**
+ * Its consequences get one line each. A finding that has been printed is only named, with what has become known since:
+ * similar failures, its consequences, and for rapid faults its files.
+ */
+function groupLines([v, ...others]: VerdictGroup, look: Look): string[] {
+  const filesAt = v.finding?.dir ? v.lines.findLastIndex(({label}) => label === 'files') : -1
+  const [own, files] = filesAt < 0 ? [v.lines, []] : [v.lines.slice(0, filesAt), v.lines.slice(filesAt)]
+  const also = labelled('also', consequenceLines(others))
+  if (!look.shown?.has(v.number)) return verdictLines({...v, lines: own}, look, [...also, ...files])
+  const isRapid = v.finding?.of === 'faults'
+  const similar = labelled('also', crashOf(v) ? linesWith('also', v.lines).flat() : [])
   // A consequence may be the reason why a list does not accept it.
-  const note = others.length > 0 ? lines.slice(-1).filter(({label}) => label === 'note') : []
-  const isShown = look.shown?.has(v.number)
-  const rest = [...labelled('also', also), ...(isShown ? note : []), ...v.lines.slice(filesAt)]
+  const later = labelledGroups(own).filter(([{label}]) => label === 'later' || (label === 'note' && others.length > 0))
+  const rest = isRapid ? [...also, ...later.flat(), ...files] : similar
   return [
-    ...(isShown ? reminderLines(v, look) : evidenceLines({...v, lines}, look)),
+    ...headed(v, `${oneLine(isRapid ? shortened(headlineOf(v)) : v.title)} (see above)`, look),
     ...rest.flatMap(line => detailLines(line, look)),
-    ...nextCommandLines(v, look),
+    ...(isRapid ? nextCommandLines(v, look) : []),
   ]
+}
+
+/** Checks that have failed several times are named once. */
+function consequenceLines(verdicts: readonly NumberedVerdict[]): string[] {
+  return [...groupedBy(verdicts, ({check, title}) => `${check} ${title}`).values()].map(([first, ...again]) => {
+    const times = again.length > 0 ? ` (${again.length + 1} times)` : ''
+    return `${first.number} ${first.title}${times}: ${shortened(first.loss?.summary ?? first.seen)}`
+  })
 }
 
 /** What the nodes printed or the clients got. Many verdicts have the same, and the terminal shows each once. */
 function isSymptom({context, label}: VerdictLine): boolean {
-  return context === true && ['panic', 'error', 'terms'].includes(label)
+  return context === true && ['panic', 'node', 'error', 'terms'].includes(label)
 }
 
 function symptomKey(text: string): string {
@@ -279,22 +272,18 @@ function spelled(command: string, {spell}: Pick<Look, 'spell'>): string {
   return spell?.(command) ?? command
 }
 
-function foundWords({because, check, expected, result, seen, warning}: NumberedVerdict): string {
-  if (result === 'unknown') return `${seen}: ${because}`
-  // A lab's own assertion has no description elsewhere.
-  return check === 'lab-assertion' && (result === 'fail' || warning) && expected !== ''
-    ? `${seen}, expected ${expected}`
-    : seen || because
+function foundWords({because, seen}: NumberedVerdict): string {
+  return `${seen}: ${because}`
 }
 
-function verdictLines(v: NumberedVerdict, look: Look): string[] {
-  return [...evidenceLines(v, look), ...nextCommandLines(v, look)]
+function verdictLines(v: NumberedVerdict, look: Look, more: readonly VerdictLine[] = []): string[] {
+  return [...evidenceLines(v, look), ...more.flatMap(line => detailLines(line, look)), ...nextCommandLines(v, look)]
 }
 
 function evidenceLines(v: NumberedVerdict, look: Look): string[] {
-  const head = hasDetails(v) ? headed(v, titleAndNodes(v), look) : verdictLine(v, look, false)
+  const head = isViolation(v) ? headed(v, oneLine(headlineOf(v)), look) : verdictLine(v, look, false)
   const trace = labelled('trace', briefKillLines(v.kills))
-  return [...head, ...[...v.lines, ...trace].flatMap(l => detailLines(l, look))]
+  return [...head, ...[...detailsOf(v), ...trace].flatMap(l => detailLines(l, look))]
 }
 
 /** The commands that act on a stored finding. They stay whole, so that they can be copied. */
@@ -304,13 +293,8 @@ function nextCommandLines(v: NumberedVerdict, look: Look): string[] {
   return commands.map((command, at) => `${INDENT}${(at === 0 ? 'next' : '').padEnd(5)} ${command}`)
 }
 
-function hasDetails({lines}: NumberedVerdict): boolean {
-  return lines.some(line => !line.context)
-}
-
 /** `isShort`: something failed before, so that this one is only named. */
 function verdictLine(v: NumberedVerdict, look: Look, isShort: boolean): string[] {
-  if (isViolation(v) && hasDetails(v)) return headed(v, titleAndNodes(v), look)
   const found = isShort ? shortened(foundWords(v)) : oneLine(foundWords(v))
   const title = oneLine(v.title)
   const beside = `${title.padEnd(44)} ${found}`
@@ -331,13 +315,6 @@ function headed(v: NumberedVerdict, text: string, look: Look): string[] {
 
 function indentOf(v: NumberedVerdict): number {
   return `${wordOf(outcomeOf(v))}  ${v.number}  `.length
-}
-
-function titleAndNodes(v: NumberedVerdict): string {
-  if (v.crash) return oneLine(`${v.title}: ${v.seen}`)
-  // Without nodes to name, show the count.
-  if (v.check === 'lab-assertion' && v.lines.length > 0) return `${oneLine(v.title).padEnd(44)} ${oneLine(v.seen)}`
-  return `${oneLine(v.title)}${v.nodes.length > 0 ? `   ${v.nodes.map(n => `n${n}`).join(' ')}` : ''}`
 }
 
 /** One labelled line of a verdict's evidence. */
@@ -394,16 +371,18 @@ function incidentLines({steps}: Report, look: Look): string[] {
 /** What follows the last step. */
 export function afterSteps(report: Report, look: Look): string[] {
   const note = (text: string): string[] => hanging(`${look.paint('NOTE', 'warn')}  `, oneLine(text), look.columns)
+  const {failures, undecided} = findingLines(report, look)
   return [
+    ...failures,
     ...tableLines(report.table, look),
     ...notOfferedLines(report, look),
     ...recordLines(report, look),
     ...(report.findings ?? []).flatMap(note),
-    ...findingLines(report, look),
+    ...undecided,
     ...incidentLines(report, look),
     ...adviceInstructions(report.steps).flatMap(note),
     ...openWorkLines(report, look),
-    ...[clockWords(report) ?? []].flat().flatMap(text => hanging('time  ', oneLine(text), look.columns)),
+    ...clockWords(report).flatMap(text => hanging('time  ', oneLine(text), look.columns)),
   ]
 }
 

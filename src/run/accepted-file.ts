@@ -10,10 +10,12 @@ import {ChronikError, EXIT, messageOf, systemCode, UsageError} from '../base/err
 import {oneLine} from '../base/one-line.ts'
 import {count} from '../base/plural.ts'
 import {savedText} from '../base/saved-text.ts'
-import {covers, isOfCheck} from '../checks/accepted-findings.ts'
+import {covers} from '../checks/accepted-findings.ts'
 import type {Verdict} from '../checks/verdict.ts'
+import {restartOf} from '../checks/verdict.ts'
 import {DEFAULT_ENGINE} from '../engines/index.ts'
 import {idOfEntry} from '../report/accepted-findings.ts'
+import {headlineOf} from '../report/headline.ts'
 import {type Report, verdictsOf} from '../report/report.ts'
 import {crashSignatureSchema} from '../search/crash/finding/signature-schema.ts'
 import {programToStore} from './accepted-program.ts'
@@ -45,6 +47,9 @@ const ofCheck = z.strictObject({
   ...common,
   check: text,
   anomalies: z.array(text).optional(),
+  callPaths: z.array(text).optional(),
+  suite: text.optional(),
+  step: text.optional(),
   seed: text.optional(),
   consequences: z.array(text).optional(),
 })
@@ -66,10 +71,7 @@ export function addAccepted(file: string, reports: readonly Report[]): string {
   for (const report of reports)
     for (const verdict of verdictsOf(report)) {
       const scope = report.acceptedFindings?.scope
-      // A check gives its signature to each of its failures, but a list accepts only those that are findings.
-      const isFinding = !verdict.signature || !isOfCheck(verdict.signature) || verdict.faults
-      if (scope && verdict.result === 'fail' && isFinding)
-        addEntries(entries, verdict, scope, {reason: '', program: report.program})
+      if (scope && verdict.result === 'fail') addEntries(entries, verdict, scope, {reason: '', program: report.program})
     }
   if (entries.length > known || !existsSync(file)) attempt(file, 'write', () => writeEntries(file, entries))
   const blank = entries.filter(({reason}) => reason === '').length
@@ -114,14 +116,15 @@ function addEntries(
 ): number {
   const program = programToStore(given.program)
   const applies = (entry: AcceptedFinding): boolean => isIn(scope, entry) && (entry.program ?? program) === program
-  const {signature, acceptedBy, title, seen, restart} = verdict
+  const {signature, acceptedBy} = verdict
+  const restart = restartOf(verdict)
   const intermittent = (restart && restart.repeats.failed < restart.repeats.tried) || undefined
   let changed = 0
   for (const one of acceptedBy ?? (signature ? [signature] : [])) {
     const covering = entries.filter(entry => applies(entry) && covers(entry, one))
     if (covering.some(entry => entry.reason !== '' || reason === '')) continue
     if (covering.length > 0) covering[0].reason = reason
-    else entries.push({reason, title: `${title}: ${seen}`, program, intermittent, ...scope, ...one})
+    else entries.push({reason, title: headlineOf(verdict), program, intermittent, ...scope, ...one})
     changed++
   }
   return changed

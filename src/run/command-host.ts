@@ -2,7 +2,9 @@
 
 import type {CrashProgram} from '../base/contracts/crash-search.ts'
 import {UsageError} from '../base/errors.ts'
-import {REDACTED, redactText} from '../base/secrets.ts'
+import {secretsInShell} from '../base/redaction/collect.ts'
+import {knownSecrets} from '../base/redaction/known-secrets.ts'
+import {REDACTED} from '../base/secrets.ts'
 import {parseDuration} from '../base/units.ts'
 import type {Lab} from '../lab/api.ts'
 import {COMMAND_PARTS} from '../lab/request.ts'
@@ -39,6 +41,7 @@ export function commandOf(
   if (missing.length > 0)
     throw new UsageError(`${about.name} needs these environment variables, which are not set: ${missing.join(', ')}.`)
   const texts = [setup, run, check, adapter].filter(text => text !== undefined)
+  knownSecrets.add(texts.flatMap(text => secretsInShell(text, process.cwd())))
   const names = [...new Set([...declared, ...variablesIn(texts, process.cwd(), commandEnv)])]
   const needsEnv = names.length > 0 ? names : undefined
   if (adapter && !run && !check) return {setup, adapter, timeoutMs, needsEnv}
@@ -103,6 +106,8 @@ async function runOnCommand(
  * `command`. No such cluster or engine exists.
  */
 function commandReport(command: CrashProgram): ClusterReport {
-  const texts = Object.fromEntries(COMMAND_PARTS.map(part => [part, command[part] && redactText(command[part]).shown]))
+  const texts = Object.fromEntries(
+    COMMAND_PARTS.map(part => [part, command[part] && knownSecrets.redact(command[part])]),
+  )
   return {scratch: true, name: 'command', nodes: 1, engine: 'command', command: texts}
 }

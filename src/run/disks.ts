@@ -1,6 +1,7 @@
 // Decides whether a run has lossy disks, and whether its kills are power losses.
 
-import {unmetNeed} from '../base/contracts/capabilities.ts'
+import {offers, unmetNeed} from '../base/contracts/capabilities.ts'
+import type {EngineContract} from '../base/contracts/engine.ts'
 import type {ClusterSnapshot} from '../base/contracts/supervisor-protocol.ts'
 import {ChronikError} from '../base/errors.ts'
 import {unsyncedDirOf} from '../cluster/supervisor/files/spec.ts'
@@ -49,6 +50,18 @@ export async function withDisks<Up>(
       whyNot = failsIfTracked ? 'the program does not start while its writes are tracked' : error.message
     }
   return {up: await start(false), powerLoss: false, whyNot}
+}
+
+/** The reason why `raft-rules` does not apply to a cluster whose writes are not traced. */
+export function whyLogsAreUntraced(
+  request: Pick<Request, 'cluster'>,
+  {cluster}: Pick<Lab['about'], 'cluster'>,
+  contract: Pick<EngineContract, 'offers'>,
+): string {
+  const needs = '`raft-rules` needs traced writes'
+  if (request.cluster) return `${needs}, which a named cluster does not have`
+  if (cluster?.tracesLogs || offers(contract, 'simulated-disk')) return `${needs}, and chronik cannot trace these nodes`
+  return `${needs}, and the lab does not set \`cluster.tracesLogs\``
 }
 
 /** Why the writes of these running nodes cannot be tracked, as far as they have shown that yet. */

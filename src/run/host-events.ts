@@ -1,5 +1,5 @@
 import {isDeepStrictEqual} from 'node:util'
-import {type Judgement, unknown, worstLoss, worstOfStep} from '../checks/verdict.ts'
+import {crashOf, type Judgement, unknown, worstLoss, worstOfStep} from '../checks/verdict.ts'
 import type {StepReport} from '../lab/results.ts'
 import type {HostLine} from '../lab/run-events.ts'
 import {verdictsOf} from '../report/report.ts'
@@ -71,13 +71,13 @@ export class HostEvents {
   #pending(): Finding[] {
     if (this.end && !this.end.interrupted && !this.end.error) return []
     const verdicts = [...verdictsOf(this), ...(this.#open?.checks ?? [])]
-    const isReported = ({title, judgement: {crash, result, seen}}: Finding): boolean =>
+    const isReported = ({title, judgement}: Finding): boolean =>
       verdicts.some(
         v =>
           v.title === title &&
-          v.result === result &&
-          v.seen === seen &&
-          isDeepStrictEqual(v.crash?.selector, crash?.selector),
+          v.result === judgement.result &&
+          v.seen === judgement.seen &&
+          isDeepStrictEqual(crashOf(v)?.selector, crashOf(judgement)?.selector),
       )
     return (this.search?.pending ?? []).filter(finding => !isReported(finding))
   }
@@ -86,6 +86,7 @@ export class HostEvents {
 function notFinished(errorCode: string): Finding {
   const title = 'the lab runs to its end'
   const judgement = unknown({
+    reason: 'error',
     expected: title,
     seen: 'the test process ended early',
     because: 'its remaining checks did not run',

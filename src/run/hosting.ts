@@ -2,16 +2,16 @@
 import {writeSync} from 'node:fs'
 import type {CrashProgram} from '../base/contracts/crash-search.ts'
 import {ChronikError, EXIT} from '../base/errors.ts'
-import {echoRedactor} from '../base/secrets.ts'
 import {parseDuration} from '../base/units.ts'
+import {readListedSecrets} from '../cluster/supervisor/files/secrets-file.ts'
 import {testCommand} from '../lab/request.ts'
 import type {HostLine} from '../lab/run-events.ts'
 import {messageInPlace} from '../lab/source-location.ts'
 import {LabStopped, type StepRecorder} from '../lab/step-recorder.ts'
 import type {SearchHost} from '../search/crash/search.ts'
 import {acceptedOf} from './accepted-program.ts'
-import {secretsOf} from './redaction.ts'
 import type {HostedRun} from './resolved-run.ts'
+import type {SecretsLine} from './run-secrets.ts'
 
 export type HostEnd = Omit<Extract<HostLine, {say: 'end'}>, 'say'>
 
@@ -50,7 +50,6 @@ export function searchHostOf(
     accepted: acceptedOf(run, command),
     passedSearches,
     rerun: suite => testCommand(suite, request, request.seed),
-    redact: echoRedactor(secretsOf(run, process.env)),
     judged: (...verdict) => recorder().foundElsewhere(...verdict),
     show: (...verdict) => recorder().show(...verdict),
     note: text => recorder().note(text),
@@ -79,7 +78,9 @@ export function errorOf(thrown: unknown): {code: string; message: string; exitCo
 }
 
 /** Writes an event. It is synchronous, so that the event is written even if the process exits next. */
-export function emit(line: HostLine): void {
+export function emit(line: HostLine | SecretsLine): void {
+  // The secrets that the event may have are sent before it.
+  if (line.say !== 'secrets') readListedSecrets()
   const bytes = Buffer.from(`${JSON.stringify(line)}\n`)
   for (let at = 0; at < bytes.length; ) {
     try {

@@ -25,9 +25,12 @@ import type {ClusterReport, NumberedVerdict, StepReport} from '../lab/results.ts
 import type {HostLine} from '../lab/run-events.ts'
 import {writeReports} from '../report/json.ts'
 import {countsOf, type Report, verdictsOf} from '../report/report.ts'
+import {withFindings} from '../report/run-findings.ts'
 import {concludeRun} from '../report/run-work.ts'
-import {machine, reportWriteError} from './run.ts'
-import {makeRunDir, pointLatest, prune, trim} from './runs.ts'
+import {withFindingFiles} from './finding-files.ts'
+import {machine} from './run.ts'
+import {makeRunDir, pointLatest, prune, requireOutside, trim} from './runs.ts'
+import {reportWriteError, storeReport} from './storing.ts'
 import {SUITES} from './suites.ts'
 
 /** Logs above this are not read into memory. */
@@ -78,6 +81,7 @@ export function checkImportedRun(
     const why = unfitLog(readFileSync(path))
     if (why !== undefined) throw new UsageError(`--node-log ${node}=${oneLine(path)}: ${why}`)
   }
+  requireOutside(o.out, [...before.values(), ...after.values(), ...o.logs.values()])
   const startedWallMs = Date.now()
   const context = new DirectoryRun(startedWallMs)
   let dir = o.out ?? ''
@@ -165,17 +169,18 @@ class DirectoryRun {
     const replicas = comparable.length > 1 ? ['logs-match'] : []
     step('the disks after it', {disks: first}, [...CHECKS_OF_EACH_DISK, ...replicas], '')
     step('before and after', {}, ['persisted-state-kept', 'leader-in-logs'], '')
-    const report = this.#report(dir, cluster, {about, again})
+    const report = withFindingFiles(this.#report(dir, cluster, {about, again}), dir)
     const failure = verdictsOf(report).find(({result}) => result === 'fail')
-    captureCopies(dir, evidence, {metadata, failure})
-    new EvidenceWriter(dir, {evidence, judged: this.#judged, cpuWaits: []}, performance.timeOrigin).add()
-    const plan = {suite: 'recovery', engine: cluster.engine, ...cluster.directories, logs: [...o.logs.values()]}
-    writeFileSync(join(dir, 'plan.json'), `${JSON.stringify(plan, null, 2)}\n`, {mode: 0o600})
-    writeReports(dir, report)
-    if (report.result === 'pass' && !o.keepAlways) trim(dir)
-    pointLatest(dir)
-    if (o.out === undefined) prune()
-    return report
+    return storeReport(dir, report, () => {
+      captureCopies(dir, evidence, {metadata, failure})
+      new EvidenceWriter(dir, {evidence, judged: this.#judged, cpuWaits: []}, performance.timeOrigin).add()
+      const plan = {suite: 'recovery', engine: cluster.engine, ...cluster.directories, logs: [...o.logs.values()]}
+      writeFileSync(join(dir, 'plan.json'), `${JSON.stringify(plan, null, 2)}\n`, {mode: 0o600})
+      writeReports(dir, report)
+      if (report.result === 'pass' && !o.keepAlways) trim(dir)
+      pointLatest(dir)
+      if (o.out === undefined) prune()
+    })
   }
 
   #disk(runDir: string, node: NodeId, dataDir: string, which: 'before' | 'after'): void {
@@ -272,7 +277,7 @@ class DirectoryRun {
       interrupted: false,
       cluster,
       seed: '0',
-      steps: this.#steps,
+      steps: withFindings(this.#steps, {suite: 'recovery', seed: '0', mayAccept: false}),
       table: beforeAndAfter(this.#book.evidence, about, verdicts),
       times: {totalMs: tookMs},
       again,

@@ -1,5 +1,6 @@
 // Runs one lab in its own process. The request is the first line of standard input, and messages go to fd 3.
 import {createInterface} from 'node:readline'
+import {noVerdict} from '../base/no-verdict.ts'
 import {printError, printUncaughtErrors} from '../base/source-lines.ts'
 import {optimiseLater} from '../base/tuning/optimise-later.ts'
 import type {HostedRun} from './resolved-run.ts'
@@ -15,6 +16,7 @@ const lines = createInterface({input: process.stdin})
 // Ctrl-C reaches the whole foreground group. The parent handles it, and notifies this process on standard input.
 for (const signal of ['SIGINT', 'SIGHUP'] as const) process.on(signal, () => undefined)
 process.on('SIGTERM', () => stop.abort())
+noVerdict.addEventListener('abort', () => stop.abort())
 
 lines.on('line', line => {
   if (line === 'interrupt') stop.abort()

@@ -1,7 +1,7 @@
+import {EXCUSES} from '../base/contracts/anomaly.ts'
 import {SHARED_WORKLOAD_NAMES} from '../base/contracts/workload-names.ts'
 import {type Check, runCheck} from '../checks/check.ts'
 import {CHECKS} from '../checks/definitions/index.ts'
-import {isExcused} from '../checks/excuses.ts'
 import type {Verdict} from '../checks/verdict.ts'
 import {asJudged, type StoredEvidence} from '../lab/evidence/stored-evidence.ts'
 import {historyVerdict} from '../lab/history-verdict.ts'
@@ -33,7 +33,8 @@ export function recheck(
   return verdictsOf(report).map((was): Rechecked => {
     if (report.cluster?.command) return {was, why: 'a command leaves no history', same: true}
     if (was.check === 'lab-assertion') return {was, why: 'asserted by the lab', same: true}
-    if (isExcused(was)) return {was, why: 'it is unknown for a reason outside its evidence', same: true}
+    if (EXCUSES.some(excuse => excuse === was.reason))
+      return {was, why: 'it is unknown for a reason outside its evidence', same: true}
     const judged = stored?.judged.find(j => j.number === was.number)
     const check = CHECKS.get(was.check) ?? workloadCheckOf(was, own)
     if (!check && was.check.startsWith(checkNameOf('')))

@@ -20,7 +20,7 @@ export async function onOwnServers(run: HostedRun, lab: Lab, signal: AbortSignal
   const contract = contractOf(run)
   const unmet = unmetNeed(lacksOfEngine(contract), lab.about.needs)
   const servers = unmet ? undefined : await RestartServers.of(run, lab)
-  const {accepted, judged, note, redact, rerun} = searchHostOf(run, signal, () => context)
+  const {accepted, judged, note, rerun} = searchHostOf(run, signal, () => context)
   const forMs = timeOf(run)
   const workers = run.jobs ?? WORKERS[contract.lightweight ? 'lightweight' : 'other']
   const progress = (text: string): void => emit({say: 'progress', text})
@@ -41,7 +41,6 @@ export async function onOwnServers(run: HostedRun, lab: Lab, signal: AbortSignal
       judged,
       note,
       rerun,
-      redact,
       program: [engine, servers.release].filter(Boolean).join(' '),
       progress,
       suspected: text => emit({say: 'suspect', text}),

@@ -6,13 +6,15 @@ import {basename, join} from 'node:path'
 import {createInterface} from 'node:readline'
 import {execa} from 'execa'
 import type {EngineFile} from '../base/contracts/engine.ts'
-import {ChronikError, EXIT, environmentError, isDiskFull, messageOf} from '../base/errors.ts'
+import {EXIT, messageOf} from '../base/errors.ts'
 import {type ChildLog, openChildLog} from '../base/io/node/child-log.ts'
 import {timeoutClock} from '../base/io/node/timeout-clock.ts'
 import {oneLine} from '../base/one-line.ts'
 import {packageVersion, programArgs} from '../base/package-root.ts'
+import {redactData} from '../base/redaction/data.ts'
+import {knownSecrets} from '../base/redaction/known-secrets.ts'
 import {NO_TUNING} from '../base/tuning/switch.ts'
-import {worstLoss} from '../checks/verdict.ts'
+import {isFoundBySearch, worstLoss} from '../checks/verdict.ts'
 import {readSpecFile, specPath} from '../cluster/supervisor/files/spec.ts'
 import {runsRoot} from '../cluster/supervisor/registry.ts'
 import {WRITE_TRACKING} from '../disk/power-loss/undo/mechanism.ts'
@@ -28,16 +30,20 @@ import {countsOf, type Report} from '../report/report.ts'
 import {concludeRun} from '../report/run-work.ts'
 import {withAcceptedFindings} from './accepted-run.ts'
 import {awaitRelease, type ClusterRelease} from './cluster-release.ts'
+import {DiskSpace} from './disk-space.ts'
 import {addAdvice} from './durability/advice.ts'
 import {engineRemedies, withChanges} from './durability/changed-run.ts'
 import {rememberEngineFile} from './engine-files.ts'
-import {endOfStep, judgedSteps, withFindingFolder} from './fault-finding.ts'
+import {withFindingFiles} from './finding-files.ts'
 import {HostEvents} from './host-events.ts'
-import {RunRedactor} from './redaction.ts'
+import {endOfStep, judgedSteps, openAfterAccepted} from './judged-steps.ts'
+import {diskFilesWithSecrets, redactFolder} from './redaction.ts'
 import {type HostedRun, type ResolvedRun, withSeed} from './resolved-run.ts'
-import {skipsIdleTime} from './run-clock.ts'
+import {skippingOf} from './run-clock.ts'
 import {RunLimit} from './run-limit.ts'
+import {learnSecretsOf, type SecretsLine} from './run-secrets.ts'
 import {hasFoundNothing, makeRunDir, pointLatest, prune, trim} from './runs.ts'
+import {reportWriteError, storeReport} from './storing.ts'
 
 const HEAP_MB = 1_024
 /** The evidence only grows, so collecting a small heap again and again would free little. */
@@ -73,8 +79,8 @@ export function startSuite(planned: ResolvedRun, emit: (line: HostLine) => void)
   const engineFile = engineFileOf(run)
   if (engineFile) rememberEngineFile(engineFile.path)
   const env = hostEnv(run)
-  const redactor = new RunRedactor(run, env)
-  const clock = skipsIdleTime(run)
+  const clock = skippingOf(run)
+  learnSecretsOf(run, env)
   const child = startHost(log, env, clock.skips)
   closeSync(log)
   const events = new HostEvents()
@@ -94,21 +100,27 @@ export function startSuite(planned: ResolvedRun, emit: (line: HostLine) => void)
     wild ??= why
     child.kill('SIGKILL')
   }
+  const space = new DiskSpace(run, dir)
   const looking = setInterval(() => {
+    space.look()
     const {size} = statSync(join(dir, 'suite-host.log'), {throwIfNoEntry: false}) ?? {size: 0}
     if (size > PRINTED_BYTES_MAX) stop(`The lab printed more than ${PRINTED_BYTES_MAX >> 20} MB: suite-host.log`)
   }, POLL_MS)
   const done = ended(child, text => {
+    const sent = hostLine(text)
+    if (sent?.say === 'secrets') return knownSecrets.add(sent.secrets)
     if (wild !== undefined) return
-    const line = redactor.data(hostLine(text))
-    if (!line) return stop(`The lab wrote invalid data to the result channel: ${redactor.data(text).slice(0, 80)}`)
+    const line = redactData(sent)
+    if (!line)
+      return stop(`The lab wrote invalid data to the result channel: ${knownSecrets.redact(text).slice(0, 80)}`)
     if (line.say === 'verdict' && ++checks > CHECKS_MAX) return stop(`The lab ran more than ${CHECKS_MAX} checks`)
     events.take(line)
+    space.take(line)
     if (line.say === 'lab' && typeof line.withinMs === 'number') limit.takes(line.withinMs)
     if (line.say === 'lab') run = withSeed(run, line.seed)
     if (line.say === 'clock') limit.withheld(line.withheldMs)
     if (line.say === 'extend') limit.extend(line.ms)
-    for (const shown of line.say === 'stepDone' ? endOfStep(run, events.steps) : [line]) emit(shown)
+    for (const shown of line.say === 'stepDone' ? endOfStep(run, events) : [line]) emit(shown)
   }).then(async how => {
     limit.end()
     forgetEnding()
@@ -142,17 +154,20 @@ export function startSuite(planned: ResolvedRun, emit: (line: HostLine) => void)
         back,
       ),
     })
-    const report = withFindingFolder(assembled, run, dir)
-    try {
-      redactor.folder(dir)
+    const report = withFindingFiles(assembled, dir, run)
+    return storeReport(dir, report, () => {
+      try {
+        redactFolder(dir)
+      } finally {
+        space.requireRoom(report)
+      }
+      const withSecrets = hasFoundNothing(report) && !run.keepAlways ? [] : diskFilesWithSecrets(dir)
+      if (withSecrets.length > 0) report.filesWithSecrets = withSecrets
       writeReports(dir, report)
-    } catch (error) {
-      throw reportWriteError(dir, error)
-    }
-    if (hasFoundNothing(report) && !run.keepAlways) trim(dir)
-    pointLatest(dir)
-    if (run.out === undefined) prune()
-    return report
+      if (hasFoundNothing(report) && !run.keepAlways) trim(dir)
+      pointLatest(dir)
+      if (run.out === undefined) prune()
+    })
   })
   return {
     dir,
@@ -242,19 +257,6 @@ function runFolder(run: ResolvedRun, atWallMs: number): {dir: string; log: Child
   }
 }
 
-/** A failure to write the reports is an environment error, and the run has no verdict. */
-export function reportWriteError(dir: string, error: unknown): unknown {
-  const found = error instanceof ChronikError ? error : environmentError(error, dir)
-  if (found?.code !== 'CHRONIK_ENVIRONMENT') return error
-  const why = isDiskFull(found.cause) ? 'the disk is full' : found.message.replace(/\.$/, '')
-  return new ChronikError(
-    'CHRONIK_RUN_FOLDER',
-    EXIT.environment,
-    `Cannot write the reports to ${dir}: ${why}. The run has no verdict without them. Choose another folder with --out DIR`,
-    {cause: error},
-  )
-}
-
 /** Builds the report of a run from its host's events. */
 export function assemble(
   run: ResolvedRun,
@@ -270,15 +272,16 @@ export function assemble(
 ): Report {
   const hasSeed = !run.lab.isSession && (!events.cluster?.cluster.command || !events.search)
   const again = rerunCommand(run.request, {hasSeed})
-  const steps = judgedSteps(run, events.steps).map(s => ({
+  const steps = judgedSteps(run, events).map(s => ({
     ...s,
     checks: s.checks.map((c): NumberedVerdict => ({...c, again: c.again || again})),
   }))
   const verdicts = steps.flatMap(s => s.checks)
   const coverage = events.search?.coverage
   const notes = events.end?.findings ?? []
+  const leftOpen = [...(events.end?.leftOpen ?? []), ...openAfterAccepted(run, steps, events)]
   const unfinished = {
-    leftOpen: events.end?.leftOpen?.length ? events.end.leftOpen : undefined,
+    leftOpen: leftOpen.length > 0 ? leftOpen : undefined,
     timeLimitMs: run.endsAtWallMs && Math.max(0, Math.round(run.endsAtWallMs - o.startedWallMs)),
   }
   const report: Report = {
@@ -292,6 +295,8 @@ export function assemble(
     tookMs: o.tookMs,
     skippedMs: events.clock?.skippedMs || undefined,
     whyRealTime: o.whyRealTime ?? events.clock?.whyRealTime,
+    skippedByOptIn: events.clock?.skippedByOptIn,
+    mostlyIdle: events.clock?.mostlyIdle,
     ...concludeRun(verdicts, {
       cluster: events.cluster?.cluster,
       coverage,
@@ -302,7 +307,7 @@ export function assemble(
     }),
     ...unfinished,
     // The loss of an accepted finding is none of the run, although the final count of the records has it.
-    loss: worstLoss([verdicts.some(v => v.faults && v.accepted) ? {} : (events.end ?? {}), ...verdicts]),
+    loss: worstLoss([verdicts.some(v => v.accepted && !isFoundBySearch(v)) ? {} : (events.end ?? {}), ...verdicts]),
     counts: countsOf(verdicts),
     coverage,
     basis: basisOf(verdicts, run.app ? "the program's input and output" : events.search && 'recoveries from crashes'),
@@ -374,9 +379,9 @@ function cutLog(path: string): void {
 }
 
 /** Parses one event of the suite host; undefined if the line is not one. */
-function hostLine(text: string): HostLine | undefined {
+function hostLine(text: string): HostLine | SecretsLine | undefined {
   try {
-    const line = JSON.parse(text) as HostLine | null
+    const line = JSON.parse(text) as HostLine | SecretsLine | null
     return typeof line?.say === 'string' ? line : undefined
   } catch {
     return undefined
@@ -384,12 +389,9 @@ function hostLine(text: string): HostLine | undefined {
 }
 
 /** The host exits by itself when its standard input closes, after it has released its cluster. */
-function startHost(log: ChildLog, env: NodeJS.ProcessEnv, skipsIdleTime: boolean) {
+function startHost(log: ChildLog, env: NodeJS.ProcessEnv, hasClock: boolean) {
   const flags = [`--max-old-space-size=${HEAP_MB}`, ...HEAP_AT_START]
-  const [program, ...args] = withReaper(
-    [process.execPath, ...flags, ...programArgs('suite-host')],
-    skipsIdleTime ? 'skipping' : 'none',
-  )
+  const [program, ...args] = withReaper([process.execPath, ...flags, ...programArgs('suite-host')], {hasClock})
   return execa(program, args, {
     stdio: ['pipe', log, log, 'pipe'],
     env,

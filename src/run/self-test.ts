@@ -6,13 +6,13 @@ import type {HostLine} from '../lab/run-events.ts'
 import type {Report} from '../report/report.ts'
 import {listChanges} from './plants.ts'
 import {drawSeed, type RunningSuite, startSuite} from './run.ts'
-import {removeRun} from './runs.ts'
+import {removeRuns} from './runs.ts'
 import {CONTROL, type Place, placesOf, SELF_TEST_CASES, type SelfTestCase} from './self-test-plan.ts'
 import {several} from './several.ts'
 import {findLab} from './suites.ts'
 
 /** The number of runs for a bug that depends on timing. */
-const TRIES = 8
+export const TRIES = 8
 /** On less than a CPU, two clusters would spend most of it on their heartbeats. */
 const atOnce = (): number => (cpusAllowed() < 1 ? 1 : 2)
 
@@ -47,12 +47,27 @@ export interface SelfTest {
   notSought: string[]
 }
 
-interface RunOptions {
+/** How the broker of one run is changed, and when that run ends. */
+export interface SelfTestRun {
   plant?: string
   settings?: Plant['settings']
-  isControl?: boolean
   /** Whether the run ends when this check fails. */
   endsAt?(check: string): boolean
+}
+
+export function startSelfTestRun(
+  {lab, step, powerLoss}: Place,
+  {plant, settings, endsAt}: SelfTestRun,
+  who: Requester,
+  onEvent?: (line: HostLine) => void,
+): RunningSuite {
+  const request = {suite: lab, plant, powerLoss, seed: drawSeed()}
+  const only = step === undefined ? undefined : [step]
+  const running = startSuite({request, lab: findLab(lab), settings, only, who}, line => {
+    onEvent?.(line)
+    if (line.say === 'verdict' && line.verdict.result === 'fail' && endsAt?.(line.verdict.check)) running.interrupt()
+  })
+  return running
 }
 
 /**
@@ -71,21 +86,13 @@ export async function selfTest(
 ): Promise<SelfTest> {
   const listed = await listChanges()
   const failed = new Set<string>()
-  const run = async (
-    at: Place,
-    {plant, settings, isControl, endsAt}: RunOptions,
-  ): Promise<Report & {keptIn?: string}> => {
-    const request = {suite: at.lab, plant, powerLoss: at.powerLoss, seed: drawSeed()}
-    const only = at.step === undefined ? undefined : [at.step]
-    const running = startSuite({request, lab: findLab(at.lab), settings, only, who: o.who}, line => {
-      o.onEvent(plant ?? at.lab, line)
-      if (line.say === 'verdict' && line.verdict.result === 'fail' && endsAt?.(line.verdict.check)) running.interrupt()
-    })
+  const run = async (at: Place, how: SelfTestRun & {isControl?: boolean}): Promise<Report & {keptIn?: string}> => {
+    const running = startSelfTestRun(at, how, o.who, line => o.onEvent(how.plant ?? at.lab, line))
     o.onRun(running)
     const report = await running.done
-    if (isControl && report.result === 'fail') return {...report, keptIn: running.dir}
+    if (how.isControl && report.result === 'fail') return {...report, keptIn: running.dir}
     // Failed runs are never pruned, and the planted bugs would leave hundreds.
-    removeRun(running.dir)
+    removeRuns([running.dir])
     return report
   }
   const rows = o.only === 'controls' ? [] : SELF_TEST_CASES

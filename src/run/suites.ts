@@ -1,10 +1,12 @@
 // Finds the labs that `verify` can run. A built-in suite is a file in labs/; the build indexes their options.
+
 import {existsSync, readdirSync, readFileSync, realpathSync, statSync} from 'node:fs'
 import {basename, extname, join, resolve} from 'node:path'
 import {lacksOfEngine, lacksOfSize, type Need, unmetNeed} from '../base/contracts/capabilities.ts'
 import type {EngineContract} from '../base/contracts/engine.ts'
 import {ALL_VOTE_MAX} from '../base/contracts/first-members.ts'
 import {ChronikError, EXIT, UsageError} from '../base/errors.ts'
+import {RUN_TEST} from '../base/finding/folder.ts'
 import {nearest} from '../base/nearest.ts'
 import {packageRoot} from '../base/package-root.ts'
 import type {LabOptions} from '../lab/api.ts'
@@ -122,7 +124,6 @@ function needsPowerLoss(context: string): boolean {
 
 /** The runs that a suite name or path stands for. */
 export function findRuns(word: string): Array<{lab: LabModule; powerLoss?: true}> {
-  if (isLabFolder(word)) return labFilesIn(word).map(file => ({lab: findLab(file)}))
   if (word !== SCENARIOS || SUITES.length === 0) return [{lab: findLab(word)}]
   return readdirSync(join(LABS, SCENARIOS))
     .filter(file => extname(file) !== '.map')
@@ -137,10 +138,14 @@ export function isLabFolder(word: string): boolean {
   return !isSuite && existsSync(word) && statSync(word).isDirectory()
 }
 
-function labFilesIn(folder: string): string[] {
+/** Its labs, and its tests that name a suite. */
+export function testFilesIn(folder: string): string[] {
   const files = labFilesBelow(folder, [])
   if (files.length === 0)
-    throw new UsageError(`${folder} has no tests: no file in it ends in .ts or .js.`, 'chronik finding save --help')
+    throw new UsageError(
+      `${folder} has no tests: no file in it ends in .ts, .js or ${RUN_TEST}.`,
+      'chronik finding save --help',
+    )
   return files
 }
 
@@ -157,6 +162,7 @@ function labFilesBelow(folder: string, above: readonly string[]): string[] {
     .flatMap(name => {
       const path = join(folder, name)
       if (statSync(path, {throwIfNoEntry: false})?.isDirectory()) return labFilesBelow(path, [...above, real])
+      if (name.endsWith(RUN_TEST)) return path
       return isLabFile(name) && (above.length === 0 || DEFAULT_EXPORT.test(readFileSync(path, 'utf8'))) ? path : []
     })
 }

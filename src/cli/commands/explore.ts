@@ -125,6 +125,7 @@ export default class Explore extends BaseCommand {
         this.#print(
           `run ${run}  ${painted('FAIL', 'bad', this.colour)}  ${oneLine(summary.text)} (after ${formatAge(elapsedMs())})`,
         )
+        if (summary.writeError) this.err(summary.writeError)
       },
       warn: text => {
         clearLine(this.screen)

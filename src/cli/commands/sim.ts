@@ -1,8 +1,7 @@
-import {mkdirSync, writeFileSync} from 'node:fs'
 import {availableParallelism} from 'node:os'
-import {join} from 'node:path'
 import {Flags, type Interfaces} from '@oclif/core'
 import {EXIT, type ExitCode, UsageError} from '../../base/errors.ts'
+import {saveNewFile} from '../../base/io/node/new-file.ts'
 import {nearest} from '../../base/nearest.ts'
 import {oneLine} from '../../base/one-line.ts'
 import {programPath} from '../../base/package-root.ts'
@@ -213,9 +212,8 @@ export default class Sim extends BaseCommand {
     }
     const smallest = await shrink(done.schedule, fails, text => this.progress(`shrinking: ${text}`))
     const name = `${task.plant ?? 'seed'}-${done.seed}-${check}`.toLowerCase()
-    mkdirSync('regressions', {recursive: true})
-    const path = join('regressions', `${name}.json`)
-    writeFileSync(path, `${JSON.stringify(smallest, undefined, 1)}\n`)
+    const text = `${JSON.stringify(smallest, undefined, 1)}\n`
+    const {file: path} = saveNewFile({folder: 'regressions', name, extension: 'json'}, () => text)
     if (this.asJson) this.json({shrunk: path, entries: smallest.list.length, runs})
     else
       this.out(

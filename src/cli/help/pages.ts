@@ -80,6 +80,7 @@ What --for DUR limits
     client.properties     Kafka client settings (--security)
     events.jsonl          journal of actions and observed events
     actions.jsonl         the actions, for lab new --from-events
+    secrets.jsonl         the nodes' secrets, for redacting reports
     session/              faults, states and writes, for verify session
     supervisor.log        supervisor output
     node1.log             output of node 1, across restarts

@@ -1,15 +1,17 @@
 // Repeats the runs of one `verify` command, divides the runs among shards and jobs, and sums up their results.
+
 import {join} from 'node:path'
 import type {WorkItem} from '../../base/contracts/work.ts'
+import {runsRoot} from '../../cluster/supervisor/registry.ts'
 import {contractOf} from '../../engines/index.ts'
-import {writeSummary} from '../../report/json.ts'
 import type {SummaryReport} from '../../report/report.ts'
 import {writeManifest} from '../../run/batch/manifest.ts'
 import {assignShards, defaultJobs, longestFirst, parseShard, type Shard} from '../../run/batch/schedule.ts'
 import {engineTables, type FinishedRun, summaryOf, workOfFinished} from '../../run/batch/summary.ts'
 import type {ResolvedRun} from '../../run/resolved-run.ts'
-import {makeRunDir} from '../../run/runs.ts'
+import {makeRunDir, requireOutside} from '../../run/runs.ts'
 import {several} from '../../run/several.ts'
+import {failureWriteError, isOfMachine, storeSummary} from '../../run/storing.ts'
 import type {LabModule} from '../../run/suites.ts'
 import {continuationFor} from './continue-flags.ts'
 import {runOptionsOf, type VerifyFlags} from './flags.ts'
@@ -35,6 +37,8 @@ export interface BatchOptions extends BatchSize {
   flags: VerifyFlags
   isInterrupted(): boolean
   note(text: string): void
+  /** Reports an error that does not change the result. */
+  warn(text: string): void
   /** Runs one suite and prints it. */
   run(run: BatchRun & Pick<ResolvedRun, 'out'>, layout: RunLayout): Promise<FinishedRun>
 }
@@ -62,6 +66,10 @@ export function batchSizeOf(flags: VerifyFlags): BatchSize {
 
 export async function runBatch(options: BatchOptions): Promise<BatchResult> {
   const {flags, planned, repeats, shard} = options
+  requireOutside(
+    flags.out,
+    planned.flatMap(({lab}) => (lab.foreign ? lab.path : [])),
+  )
   const tasks = tasksOf(options)
   const hasSeveralRuns = shard !== undefined || planned.length * repeats > 1
   const outDir =
@@ -113,6 +121,9 @@ async function runOwnTasks(
   await several(jobs > 1 ? longestFirst(own) : own, jobs, stop, async ({id, run}) => {
     const out = outDir ? join(outDir, 'runs', id) : flags.out
     finished.set(id, await options.run({...run, out}, {several: hasSeveralRuns, beside: jobs > 1}))
+  }).catch((error: unknown) => {
+    if (!isOfMachine(error) || !hasFailure(finished)) throw error
+    options.warn(error.message)
   })
   return finished
 }
@@ -130,14 +141,14 @@ function hasFailure(finished: ReadonlyMap<string, FinishedRun>): boolean {
 function summarise(
   tasks: readonly Task[],
   finished: ReadonlyMap<string, FinishedRun>,
-  {flags, isInterrupted, planned, shard, suiteCount}: BatchOptions,
+  {flags, isInterrupted, planned, shard, suiteCount, warn}: BatchOptions,
   outDir: string | undefined,
 ): Pick<BatchResult, 'summary' | 'dir'> {
   const runs = tasks.flatMap(({id}) => finished.get(id) ?? [])
   const notStarted = tasks.filter(task => isOwn(task, shard) && !finished.has(task.id)).map(({id}) => id)
   const engines = planned.length > suiteCount ? engineTables(runs) : []
   // Each run has its own folder, so the table that compares engines gets a further folder.
-  const dir = outDir ?? (engines.length > 0 ? makeRunDir('side-by-side', {atWallMs: Date.now()}) : undefined)
+  const dir = outDir ?? (engines.length > 0 ? sideBySideDir(hasFailure(finished), warn) : undefined)
   const summary = summaryOf(dir ?? '.', runs, workOf(tasks, finished, shard), {
     isShard: shard !== undefined,
     // A run that is repeated has the flags that were stored with it.
@@ -147,8 +158,21 @@ function summarise(
   })
   if (notStarted.length > 0) summary.missing = notStarted
   if (engines.length > 0) summary.engines = engines
-  if (dir) writeSummary(dir, summary)
-  return {summary, dir}
+  const whyNotStored = dir && storeSummary(dir, summary)
+  if (whyNotStored) warn(whyNotStored)
+  return {summary, dir: whyNotStored ? undefined : dir}
+}
+
+/** Undefined if it cannot be made after a failure, which is still to be printed. */
+function sideBySideDir(hasFailed: boolean, warn: BatchOptions['warn']): string | undefined {
+  try {
+    return makeRunDir('side-by-side', {atWallMs: Date.now()})
+  } catch (error) {
+    const ofFailure = hasFailed ? failureWriteError(runsRoot(), error) : undefined
+    if (!ofFailure) throw error
+    warn(ofFailure.message)
+    return undefined
+  }
 }
 
 /** The required work of all shards. A task without a run is open. */

@@ -6,6 +6,7 @@ import {fileSummary} from '../../engines/settings.ts'
 import {failureLines} from '../../report/distinct-failures.ts'
 import {reachLines} from '../../report/reach.ts'
 import type {Report, SummaryReport} from '../../report/report.ts'
+import {storedForm} from '../../report/stored-form.ts'
 import {totalsLine} from '../../run/batch/summary.ts'
 import type {ScheduleFinding} from '../../run/explore/finding.ts'
 import {isOfEngine} from '../../run/promise.ts'
@@ -55,6 +56,7 @@ export abstract class VerifyCommand extends RunCommand {
       flags,
       isInterrupted: () => this.isInterrupted,
       note: text => this.note(text),
+      warn: text => this.err(text),
       run: (run, layout) => {
         const places = {cluster, keepCluster: canKeepCluster(run) ? keepCluster : undefined}
         return this.runOne(this.resolved({...run, ...places}, flags), layout)
@@ -102,13 +104,14 @@ export abstract class VerifyCommand extends RunCommand {
         clearLine(this.screen)
         this.note(text)
       },
+      warn: text => this.err(text),
       who: this.requester,
       explores: runner =>
         this.track({done: runner.closed, interrupt: () => runner.stop(), kill: () => runner.interrupt()}),
       found: finding => {
         const {report} = finding.first
         if (!this.asJson) this.#printFinding(finding)
-        else if (!explored.has(report)) this.json(report)
+        else if (!explored.has(report)) this.json(storedForm(report))
         explored.add(report)
         this.addFailure(report)
       },
@@ -118,7 +121,7 @@ export abstract class VerifyCommand extends RunCommand {
     if (this.asJson) return summary.exitCode
     for (const line of ['', ...reachLines(summary.reach ?? [], terminalColumns())]) this.verbatim(line)
     this.#printFailures(summary)
-    this.out(`report ${tildePath(dir)}/report.html`)
+    if (dir) this.out(`report ${tildePath(dir)}/report.html`)
     this.out(totalsLine(summary, planned.length - applicable.length, terminalColumns()))
     return summary.exitCode
   }
@@ -126,7 +129,8 @@ export abstract class VerifyCommand extends RunCommand {
   #printFinding({summary}: ScheduleFinding): void {
     clearLine(this.screen)
     for (const line of hanging('FAIL  ', oneLine(`explore: ${summary.text}`), terminalColumns())) this.verbatim(line)
-    this.out(`      Its bug report is ${tildePath(summary.markdown)}. To repeat it:`, summary.command)
+    if (summary.writeError) this.err(summary.writeError)
+    else this.out(`      Its bug report is ${tildePath(summary.markdown)}. To repeat it:`, summary.command)
   }
 
   /** `ruledOut` is the number of planned runs that did not apply. */

@@ -83,12 +83,6 @@ export const runFlags = {
       },
     }),
   }),
-  ...onlyFor([CRASH_POINTS, RESTART, RAFT], {
-    accepted: Flags.string({
-      helpValue: 'FILE',
-      summary: 'the findings that this file lists with a reason do not fail the run; also for restart and raft',
-    }),
-  }),
   ...onlyFor(CRASH_POINTS, {
     setup: Flags.string({
       helpValue: 'CMD',
@@ -141,7 +135,13 @@ export const runFlags = {
     rate: rateFlag({helpValue: 'R/s', max: 100_000, summary: 'writes per second (default: 600/s)'}),
     seed: seedFlag(),
   }),
-  ...group('Output', exitFlags),
+  ...group('Output', {
+    accepted: Flags.string({
+      helpValue: 'FILE',
+      summary: 'the findings that this file lists with a reason do not fail the run',
+    }),
+    ...exitFlags,
+  }),
 } satisfies Record<KebabCase<keyof RunOptions>, unknown>
 
 /** These flags are not stored in a run's request, because a rerun begins a new search. */
@@ -153,7 +153,7 @@ const continueFlags = group(`Only for verify ${CRASH_POINTS}`, {
   'or-start': Flags.boolean({summary: 'with --continue: begin a new search if that run is missing or differs'}),
 })
 
-const writeAcceptedFlags = onlyFor([CRASH_POINTS, RESTART, RAFT], {
+const writeAcceptedFlags = group('Output', {
   'write-accepted': Flags.string({
     helpValue: 'FILE',
     exclusive: ['accepted'],

@@ -1,7 +1,9 @@
 // Turns the command line of `verify` into a list of runs, and the command line of `crash` into a single run.
+
 import {resolve} from 'node:path'
 import type {EngineOptions} from '../../base/contracts/engine.ts'
 import {ChronikError, EXIT, UsageError} from '../../base/errors.ts'
+import {RUN_TEST} from '../../base/finding/folder.ts'
 import {oneLine} from '../../base/one-line.ts'
 import {chooseEngine, DEFAULT_ENGINE, engineWord, releaseOf} from '../../engines/index.ts'
 import {plannedSize} from '../../engines/layout.ts'
@@ -11,7 +13,16 @@ import {parseIncidents} from '../../lab/incidents.ts'
 import type {RunOptions} from '../../lab/request.ts'
 import {plantNamed} from '../../run/plants.ts'
 import {engineOptionsAsTyped, type ResolvedRun} from '../../run/resolved-run.ts'
-import {CRASH_POINTS, findLab, findRuns, SCENARIOS, SUITES, UPGRADE} from '../../run/suites.ts'
+import {
+  CRASH_POINTS,
+  findLab,
+  findRuns,
+  isLabFolder,
+  SCENARIOS,
+  SUITES,
+  testFilesIn,
+  UPGRADE,
+} from '../../run/suites.ts'
 import {chosenEngines} from '../engine-choice.ts'
 import {commandFlagsOf} from './command-flags.ts'
 import {flagsForSuite, runOptionsOf, type VerifyFlags} from './flags.ts'
@@ -24,7 +35,11 @@ export type PlannedRun = Pick<ResolvedRun, 'lab' | 'only' | 'accepted'> & Engine
 const UPGRADE_EXAMPLE = 'chronik verify upgrade --engine kafka@3.9.1 --to kafka@4.3.1'
 
 /** The suites that these words and `--phase` select. */
-export function selectedCalls(words: readonly string[], flags: VerifyFlags, isNamedCluster: boolean): SuiteCall[] {
+export async function selectedCalls(
+  words: readonly string[],
+  flags: VerifyFlags,
+  isNamedCluster: boolean,
+): Promise<SuiteCall[]> {
   const {phase} = flags
   const names = SUITES.map(suite => suite.name)
   if (words.length === 0 && phase === undefined)
@@ -39,8 +54,7 @@ export function selectedCalls(words: readonly string[], flags: VerifyFlags, isNa
       'chronik verify ls',
     )
   const all = names.filter(name => (name !== SCENARIOS || !clusterFlag) && (name !== UPGRADE || flags.to !== undefined))
-  const brief = SUITES.flatMap(suite => (suite.hasBriefForm ? suite.name : []))
-  const named = words.flatMap(word => (word === 'all' ? (flags.brief ? brief : all) : [word]))
+  const named = words.flatMap(word => (word === 'all' ? (flags.brief ? briefSuites() : all) : [word]))
   if (flags.brief && flags.for !== undefined)
     throw new UsageError('--brief and --for exclude each other: verify all --for begins with the brief forms.')
   const ofPhase = SUITES.filter(suite => phase !== undefined && suite.phase === phase).map(suite => suite.name)
@@ -52,13 +66,39 @@ export function selectedCalls(words: readonly string[], flags: VerifyFlags, isNa
       `${oneLine(other)} is not in phase ${phase}, which has: ${ofPhase.join(', ')}`,
       'chronik verify ls',
     )
-  const runs = [...new Set(named.length > 0 ? named : ofPhase)].flatMap(findRuns)
+  const selected = [...new Set(named.length > 0 ? named : ofPhase)].flatMap(word =>
+    isLabFolder(word) ? testFilesIn(word) : word,
+  )
+  const calls: SuiteCall[] = []
+  for (const word of selected)
+    calls.push(...(word.endsWith(RUN_TEST) ? [await callOfRunTest(word, flags, isNamedCluster)] : callsOf(word, flags)))
+  return calls
+}
+
+function callsOf(word: string, flags: VerifyFlags): SuiteCall[] {
+  const runs = findRuns(word)
   const whole = flags.brief && runs.find(({lab}) => !lab.foreign && !lab.hasBriefForm)
-  if (whole) throw new UsageError(`${whole.lab.typed} has no brief form. These have one: ${brief.join(', ')}.`)
+  if (whole) throw new UsageError(`${whole.lab.typed} has no brief form. These have one: ${briefSuites().join(', ')}.`)
   return runs.map(({lab, powerLoss}) => ({
     suite: lab.typed,
     flags: {...flags, 'power-loss': powerLoss ?? flags['power-loss']},
   }))
+}
+
+function briefSuites(): string[] {
+  return SUITES.flatMap(suite => (suite.hasBriefForm ? suite.name : []))
+}
+
+/** The flags that are given now replace those of the file. A named cluster has its own size. */
+async function callOfRunTest(file: string, flags: VerifyFlags, isNamedCluster: boolean): Promise<SuiteCall> {
+  // The module is imported lazily, because few runs need its schema.
+  const {readRunTest} = await import('../../run/run-test.ts')
+  const request = readRunTest(file)
+  const call = await storedCall({
+    request: isNamedCluster ? {...request, nodes: undefined, controllers: undefined} : request,
+  })
+  if (!call) throw new UsageError(oneLine(`${file} has an option with an invalid value.`), 'chronik verify --help')
+  return {suite: findLab(call.suite).typed, flags: {...call.flags, ...flags}}
 }
 
 /** A given flag that configures the temporary cluster, if there is one. */
@@ -155,12 +195,12 @@ function acceptedFileOf(flags: VerifyFlags): string | undefined {
 }
 
 /** The request has an absolute path, so that the run can be repeated from any directory. */
-function acceptedPathOf(flags: VerifyFlags): string | undefined {
+export function acceptedPathOf(flags: VerifyFlags): string | undefined {
   const file = acceptedFileOf(flags)
   return file && resolve(file)
 }
 
-async function acceptedOf(flags: VerifyFlags, engine?: EngineChoice['engine']): Promise<PlannedRun['accepted']> {
+export async function acceptedOf(flags: VerifyFlags, engine?: EngineChoice['engine']): Promise<PlannedRun['accepted']> {
   const file = acceptedFileOf(flags)
   if (file === undefined) return undefined
   // The module is imported lazily, because few runs need its schema.

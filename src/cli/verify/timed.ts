@@ -1,4 +1,5 @@
 // `verify all --for`: does the required work, fills the rest of the time, and sums up what that has reached.
+
 import {EventEmitter, once} from 'node:events'
 import {join} from 'node:path'
 import type {Requester} from '../../base/contracts/action.ts'
@@ -12,7 +13,6 @@ import {contractOf} from '../../engines/index.ts'
 import {optionsOfProgram} from '../../lab/request.ts'
 import type {HostLine} from '../../lab/run-events.ts'
 import {distinctFailures} from '../../report/distinct-failures.ts'
-import {writeSummary} from '../../report/json.ts'
 import {distinctLimits} from '../../report/limits.ts'
 import type {Report, SummaryReport} from '../../report/report.ts'
 import {Exploration, SHARES} from '../../run/batch/exploration.ts'
@@ -25,6 +25,7 @@ import type {LabRunner} from '../../run/explore/runner.ts'
 import type {Search} from '../../run/explore/search.ts'
 import type {ResolvedRun} from '../../run/resolved-run.ts'
 import {makeRunDir} from '../../run/runs.ts'
+import {isOfMachine, storeSummary} from '../../run/storing.ts'
 import {scratchSize} from '../../run/suites.ts'
 import {searchOfVerify} from './exploration.ts'
 import type {VerifyFlags} from './flags.ts'
@@ -50,6 +51,8 @@ export interface TimedCommand {
   flags: VerifyFlags
   isInterrupted(): boolean
   note(text: string): void
+  /** Reports an error that does not change the result. */
+  warn(text: string): void
   who: Requester
   /** The runs of `explore` begin. The command interrupts them with its others. */
   explores(runner: LabRunner): void
@@ -61,7 +64,8 @@ export interface TimedCommand {
   ): Promise<FinishedRun>
 }
 
-export function verifyWithin(command: TimedCommand): Promise<{dir: string; summary: SummaryReport}> {
+/** `dir` is undefined if the summary of a failure could not be stored. */
+export function verifyWithin(command: TimedCommand): Promise<{dir?: string; summary: SummaryReport}> {
   return new TimedVerification(command).run()
 }
 
@@ -109,7 +113,7 @@ class TimedVerification {
     })
   }
 
-  async run(): Promise<{dir: string; summary: SummaryReport}> {
+  async run(): Promise<{dir?: string; summary: SummaryReport}> {
     const forMs = this.#endsAtMs - this.#beganWallMs
     const timer = setTimeout(() => this.#overtime.abort(), Math.min(2 ** 31 - 1, (1 + OVERTIME_SHARE) * forMs))
     const {runner, search} = await this.#newSearch(forMs)
@@ -136,14 +140,22 @@ class TimedVerification {
           return {isCutShort: isCutShort(report) && report.result !== 'fail'}
         },
       },
-    ).finally(() => {
-      clearTimeout(timer)
-      runner.close()
-    })
+    )
+      .catch((error: unknown) => {
+        const hasFailure =
+          search.findings.length > 0 || this.#required.runs.some(({report}) => report.result === 'fail')
+        if (!isOfMachine(error) || !hasFailure) throw error
+        this.#command.warn(error.message)
+      })
+      .finally(() => {
+        clearTimeout(timer)
+        runner.close()
+      })
     if (search.error !== undefined) this.#command.note(`explore has ended early: ${messageOf(search.error)}`)
     const summary = this.#summary(exploration, search)
-    writeSummary(this.#top, summary)
-    return {dir: this.#top, summary}
+    const whyNotStored = storeSummary(this.#top, summary)
+    if (whyNotStored) this.#command.warn(whyNotStored)
+    return {dir: whyNotStored ? undefined : this.#top, summary}
   }
 
   async #newSearch(forMs: number): Promise<{runner: LabRunner; search: Search}> {

@@ -10,6 +10,7 @@ import {ChronikError, EXIT, messageOf, systemCode} from '../../base/errors.ts'
 import type {NodeId} from '../../base/ids.ts'
 import {type CallOptions, NoResponse, SocketClient} from '../../base/io/node/socket-client.ts'
 import {packageVersion} from '../../base/package-root.ts'
+import {tracerDied} from '../../disk/tracer/tracer-watch.ts'
 import type {Action} from '../faults/catalogue.ts'
 import {definitionOf} from '../faults/catalogue.ts'
 import type {SupervisorRequest} from './request.ts'
@@ -21,6 +22,7 @@ interface Listeners {
   event?(e: JournalEvent): void
   changed?(s: ClusterSnapshot): void
   group?(g: GroupChange & {node: NodeId; incarnation: string}): void
+  tracerDied?(node: NodeId): void
 }
 
 const RESPONSE_TIMEOUT_MS = 5_000
@@ -31,9 +33,12 @@ export class SupervisorClient {
   readonly hello: SupervisorResponses['hello']
   /** Settles when the connection ends, for whatever reason. */
   readonly closed: Promise<void>
+  /** Resolves if the supervisor or a node's tracer dies, and never if this client has ended the connection. */
+  readonly lost: Promise<ChronikError>
   readonly #path: string
   readonly #socket: SocketClient
   readonly #listeners: Listeners[]
+  #isEnding = false
 
   private constructor(path: string, socket: SocketClient, listeners: Listeners[], hello: SupervisorResponses['hello']) {
     this.#path = path
@@ -41,6 +46,10 @@ export class SupervisorClient {
     this.#listeners = listeners
     this.hello = hello
     this.closed = socket.closed
+    this.lost = new Promise(resolve => {
+      listeners.push({tracerDied: node => resolve(tracerDied(`n${node}`))})
+      void socket.closed.then(() => this.#isEnding || resolve(gone('The supervisor has closed the connection.')))
+    })
   }
 
   /**
@@ -54,11 +63,17 @@ export class SupervisorClient {
   ): Promise<SupervisorClient> {
     const withinMs = o.timeoutMs ?? RESPONSE_TIMEOUT_MS
     const listeners: Listeners[] = []
-    const reported = (line: {event?: JournalEvent; changed?: ClusterSnapshot; group?: never}): void => {
+    const reported = (line: {
+      event?: JournalEvent
+      changed?: ClusterSnapshot
+      group?: never
+      tracerDied?: NodeId
+    }): void => {
       for (const on of listeners)
         if (line.event) on.event?.(line.event)
         else if (line.changed) on.changed?.(line.changed)
         else if (line.group) on.group?.(line.group)
+        else if (line.tracerDied) on.tracerDied?.(line.tracerDied)
     }
     const socket = await SocketClient.open(socketPath, {
       withinMs,
@@ -145,10 +160,12 @@ export class SupervisorClient {
   }
 
   shutdown(mode: 'stop' | 'kill'): Promise<SupervisorResponses['shutdown']> {
+    this.#isEnding = true
     return this.#call({call: 'shutdown', mode}) as Promise<SupervisorResponses['shutdown']>
   }
 
   close(): void {
+    this.#isEnding = true
     this.#socket.close()
   }
 }

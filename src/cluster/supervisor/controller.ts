@@ -231,7 +231,7 @@ export class Controller implements Cluster {
     else
       this.journal.add('proven', `n${node} exited (${how})`, {
         node,
-        data: {how, incarnation: handle.incarnation, asked},
+        data: {how, incarnation: handle.incarnation, asked, ...(handle.hasLostTracer && {hasLostTracer: true})},
       })
   }
 

@@ -8,6 +8,9 @@ import {ChronikError, type ErrorShape, EXIT, type ExitCode, environmentError, me
 import {nodeNames} from '../../base/node-names.ts'
 import {packageVersion} from '../../base/package-root.ts'
 import {SeededRandom} from '../../base/random.ts'
+import {secretsInValues} from '../../base/redaction/collect.ts'
+import {redactData} from '../../base/redaction/data.ts'
+import {knownSecrets} from '../../base/redaction/known-secrets.ts'
 import {printError} from '../../base/source-lines.ts'
 import {attached} from '../../engines/attached/index.ts'
 import {readBrokerSettings, requireKnown, settingNotes} from '../../engines/broker-settings.ts'
@@ -28,6 +31,7 @@ import {freeLock, takeLock} from './files/lock.ts'
 import {checkFolders, create, newSpec, nodeConfigs, type SpecRequest} from './files/plan.ts'
 import {claimPorts, needPorts, takePorts, withNewPorts} from './files/ports.ts'
 import {removeCluster} from './files/remove.ts'
+import {listSecretsIn} from './files/secrets-file.ts'
 import {type ClusterSpec, readSpec, writeSpec} from './files/spec.ts'
 import {takeOver} from './files/take-over.ts'
 import {Journal} from './journal.ts'
@@ -76,7 +80,7 @@ const PORT_MS = 3_000
 export async function runSupervisor(options: SupervisorOptions): Promise<void> {
   const report = (line: SupervisorMessage): void => {
     try {
-      writeSync(3, `${JSON.stringify(line)}\n`)
+      writeSync(3, `${JSON.stringify('ready' in line ? line : redactData(line))}\n`)
     } catch {
       // The parent has exited; the start continues.
     }
@@ -147,9 +151,12 @@ class Supervisor {
     const interrupted = listedProcesses(dir).length > 0
     const ended = await takeOver(dir)
     const stored = readSpec(dir)
+    this.#learnSecrets(stored)
     this.#spec = stored
     const spec = stored ? await this.#reopen(stored, interrupted ? PORT_MS : 0) : await this.#create()
     this.#spec = spec
+    // A finding's script must have the value of a temporary cluster's secret, which is of no use afterwards.
+    if (ownerPid === undefined && spec.engineOptions?.file) knownSecrets.add([{name: 'secret', value: spec.secret}])
     const {attached: foreign} = spec.engineOptions ?? {}
     if (!foreign) claimPorts(spec)
     writeClientFiles(dir, spec.security)
@@ -217,6 +224,14 @@ class Supervisor {
     this.#ready = true
     keepReserve(this.#dir)
     this.#report({ready: {socket: this.#socket, created: this.#created}})
+  }
+
+  /** Of the environment's secrets, only those that a node is given are listed. */
+  #learnSecrets(stored: ClusterSpec | undefined): void {
+    knownSecrets.setEnvironment(process.env)
+    const {properties, file} = (stored ?? this.#options.request).engineOptions ?? {}
+    knownSecrets.add(secretsInValues(properties))
+    if (file) listSecretsIn(this.#dir)
   }
 
   async #checkSettings(controller: Controller): Promise<void> {

@@ -86,6 +86,10 @@ export class Server {
       if (!socket.destroyed) socket.write(text)
     }, nodeClock)
     const send = (reply: SupervisorReply): void => replies.send(reply)
+    // A client that has not subscribed may be judging the node too.
+    undo.push(
+      this.#controller.journal.listen(({data, node}) => data?.hasLostTracer && node && send({tracerDied: node})),
+    )
     const take = (line: string): void => {
       const request = requestOf(line)
       if ('wrong' in request) {

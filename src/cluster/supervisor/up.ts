@@ -1,5 +1,5 @@
 import {closeSync, realpathSync} from 'node:fs'
-import {join} from 'node:path'
+import {dirname, join} from 'node:path'
 import {createInterface} from 'node:readline'
 import type {Requester} from '../../base/contracts/action.ts'
 import {brokersOf, describeSize} from '../../base/contracts/layout.ts'
@@ -11,6 +11,7 @@ import {diskFolder} from '../../base/io/node/disk-folder.ts'
 import {makeFolder, makeTemporaryFolder} from '../../base/io/node/make-folder.ts'
 import {CLOCK_FILE, isOnClock} from '../../base/io/node/shared-clock.ts'
 import {timeoutClock} from '../../base/io/node/timeout-clock.ts'
+import {endWithoutVerdict} from '../../base/no-verdict.ts'
 import {programArgs} from '../../base/package-root.ts'
 import {NO_TUNING} from '../../base/tuning/switch.ts'
 import {WRITE_TRACKING} from '../../disk/power-loss/undo/mechanism.ts'
@@ -20,13 +21,15 @@ import {plannedSize} from '../../engines/layout.ts'
 import {SupervisorClient} from './client.ts'
 import {changesHost, withRequestedHost} from './files/client-host.ts'
 import {lockHolder} from './files/lock.ts'
+import {requireFreeNames} from './files/names.ts'
 import {newSpec, type SpecRequest} from './files/plan.ts'
+import {followSecretsOf} from './files/secrets-file.ts'
 import type {ClusterSpec} from './files/spec.ts'
 import {otherOption} from './files/stored-options.ts'
 import {startingNodes} from './last-heard.ts'
 import type {SupervisorMessage, SupervisorOptions} from './main.ts'
 import {planLines} from './plan-lines.ts'
-import {type ClusterEntry, type ClusterPlace, connect, readCluster} from './registry.ts'
+import {type ClusterEntry, type ClusterPlace, clustersRoot, connect, readCluster} from './registry.ts'
 import {withStartLimit} from './start-limit.ts'
 
 /** The name prefix of a temporary cluster's directory. */
@@ -114,6 +117,8 @@ async function bringUp(r: UpRequest, who: Requester): Promise<UpResult> {
       notes: [`${r.place.name} is already up (by pid ${entry.supervisor.pid} since ${since}).`],
     }
   }
+  if (!entry.spec && dirname(r.place.dir) !== clustersRoot())
+    requireFreeNames(r.place.dir, {hasSecurity: r.security !== undefined})
   const notes: string[] = []
   const messages = await startSupervisor(supervisorOptionsOf(r, r.place.dir), r, notes)
   if ('busy' in messages) return waitForOther(r, who, messages.busy.pid, begun)
@@ -139,6 +144,7 @@ export async function scratch(
   const dir = r.dir ?? realpathSync(makeTemporaryFolder(SCRATCH_PREFIX, diskFolder()))
   const request = {...r, place: {name: r.name ?? 'scratch', dir}, newPorts: r.basePort === undefined}
   const {logDir, traced} = r
+  if (r.engineOptions?.file) followSecretsOf(dir)
   const supervisorOptions = {...supervisorOptionsOf(request, dir), ownerPid: process.pid, logDir, traced}
   const notes: string[] = []
   const messages = await withStartLimit(request, who, signal =>
@@ -147,6 +153,7 @@ export async function scratch(
   if ('busy' in messages)
     throw new ChronikError('CHRONIK_BUSY', EXIT.labState, `${dir} is in use by pid ${messages.busy.pid}.`)
   const client = await SupervisorClient.connect(messages.ready.socket, {...who, pid: process.pid})
+  void client.lost.then(endWithoutVerdict)
   return {client, snapshot: await client.snapshot(), dir, notes, tookMs: performance.now() - begun}
 }
 
@@ -278,7 +285,7 @@ async function startSupervisor(
   // A test run has a clock already. Any other cluster gets one in real time, for its clock faults.
   const {sharedClock} = contractOf({engine: r.engine ?? spec?.engine, engineOptions: options})
   const [program, ...args] =
-    sharedClock === true && !isOnClock(process.pid) ? withReaper(command, 'real time') : command
+    sharedClock === true && !isOnClock(process.pid) ? withReaper(command, {hasClock: true}) : command
   const child = execa(program, args, {
     detached: true,
     cleanup: false,

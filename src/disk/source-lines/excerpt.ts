@@ -2,6 +2,7 @@
 import {readFileSync, statSync} from 'node:fs'
 import {isAbsolute, join} from 'node:path'
 import type {SourceExcerpt, SourceFrame} from '../../base/contracts/source-lines.ts'
+import {knownSecrets} from '../../base/redaction/known-secrets.ts'
 import {redactText} from '../../base/secrets.ts'
 import {attempt} from './attempt.ts'
 import {sourcePathOf} from './lookup.ts'
@@ -23,7 +24,7 @@ export function excerptOf(frame: SourceFrame): SourceExcerpt | undefined {
   const firstLine = Math.max(1, line - LINES.before)
   const lines = all
     .slice(firstLine - 1, line + LINES.after)
-    .map(text => redactText(text).shown.replaceAll('\t', '    ').slice(0, LINE_CHARACTERS))
+    .map(text => redactText(knownSecrets.redact(text)).shown.replaceAll('\t', '    ').slice(0, LINE_CHARACTERS))
   return {file, line, firstLine, lines}
 }
 

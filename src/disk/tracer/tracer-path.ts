@@ -6,17 +6,15 @@ export function tracerPath(): string {
   return join(packageRoot(), 'native', `tracer-${process.arch}`)
 }
 
-const MODES = {none: '--reap', 'real time': '--clock', skipping: '--skip'}
-
 /**
- * The command, below a process that reaps its orphans where one can run here. native/reaper.h says why. With `clock`,
- * the command and its descendants share a new clock.
+ * The command, below a process that reaps its orphans where one can run here. native/reaper.h says why. With
+ * `hasClock`, the command and its descendants share a new clock.
  */
-export function withReaper(command: readonly string[], clock: keyof typeof MODES = 'none'): readonly string[] {
+export function withReaper(command: readonly string[], {hasClock = false} = {}): readonly string[] {
   if (process.platform !== 'linux') return command
   try {
     accessSync(tracerPath(), constants.X_OK)
-    return [tracerPath(), MODES[clock], ...command]
+    return [tracerPath(), hasClock ? '--clock' : '--reap', ...command]
   } catch {
     return command
   }

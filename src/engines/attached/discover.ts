@@ -10,16 +10,16 @@ import {DESCRIBE_CONFIGS} from '../../protocol/client/admin.ts'
 import {brokerConfigs} from '../../protocol/client/broker-configs.ts'
 import type {ClientPorts} from '../../protocol/client/connection.ts'
 import {KafkaCluster} from '../../protocol/client/metadata.ts'
-import {DESCRIBE_QUORUM, describeQuorum, type Quorum} from '../../protocol/client/quorum.ts'
+import {describeQuorum, type Quorum} from '../../protocol/client/quorum.ts'
 import {registeredBrokers} from '../../protocol/client/registered-brokers.ts'
 import type {Versions} from '../../protocol/client/versions.ts'
+import {API_KEYS} from '../../protocol/kafka/generated/api-keys.ts'
 import {isHost} from './command.ts'
 import {diagnose} from './diagnose.ts'
 
 /** Brokers in KRaft mode support this API. The embedded broker does not, because its members change in another way. */
 const UNREGISTER_BROKER = 64
 const BROKER_MAX = 9_998
-const METADATA = 3
 const CLUSTER_AUTHORIZATION_FAILED = 31
 /** A running voter fetches at least every 500 ms. */
 const VOTER_SILENT_MS = 2_000
@@ -45,7 +45,7 @@ export async function discover(
       let apis: Versions | undefined
       try {
         apis = await cluster.to(at).versions(withinMs)
-        if (apis.has(METADATA) || !apis.has(DESCRIBE_QUORUM))
+        if (apis.has(API_KEYS.Metadata) || !apis.has(API_KEYS.DescribeQuorum))
           return await describe(cluster, ports, at, bootstrap, withinMs)
         silent.push(`${at.host}:${at.port} is a controller listener: give the address of a broker`)
       } catch (error) {
@@ -134,7 +134,7 @@ export async function unresolvable(
 
 /** Identifies the broker by its supported APIs and the form of its cluster id. */
 function runsOf(apis: ReadonlyMap<number, unknown>, clusterId: string | undefined): Runs | undefined {
-  if (!apis.has(DESCRIBE_QUORUM)) return undefined
+  if (!apis.has(API_KEYS.DescribeQuorum)) return undefined
   if (apis.has(UNREGISTER_BROKER)) return 'kafka'
   return /^[0-9a-f]{32}$/.test(clusterId ?? '') ? 'embedded' : undefined
 }

@@ -8,7 +8,8 @@ import type {Address} from '../../base/io/ports.ts'
 import {sharedCall} from '../../base/shared-call.ts'
 import {type KafkaConnection, NoResponse} from '../../protocol/client/connection.ts'
 import {KafkaCluster, type TopicSeen} from '../../protocol/client/metadata.ts'
-import {DESCRIBE_QUORUM, describeQuorum, type Quorum, replicaOf} from '../../protocol/client/quorum.ts'
+import {describeQuorum, type Quorum, replicaOf} from '../../protocol/client/quorum.ts'
+import {API_KEYS} from '../../protocol/kafka/generated/api-keys.ts'
 import {RecoveryReader} from '../chronik-server/log-reader.ts'
 import type {AttachedMonitor, Incarnation} from '../engine.ts'
 import {IncarnationReporter} from '../incarnation-reporter.ts'
@@ -226,7 +227,7 @@ export class AttachedNodeMonitor implements AttachedMonitor {
 
   async #offersQuorum(): Promise<boolean | undefined> {
     try {
-      return (await this.#quorums.to(this.#node.kafka).versions(QUORUM_WAIT_MS)).has(DESCRIBE_QUORUM)
+      return (await this.#quorums.to(this.#node.kafka).versions(QUORUM_WAIT_MS)).has(API_KEYS.DescribeQuorum)
     } catch {
       return undefined
     }

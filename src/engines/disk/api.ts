@@ -81,7 +81,7 @@ export interface NextStep {
   losses?: readonly Loss[]
   /** The address of the documentation. */
   source?: string
-  /** A sentence that names the processes which use the directory. `wal verify` prints it before anything else. */
+  /** Names the processes that use the directory, or says that they are unknown. `wal verify` prints it first. */
   inUse?: string
 }
 

@@ -159,7 +159,8 @@ class SidecarComparison {
     // The sidecar omits the batches that were below the log start when it was written.
     if (n === 0 && (indexes[0] ?? Number.POSITIVE_INFINITY) > index) return
     this.#batch++
-    if (indexes[n] !== index || baseOffsets[n] !== header.baseOffset || maxTimestampsMs[n] !== header.maxTimestamp)
+    if (n >= indexes.length) this.#why ??= `it does not list the batch of entry ${index}`
+    else if (indexes[n] !== index || baseOffsets[n] !== header.baseOffset || maxTimestampsMs[n] !== header.maxTimestamp)
       this.#why ??= `the batch of entry ${index} begins at offset ${header.baseOffset}, max timestamp ${header.maxTimestamp}; expected entry ${indexes[n]}, ${baseOffsets[n]}, ${maxTimestampsMs[n]}`
   }
 

@@ -5,9 +5,8 @@ import type {ClusterSnapshot} from '../../base/contracts/supervisor-protocol.ts'
 import {countedBetween, startOfLimit} from '../../base/cpu-waits.ts'
 import {timeoutClock} from '../../base/io/node/timeout-clock.ts'
 import {lastingDamage} from '../../checks/damage.ts'
-import {NOT_HIGHER} from '../../checks/definitions/live.ts'
 import type {Evidence} from '../../checks/evidence.ts'
-import {OVERLOADED} from '../../checks/excuses.ts'
+import {excused, isExcusable, NOT_SEEN} from '../../checks/timeouts.ts'
 import {type Judgement, unknown, type Verdict} from '../../checks/verdict.ts'
 import type {Throttle} from '../../workloads/throttle.ts'
 import {describeStorm, LONGER_TIMEOUTS, type Storm, TermRises} from './storm.ts'
@@ -17,6 +16,21 @@ const WINDOW_MS = 10_000
 /** The requests that are in flight at a pause have ended after this time. */
 const DRAIN_MS = 3_000
 const POLL_MS = 50
+
+const AWAITED_BY_CHECK: Partial<Record<string, 'writes' | 'a stable leader'>> = {
+  'writes-resume': 'writes',
+  'lab-assertion': 'writes',
+  'leader-elected': 'a stable leader',
+  'rejoined-and-caught-up': 'a stable leader',
+}
+const NEED_STABLE_LEADER: readonly string[] = [
+  'no-leader',
+  'late-leader',
+  'not-caught-up',
+  'outside-isr',
+  'group-not-running',
+  NOT_SEEN,
+]
 
 export interface StormContext {
   snapshot(): ClusterSnapshot
@@ -98,8 +112,7 @@ export class StormWatch {
     const text = storm ? `${describeStorm(storm)}${without}. ${LONGER_TIMEOUTS}` : 'the load was lowered after a storm'
     const lines = [...verdict.lines, {label: 'terms', text, context: true as const}]
     this.#isJudged = true
-    if (!isOfLoad || verdict.result === 'unknown') return {...verdict, lines}
-    return {...verdict, lines, result: 'unknown', because: OVERLOADED}
+    return isOfLoad ? excused({...verdict, lines}, 'overloaded') : {...verdict, lines}
   }
 
   /**
@@ -110,7 +123,7 @@ export class StormWatch {
     const trials = this.#trials.splice(0)
     if (this.#isJudged || trials.length === 0) return undefined
     const because = 'the load was then paused, so later checks do not show that the cluster recovers under load'
-    return unknown({expected: 'every wait ends in time', seen: 'one timed out', because})
+    return unknown({reason: 'overloaded', expected: 'every wait ends in time', seen: 'one timed out', because})
   }
 
   async #tryWithoutLoad(storm: Storm | undefined): Promise<void> {
@@ -152,11 +165,10 @@ function calmSituation({nodes, faults = [], quorum}: ClusterSnapshot, evidence: 
 }
 
 /** What a verdict has waited for. Undefined for all that are about data or about Raft's invariants. */
-function awaitedBy({check, errorCode, title, result, because}: Verdict): 'writes' | 'a stable leader' | undefined {
-  if (check === 'writes-resume') return 'writes'
-  if (check === 'leader-elected') return because === NOT_HIGHER ? undefined : 'a stable leader'
-  if (check === 'rejoined-and-caught-up') return 'a stable leader'
-  if (check !== 'lab-assertion') return undefined
-  if (result === 'unknown') return 'writes'
-  return errorCode === 'CHRONIK_NOT_SEEN' || / nodes are caught up$/.test(title) ? 'a stable leader' : undefined
+function awaitedBy(verdict: Verdict): 'writes' | 'a stable leader' | undefined {
+  const {anomalies = [], check, result} = verdict
+  if (result === 'unknown') return AWAITED_BY_CHECK[check]
+  if (!isExcusable(verdict, 'overloaded')) return undefined
+  if (anomalies.every(({kind}) => kind === 'no-writes')) return 'writes'
+  return anomalies.every(({kind}) => NEED_STABLE_LEADER.includes(kind)) ? 'a stable leader' : undefined
 }

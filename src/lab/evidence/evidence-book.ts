@@ -105,6 +105,7 @@ export class EvidenceBook {
         node: node.id,
         incarnation,
         asked: false,
+        atMs: this.now(),
         ...exit,
         ...(afterDiskError && {afterDiskError}),
         ...(afterDamage && {afterDamage}),

@@ -1,5 +1,8 @@
+import {basename} from 'node:path'
 import {type ClusterSnapshot, isDown, type NodeView, PORT_TAKEN} from '../../base/contracts/supervisor-protocol.ts'
 import type {ExitRecord} from '../../checks/evidence.ts'
+import {panicLocationIn} from '../../cluster/supervisor/processes/node-panics.ts'
+import {crashCallPath} from '../../disk/source-lines/crash-frames.ts'
 
 /** The evidence of a node that crashed, did not start or stopped responding. Undefined for any other node. */
 export function unrequestedExit(
@@ -12,7 +15,10 @@ export function unrequestedExit(
   const common = {
     ...(detail === PORT_TAKEN && {portTaken: true as const}),
     ...(failure?.crashed && {crashed: failure.crashed}),
-    ...(failure?.output.isError && {error: failure.output.lines}),
+    ...(failure?.output.isError && {
+      error: failure.output.lines,
+      ...placeOfExit(failure.output.lines, failure.output.traceback),
+    }),
     // The logs of a temporary cluster are copied into the run's folder.
     ...(failure && {log: `${failure.log === logFile ? logFile : `RUN/nodes/n${id}.log`}@${failure.output.at}`}),
   }
@@ -21,4 +27,14 @@ export function unrequestedExit(
   const hasOtherFault = cluster.faults?.some(({kind}) => kind !== 'kill' && kind !== 'stop')
   const hadQuorum = running.length >= cluster.quorum && !hasOtherFault
   return {how: `did not start (${failure.notStarted})`, notStarted: {hadQuorum}, ...common}
+}
+
+/** `lines` hold the error, without its frames. */
+export function placeOfExit(
+  lines: readonly string[],
+  traceback: readonly string[] = [],
+): Pick<ExitRecord, 'location' | 'callPath'> {
+  const location = panicLocationIn(traceback)
+  const isNew = location !== undefined && !lines.some(line => line.includes(location))
+  return {location: isNew ? basename(location) : undefined, callPath: crashCallPath(traceback)}
 }

@@ -1,9 +1,12 @@
 // Turns the patterns of rapid faults into the steps of an incident. It draws each once the previous one has lasted its
 // time, directs the requests, and counts the leader changes.
+
 import type {RapidPattern} from '../../base/contracts/rapid-faults.ts'
 import type {NodeId} from '../../base/ids.ts'
 import {timeoutClock} from '../../base/io/node/timeout-clock.ts'
 import type {Random} from '../../base/random.ts'
+import {excused} from '../../checks/timeouts.ts'
+import {fail} from '../../checks/verdict.ts'
 import {changesNodes} from '../../cluster/faults/catalogue.ts'
 import {after} from '../../workloads/after.ts'
 import type {IncidentContext} from '../schedule/incidents.ts'
@@ -83,8 +86,10 @@ export class RapidSteps {
   /** Adds the verdict for what a pattern has required in vain. False: there is nothing to report. */
   reportShortfall(): boolean {
     if (!this.#shortfall) return false
-    const {busy, expected, seen, title} = this.#shortfall
-    this.#context.run.check.that(title, busy ? undefined : false, {expected, seen: busy ? `${seen}; ${busy}` : seen})
+    const {anomaly, busy, expected, title} = this.#shortfall
+    // The pattern has made many attempts, so a repetition of the run would add nothing.
+    const failed = fail({expected, anomalies: [busy ? anomaly : {...anomaly, isConfirmed: true}]})
+    this.#context.run.found(title, excused(failed, 'busy machine', busy))
     return true
   }
 

@@ -1,12 +1,13 @@
 // Runs the incidents of a lab, whichever generator has drawn their steps. It injects the steps, heals the cluster,
 // waits for its recovery, and checks what must hold under any fault.
+
 import type {EngineRules} from '../../base/contracts/engine.ts'
 import type {GroupName, NodeId} from '../../base/ids.ts'
 import {realMs} from '../../base/io/node/real-time.ts'
 import type {CheckName} from '../../checks/definitions/index.ts'
 import {isUnexpectedExit} from '../../checks/definitions/process.ts'
 import type {Evidence} from '../../checks/evidence.ts'
-import type {Verdict} from '../../checks/verdict.ts'
+import type {Judgement, Verdict} from '../../checks/verdict.ts'
 import type {Throttle} from '../../workloads/throttle.ts'
 import type {LabContext} from '../api.ts'
 import type {LabCluster} from '../cluster.ts'
@@ -14,6 +15,7 @@ import type {FoundFailure} from '../found-failure.ts'
 import {ALWAYS_HOLD} from '../implied-checks.ts'
 import type {LabLoad} from '../load.ts'
 import {Injector} from './injector.ts'
+import {InvariantWatch} from './invariant-watch.ts'
 import {type LeaderSource, LeaderWatch} from './leader-watch.ts'
 import type {Incident, IncidentListener, IncidentResult, ScheduleStep} from './model.ts'
 import {ScheduleMonitor} from './monitor.ts'
@@ -35,6 +37,9 @@ export const SAFETY: readonly CheckName[] = [...ALWAYS_HOLD, 'same-state', 'one-
 export interface RunningLab extends LabContext {
   /** Runs these checks, and those of the workloads that have been read back. Each failure must be reported. */
   findFailures(checks: readonly CheckName[]): FoundFailure[]
+  hasBrokenInvariant(): boolean
+  /** Adds the verdict of a check that collects its own evidence. */
+  found(title: string, judgement: Judgement): void
   /** Returns whether the step has failed. */
   reportFailures(failures: readonly FoundFailure[]): boolean
   readonly verdicts: readonly Verdict[]
@@ -69,6 +74,7 @@ export class Incidents {
   #recorder: WriteRecorder | undefined
   /** In real time. Undefined: no recording is in progress. */
   #recordingSinceMs: number | undefined
+  readonly #states: InvariantWatch
   #begun = 0
   #hasBrokenRule = false
 
@@ -82,6 +88,7 @@ export class Incidents {
       source,
     )
     this.timeline = new Timeline(run.now)
+    this.#states = new InvariantWatch(evidence.changes, () => run.hasBrokenInvariant())
   }
 
   /** A generator may draw each step once the previous one is in force. */
@@ -97,7 +104,7 @@ export class Incidents {
       // checks of an incident leave out the exits.
       hasFailed: () => {
         const hasDamage = this.#damaged.size > 0 || injector.damaged.size > 0
-        return !hasDamage && evidence.exits.slice(earlierExits).some(isUnexpectedExit)
+        return !hasDamage && (evidence.exits.slice(earlierExits).some(isUnexpectedExit) || this.#states.isBroken())
       },
     })
     await this.beginRecording()
@@ -110,8 +117,21 @@ export class Incidents {
       if (injector.afterRapidFailure) return {...outcome, ...injector.afterRapidFailure, isHealthy: false}
 
       const {hasUnfinishedChange} = injector
+      if (this.#damaged.size === 0 && this.#states.isBroken())
+        return {...outcome, ...(await this.#endAfterBrokenInvariant()), isHealthy: false}
       const {check, now} = run
-      const waiting = {cluster, load, throttle, check, now, damaged: this.#damaged, hasUnfinishedChange}
+      const found = run.found.bind(run)
+      const waiting = {
+        cluster,
+        load,
+        throttle,
+        check,
+        found,
+        now,
+        readings: evidence.readings,
+        damaged: this.#damaged,
+        hasUnfinishedChange,
+      }
       const {acceptsWrites, reportProblem} = await awaitRecovery(waiting)
       await options.beforeChecks?.(acceptsWrites)
       const hasFailed = await this.checkSafety({hasProblem: reportProblem !== undefined})
@@ -121,6 +141,17 @@ export class Incidents {
     } finally {
       throttle.isSuspended = false
     }
+  }
+
+  /** The run has failed for certain, so it waits only briefly for a recovery, and for the final read. */
+  async #endAfterBrokenInvariant(): Promise<Pick<IncidentResult, 'acceptsWrites'>> {
+    const {cluster, load, throttle} = this.#context
+    await this.checkSafety({hasProblem: true})
+    throttle.isSuspended = false
+    const within = {withinMs: cluster.failoverTimeoutMs, what: 'after healing', mayTimeOut: true}
+    const acceptsWrites = (await load.acknowledged(1, within)) > 0
+    cluster.waits.shortenReads()
+    return {acceptsWrites}
   }
 
   /** Records each write from now on, while no fault is in force. A recording that is in progress goes on. */
@@ -135,14 +166,21 @@ export class Incidents {
 
   /** Ends the recording, and reports the checks that fail. A broken rule explains the others, so it is first. */
   async checkSafety({hasProblem}: {hasProblem: boolean}): Promise<boolean> {
-    const {extendLimit, run} = this.#context
+    const {extendLimit, readsEveryWrite, run, throttle} = this.#context
     this.watch.update()
     const failures = run.findFailures(this.#damaged.size > 0 ? ['one-record-per-offset'] : SAFETY)
     if (this.#recordingSinceMs !== undefined) {
       const usualMs = READING.share * (realMs() - this.#recordingSinceMs)
       const beganMs = run.now()
       this.#recordingSinceMs = undefined
-      await this.#recorder?.end(failures.length > 0 || hasProblem ? READING.afterFailureMs : usualMs)
+      // Without a time limit, the writes that are made during one reading could make each reading longer than the last.
+      const wasSuspended = throttle.isSuspended
+      throttle.isSuspended ||= readsEveryWrite
+      try {
+        await this.#recorder?.end(failures.length > 0 || hasProblem ? READING.afterFailureMs : usualMs)
+      } finally {
+        throttle.isSuspended = wasSuspended
+      }
       extendLimit(run.now() - beganMs)
     }
     return run.reportFailures([...run.findFailures(['raft-rules']), ...failures])
@@ -169,8 +207,8 @@ export class Incidents {
       evidence,
       leaderships: this.watch.leaderships,
       timeline: this.timeline,
-      logFiles: cluster.logFiles,
-      timeOf: wallMs => wallMs - wallAtZeroMs,
+      nowMs: run.now(),
+      output: {logFiles: cluster.logFiles, timeOf: wallMs => wallMs - wallAtZeroMs},
       stackOf: id => this.#recorder?.stackOf(id),
       hint: hintFor(cluster),
     })

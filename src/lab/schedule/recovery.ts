@@ -1,10 +1,13 @@
 // The one definition of a recovered cluster. No node exits, every node catches up while nothing is written, and then
 // every partition accepts writes. New entries and snapshots would repair a follower that is stuck, and so hide its bug.
-import {isDown} from '../../base/contracts/supervisor-protocol.ts'
+import {isDown, type NodeReading} from '../../base/contracts/supervisor-protocol.ts'
 import type {NodeId} from '../../base/ids.ts'
 import {timeoutClock} from '../../base/io/node/timeout-clock.ts'
-import {nodeNames} from '../../base/node-names.ts'
 import {formatDuration} from '../../base/units.ts'
+import {anomaly, type KnownAnomaly} from '../../checks/anomalies/index.ts'
+import {notCaughtUp} from '../../checks/catch-up.ts'
+import {excused} from '../../checks/timeouts.ts'
+import {fail, type Judgement, unknown} from '../../checks/verdict.ts'
 import type {Throttle} from '../../workloads/throttle.ts'
 import type {ClusterState, Condition, LabContext} from '../api.ts'
 import type {LabCluster} from '../cluster.ts'
@@ -23,6 +26,8 @@ const LEADERS_COMMIT_SHARE = 0.25
 
 export interface RecoveryContext extends Pick<LabContext, 'check' | 'load' | 'now'> {
   cluster: LabCluster
+  readings: readonly NodeReading[]
+  found(title: string, judgement: Judgement): void
   /** The caller has suspended it before the heal. It is resumed here. */
   throttle: Pick<Throttle, 'isSuspended'>
   /** These nodes may refuse to start, or stay behind. */
@@ -83,12 +88,14 @@ class RecoveryWait {
     if (this.#behind.size > 0) await cluster.seen(state => this.#hasExit || this.#haveCaughtUp(state), within)
     if (this.#hasExit) return this.#unknown('a node is down')
     if (this.#behind.size > 0) {
+      const since = {atMs: this.#beganMs, event: 'the heal'} as const
+      const anomalies = [...this.#behind.keys()].map(node => notCaughtUp(node, this.#context.readings, since))
       const unfinished = this.#context.hasUnfinishedChange ? 'a change of the members has not ended' : undefined
-      const excuse = unfinished ?? timeoutClock.describeBusySince(this.#beganMs)
-      return this.#failure(RECOVERS, `${nodeNames([...this.#behind.keys()])} did not catch up`, excuse)
+      return this.#failure(RECOVERS, anomalies, unfinished)
     }
     // A busy machine has extended the first wait, and does not explain why the writes have ended the second.
-    if (stuck.length > 0) return this.#failure(CATCHES_UP, `${nodeNames(stuck)} caught up only after further writes`)
+    const confirmed = {nodes: stuck, atMs: this.#beganMs, isConfirmed: true} as const
+    if (stuck.length > 0) return this.#failure(CATCHES_UP, [anomaly('stuck-replica', confirmed, {})])
     return {acceptsWrites: true}
   }
 
@@ -136,10 +143,14 @@ class RecoveryWait {
     }
   }
 
-  #failure(title: string, seen: string, excuse?: string): Recovery {
-    const {check, cluster, damaged} = this.#context
-    const why = damaged.size > 0 ? 'files were damaged' : excuse
-    const details = {expected: recoveryWords(cluster), seen: why ? `${seen}; ${why}` : seen}
-    return {acceptsWrites: true, reportProblem: () => check.that(title, why ? undefined : false, details)}
+  /** `doubt`: why the nodes may be right to stay behind. */
+  #failure(title: string, anomalies: readonly KnownAnomaly[], doubt?: string): Recovery {
+    const {cluster, damaged, found} = this.#context
+    const failed = fail({expected: recoveryWords(cluster), anomalies})
+    const because = damaged.size > 0 ? 'files were damaged' : doubt
+    const busy = timeoutClock.describeBusySince(this.#beganMs)
+    const decided = busy === undefined ? failed : excused(failed, 'busy machine', busy)
+    const judgement = because === undefined ? decided : unknown({...failed, reason: 'undecided', because})
+    return {acceptsWrites: true, reportProblem: () => found(title, judgement)}
   }
 }

@@ -1,8 +1,10 @@
 // Enters what a supervisor has observed into an evidence book, as a lab would have at the time.
+
 import {hadEffect} from '../../base/contracts/action.ts'
 import type {Fact} from '../../base/contracts/fact.ts'
 import type {JournalEvent} from '../../base/contracts/journal.ts'
 import type {ClusterSnapshot, NodeReading} from '../../base/contracts/supervisor-protocol.ts'
+import {type ActionRecord, actionRecord} from '../../cluster/faults/action-record.ts'
 import type {EndedAction, Observation} from '../../cluster/supervisor/session/files.ts'
 import type {EvidenceBook} from '../evidence/evidence-book.ts'
 import type {SessionClock} from './clock.ts'
@@ -15,6 +17,7 @@ export type Restart = Extract<Fact, {fact: 'started'}> & {atMs: number}
 /** What the evidence does not tell about a session. */
 export interface ReplayedSession {
   restarts: Restart[]
+  actions: ActionRecord[]
   /** The number of faults that were seen to take effect. The evidence omits those of clocks and disks. */
   injected: number
   /** The number of actions that have begun and not ended. */
@@ -32,18 +35,21 @@ export function replaySession(
   const events = recorded.events.map(event => ({atMs: recordedMsOf(event), event}))
   for (const line of [...events, ...recorded.observations].sort((a, b) => a.atMs - b.atMs))
     clock.at(line.atMs, () => replay.take(line))
-  const {restarts, injected, actionsInProgress, lastActionMs} = replay
-  return {restarts, injected, actionsInProgress, lastActionMs}
+  const {restarts, actions, injected, actionsInProgress, lastActionMs} = replay
+  return {restarts, actions, injected, actionsInProgress, lastActionMs}
 }
 
 class Replay implements ReplayedSession {
   readonly restarts: Restart[] = []
+  readonly actions: ActionRecord[] = []
   injected = 0
   actionsInProgress = 0
   lastActionMs = -Infinity
   readonly #book: EvidenceBook
   readonly #clock: SessionClock
   #snapshot: ClusterSnapshot | undefined
+  /** The snapshot at the beginning of the last action. */
+  #before: ClusterSnapshot | undefined
 
   constructor(book: EvidenceBook, clock: SessionClock) {
     this.#book = book
@@ -60,6 +66,7 @@ class Replay implements ReplayedSession {
       book.recordSnapshot(line.snapshot)
     } else if ('began' in line) {
       this.actionsInProgress++
+      this.#before = this.#snapshot
       book.beforeAction(line.began)
     } else {
       this.actionsInProgress--
@@ -74,6 +81,8 @@ class Replay implements ReplayedSession {
     // To kill a node that is down, or to resume one that runs, is no fault. A power loss also hits a dead node.
     if (!outcome?.did.some(effect => hadEffect(effect) || effect.removed)) return
     this.lastActionMs = doneAtMs
+    const record = this.#before && actionRecord(action, this.#before, outcome, {atMs, doneAtMs})
+    if (record) this.actions.push(record)
     if (!REMEDIES.has(action.do) && outcome.did.some(effect => effect.outcome === 'applied')) this.injected++
     book.acted(action, {did: outcome.did, lines: [], next: []}, {atMs, doneAtMs, before, snapshot})
     for (const started of outcome.facts.filter(fact => fact.fact === 'started')) {

@@ -1,9 +1,11 @@
 // The comparisons of each started node with its disk. The supervisor has made them with `matchWithDisk`, and has kept
 // no copy of the disk.
+
 import {describeRecovery} from '../../base/contracts/describe-facts.ts'
 import type {GroupName} from '../../base/ids.ts'
 import {distinct, some} from '../../base/lists.ts'
 import {count} from '../../base/plural.ts'
+import {described} from '../../checks/anomalies/index.ts'
 import {lastingDamage} from '../../checks/damage.ts'
 import type {Evidence} from '../../checks/evidence.ts'
 import {fail, type Judgement, notApplicable, pass, unknown} from '../../checks/verdict.ts'
@@ -26,14 +28,28 @@ export function judgeRestarts(all: readonly Restart[], evidence: Pick<Evidence, 
   const differing = restarts.filter(({match}) => match?.result === 'differs')
   if (differing.length > 0) {
     const lines = differing.slice(0, LINES_MAX).map(one => ({label: `n${one.node}`, text: describeRecovery(one)}))
-    return fail({...about(differing), because: "the node's state differs from its disk", lines})
+    const anomalies = differing.map(one => {
+      const {atMs, node, onDisk, recovered} = one
+      return described('wrong-hard-state-recovered', 'loss', inWords(one), {
+        nodes: [node],
+        atMs,
+        facts: {disk: onDisk, node: recovered},
+      })
+    })
+    return fail({...about(differing), anomalies, because: "the node's state differs from its disk", lines})
   }
   const unread = restarts.filter(({diskError}) => diskError !== undefined)
-  if (unread.length > 0) return unknown({...about(unread), because: "the engine's disk reader has failed"})
+  if (unread.length > 0)
+    return unknown({reason: 'unreadable', ...about(unread), because: "the engine's disk reader has failed"})
   const compared = restarts.filter(({match}) => match)
   const seen = `${compared.length} of ${count(restarts.length, 'restart')} compared`
   if (compared.length === 0)
-    return unknown({expected: EXPECTED, seen, because: 'no start has shown both a disk and a recovered state'})
+    return unknown({
+      reason: 'no evidence',
+      expected: EXPECTED,
+      seen,
+      because: 'no start has shown both a disk and a recovered state',
+    })
   const inexact = compared.filter(({match}) => match?.result === 'not exact').length
   return pass({...about(compared), seen: inexact > 0 ? `${seen}, ${inexact} of them not exactly` : seen})
 }

@@ -1,10 +1,11 @@
 import {existsSync} from 'node:fs'
 import {join} from 'node:path'
 import type {Operation} from '../../checks/evidence.ts'
-import {isViolation} from '../../checks/verdict.ts'
+import {crashOf, isFoundBySearch, isViolation, restartOf} from '../../checks/verdict.ts'
 import {type LogCapture, readCaptures} from '../../lab/evidence/log-captures/file.ts'
 import {readEvidence, type StoredEvidence} from '../../lab/evidence/stored-evidence.ts'
 import type {NumberedVerdict, StepReport} from '../../lab/results.ts'
+import {findingsIn} from '../findings.ts'
 import {type Report, verdictsOf} from '../report.ts'
 import {cut} from '../text.ts'
 import {axisOf, type LogLine, logsOf, spanOf} from './timeline.ts'
@@ -49,22 +50,22 @@ export class PageFacts {
     this.#report = report
     this.#timeOf = axisOf(report, stored)
     const verdicts = verdictsOf(report)
-    this.firstFailure = verdicts.find(v => v.result === 'fail')
+    this.firstFailure = findingsIn(verdicts).find(([v]) => v.result === 'fail')?.[0]
     const first =
       this.firstFailure ?? (report.result === 'pass' || report.partial ? verdicts.find(isViolation) : undefined)
     const {history = [], calls = [], starts = []} = stored?.evidence ?? {}
     const wasUsed = history.length + calls.length + starts.length > 0 || verdicts.some(v => v.check !== 'lab-assertion')
-    this.headline = (first?.crash ?? first?.restart) && first
+    this.headline = first && isFoundBySearch(first) ? first : undefined
     this.leadsWithHarm = this.headline !== undefined && !report.interrupted
     this.isOfCommand = report.cluster?.command !== undefined
-    this.hasSearch = report.coverage !== undefined || verdicts.some(v => v.crash ?? v.restart ?? v.restartCounts)
+    this.hasSearch = report.coverage !== undefined || verdicts.some(v => isFoundBySearch(v) || v.restartCounts)
     this.isSearchOnly = this.hasSearch && !wasUsed
-    this.hasEvidence = !verdicts.some(v => v.restart ?? v.restartCounts)
+    this.hasEvidence = !verdicts.some(v => restartOf(v) ?? v.restartCounts)
     this.hasOffsets = !stored?.judged.some(({about}) => about.lacks?.offsets !== undefined)
     this.stored = this.isSearchOnly ? undefined : stored
     this.captures = this.isSearchOnly
       ? []
-      : readCaptures(dir).filter(({check}) => !verdicts.some(v => v.crash && v.number === check))
+      : readCaptures(dir).filter(({check}) => !verdicts.some(v => crashOf(v) && v.number === check))
     this.logs = this.isSearchOnly ? new Map() : logsOf(dir, this.#timeOf)
   }
 

@@ -26,7 +26,12 @@ export function findingPicture({node, operations}: CrashFinding, isOfCommand: bo
 }
 
 /** The output of the recovery that failed, and links to the other files. `nodes`: those whose output is unfolded. */
-export function findingFiles({dir, node}: CrashFinding, nodes: readonly number[], runDir: string): string {
+export function findingFiles(
+  dir: string | undefined,
+  {node}: CrashFinding,
+  nodes: readonly number[],
+  runDir: string,
+): string {
   if (dir === undefined || !RELATIVE_FOLDER.test(dir)) return ''
   const link = (name: string): string => `<a href="./${dir}/${name}">${name}</a>`
   const unfolded = (nodes.length > 0 ? nodes : [node]).map(id => `n${id}.log`)

@@ -2,10 +2,12 @@
 
 import {count} from '../../base/plural.ts'
 import {openWords} from '../../checks/open-work.ts'
-import {isViolation, outcomeOf} from '../../checks/verdict.ts'
+import {crashOf, isFoundBySearch, isViolation, outcomeOf, restartOf} from '../../checks/verdict.ts'
 import type {NumberedVerdict} from '../../lab/results.ts'
 import {coverageWords} from '../../search/crash/summary/coverage-words.ts'
 import {claimRows} from '../claims.ts'
+import {findingsIn} from '../findings.ts'
+import {detailsOf, headlineOf, labelledGroups} from '../headline.ts'
 import {recordsLine} from '../records-line.ts'
 import {type Report, verdictsOf} from '../report.ts'
 import {countsLine, hasOpenWork, openWorkList} from '../text.ts'
@@ -21,7 +23,11 @@ const CLAIMS_MAX = 5_000
 
 /** The rest is in the verdict's own section. */
 const LINES_MAX = 3
+const ROWS_MAX = 6
 const CELL_MAX = 240
+/** Of the lines that say where a failure happened, these help to understand it. */
+const OVERVIEW_LABELS: readonly string[] = ['log', 'lost', 'later', 'panic']
+const OMITTED_LABELS: readonly string[] = ['check', 'see', 'files']
 
 /** The second item is HTML. */
 type Row = [label: string, content: string | undefined]
@@ -37,7 +43,7 @@ export function overview(report: Report, facts: PageFacts): string {
   const rows: Row[] = [
     ...(headline ? findingRows(headline, verdicts) : []),
     ['data loss', loss && !(headline && facts.isSearchOnly) ? `<strong>${text(loss)}</strong>` : undefined],
-    ...(first && !headline ? failureRows(first) : []),
+    ...(first && !headline ? failureRows(first, verdicts) : []),
     [
       'open',
       openWorkList(report)
@@ -53,26 +59,28 @@ export function overview(report: Report, facts: PageFacts): string {
   const table = rows.map(([label, content]) =>
     content ? `<tr><th scope="row">${text(label)}</th><td>${content}</td></tr>` : '',
   )
-  const finding = facts.leadsWithHarm ? headline : first?.story?.broken && first
-  const logs = change && !headline?.crash ? logFigures(figuresOf(change)) : ''
+  const finding = facts.leadsWithHarm ? headline : !report.interrupted && first
+  const logs = change && !(headline && crashOf(headline)) ? logFigures(figuresOf(change)) : ''
   return `<p class="lead">${finding ? leadOf(finding) : summary(report)}</p>
-${first?.story ? storyFigures(first.story) : logs}
+${first?.story?.logs.length ? '' : logs}${first?.story ? storyFigures(first.story) : ''}
 <table class="overview"><tbody>${table.join('')}</tbody></table>`
 }
 
 function leadOf(finding: NumberedVerdict): string {
-  const {number, seen, crash, warning, accepted} = finding
-  if (!crash) return harmOf(finding)
+  const {number, seen, warning, accepted} = finding
+  if (!crashOf(finding)) return harmOf(finding)
   return `${accepted ? 'Accepted: ' : warning ? 'Warning: ' : ''}<a href="#check-${text(number)}">${text(number)}</a> <strong>${text(seen, CELL_MAX)}</strong>`
 }
 
-function harmOf({number, seen, title, warning, accepted}: NumberedVerdict): string {
+function harmOf(finding: NumberedVerdict): string {
+  const {number, title, warning, accepted} = finding
+  const seen = isFoundBySearch(finding) ? finding.seen : headlineOf(finding)
   return `${accepted ? 'Accepted: ' : warning ? 'Warning: ' : ''}<strong>${text(seen, CELL_MAX)}</strong><br><a href="#check-${text(number)}">${text(number)} ${text(title)}</a>`
 }
 
 function findingRows(finding: NumberedVerdict, verdicts: readonly NumberedVerdict[]): Row[] {
   // The section of a crash's finding follows directly.
-  const isShown = (label: string): boolean => finding.restart !== undefined && label !== 'see'
+  const isShown = (label: string): boolean => restartOf(finding) !== undefined && label !== 'see'
   const rows: Array<[string, string]> = []
   let label = ''
   for (const line of finding.lines) {
@@ -86,17 +94,21 @@ function findingRows(finding: NumberedVerdict, verdicts: readonly NumberedVerdic
   return [...rows, ['also found', others.map(harmOf).join('<br>')]]
 }
 
-function failureRows({expected, seen, because, lines, story}: NumberedVerdict): Row[] {
-  if (story?.broken)
-    return lines.filter(line => ['rule', 'harm'].includes(line.label)).map(line => [line.label, text(line.text)])
-  const details = lines.filter(({label, context}) => !context && label !== 'cause' && label !== 'see')
-  const found = details.length > 0 ? details.slice(0, LINES_MAX) : [{label: 'seen', text: seen}]
-  const cause = lines.find(({label}) => label === 'cause')?.text ?? because
-  return [
-    ['expected', text(expected, CELL_MAX)],
-    ...found.map((line): Row => [line.label, `<code>${text(line.text, CELL_MAX)}</code>`]),
-    ['cause', text(cause, CELL_MAX)],
-  ]
+function failureRows(first: NumberedVerdict, verdicts: readonly NumberedVerdict[]): Row[] {
+  const groups = labelledGroups(detailsOf(first)).filter(
+    ([{label, context}]) => OVERVIEW_LABELS.includes(label) || !(context || OMITTED_LABELS.includes(label)),
+  )
+  const rows = groups.slice(0, ROWS_MAX).map(
+    (lines): Row => [
+      lines[0].label,
+      lines
+        .slice(0, LINES_MAX)
+        .map(line => text(line.text, CELL_MAX))
+        .join('<br>'),
+    ],
+  )
+  const others = findingsIn(verdicts).flatMap(([one]) => (one === first ? [] : one))
+  return [...rows, ['also found', others.map(harmOf).join('<br>')]]
 }
 
 /** What was not tested is always shown in full. */
@@ -126,12 +138,9 @@ export function openWorkSentence({open}: Pick<Report, 'open'>): string {
 /** The whole run in a sentence or two. */
 function summary(report: Report): string {
   const verdicts = verdictsOf(report)
-  const first = verdicts.find(v => v.result === 'fail')
   const judged = count(verdicts.length, 'check')
   if (report.interrupted)
     return `Interrupted${report.interruptedIn === undefined ? ' before the first step' : ` in step ${text(report.interruptedIn)}`}: ${text(judged)} completed (${text(countsLine(report.counts))}). The remaining checks did not run.`
-  if (first)
-    return `${text(report.counts.failed)} of ${text(judged)} failed. The first of them is <a href="#check-${text(first.number)}">${text(first.number)}, “${text(first.title)}”</a>.${report.counts.failed > 1 ? ' Later failures may be consequences of it.' : ''}`
   if (report.error && report.result !== 'pass') return `The run ended early: ${text(report.error.message)}`
   if (hasOpenWork(report)) return openWorkSentence(report)
   if (outcomeOf(report) === 'lost') return 'No check failed: the broker does not promise to survive these faults.'

@@ -5,13 +5,13 @@ import {packageRoot} from '../../base/package-root.ts'
 import {count} from '../../base/plural.ts'
 import {isViolation, type Outcome, outcomeOf} from '../../checks/verdict.ts'
 import type {StepReport} from '../../lab/results.ts'
+import {clockWords} from '../clock-words.ts'
 import {runsOfFailure} from '../distinct-failures.ts'
 import {adviceInstructions, INCIDENT_COLUMNS, incidentRows} from '../durability-table.ts'
 import {reachCells} from '../reach.ts'
 import {type Report, type SideBySide, type SummaryReport, verdictsOf} from '../report.ts'
 import {subjectOf} from '../service-name.ts'
 import {
-  clockWords,
   clusterWords,
   isCutShort,
   machineWords,
@@ -85,7 +85,7 @@ export function htmlSummary(s: SummaryReport): string {
   const openWork = open.length > 0 ? `<p class="lead">${openWorkSentence(s)}</p><ul>${open.join('')}</ul>` : ''
   const failures = (s.failures ?? []).map(
     failure =>
-      `<p>${badge({result: 'fail'})} <strong>${text(failure.title)}</strong>: ${text(`${failure.seen}; ${runsOfFailure(failure)}. To repeat it:`)} <code>${text(failure.again)}</code></p>`,
+      `<p>${badge({result: 'fail'})} <strong>${text(failure.headline)}</strong>${text(`; ${runsOfFailure(failure)}. To repeat it:`)} <code>${text(failure.again)}</code></p>`,
   )
   const body = `<header><p class="eyebrow">chronik verify</p><h1><span class="badge big ${CLASS[outcomeOf(s)]}">${WORD[outcomeOf(s)]}</span> ${count(s.runs.length, 'run')}</h1>${failures.join('')}${openWork}</header>
 <main><div class="scroll"><table><thead><tr><th>result</th><th>run</th><th>suite</th><th>seed</th><th>checks</th><th>took</th></tr></thead><tbody>${rows}</tbody></table></div>${s.reach ? beside({columns: ['', ''], rows: reachCells(s.reach)}) : ''}${(s.engines ?? []).map(beside).join('')}${s.coverage ? sitesSection(s.coverage) : ''}</main>`
@@ -130,7 +130,7 @@ function factsOf(report: Report): string[] {
     ...(report.powerLoss ? ['power loss on every kill'] : []),
     ...(cluster?.directories || cluster?.command ? [] : [`seed <code>${text(report.seed)}</code>`]),
     `${text(report.startedAt)}, ${seconds(report.tookMs)}`,
-    ...[clockWords(report) ?? []].flat().map(words => text(words)),
+    ...clockWords(report).map(words => text(words)),
     text(machineWords(report)),
   ]
 }

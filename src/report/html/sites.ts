@@ -1,4 +1,5 @@
 // The section "Sites and faults": what the crash search tried.
+
 import {
   CRASH_FAULTS,
   type CrashCoverage,
@@ -7,6 +8,7 @@ import {
   type FaultCoverage,
   type SiteCoverage,
 } from '../../base/contracts/crash-search.ts'
+import {crashOf} from '../../checks/verdict.ts'
 import type {NumberedVerdict} from '../../lab/results.ts'
 import {coverageWords} from '../../search/crash/summary/coverage-words.ts'
 import {text} from './escape.ts'
@@ -68,7 +70,7 @@ function totals(sites: readonly SiteCoverage[], fault: CrashFault): string {
 
 function findingsAt({call, file}: SiteCoverage, fault: CrashFault, verdicts: readonly NumberedVerdict[]): string[] {
   const isHere = (cell: FailedCell): boolean => cell.call === call && cell.file === file && cell.fault === fault
-  return verdicts.flatMap(({number, crash}) => (crash?.cells.some(isHere) ? number : []))
+  return verdicts.flatMap(verdict => (crashOf(verdict)?.cells.some(isHere) ? verdict.number : []))
 }
 
 function cell(result: FaultCoverage | undefined, findings: readonly string[]): string {

@@ -3,6 +3,7 @@ import {join} from 'node:path'
 import {reportedIndexes} from '../../base/contracts/reported-indexes.ts'
 import type {Call, EvidenceSet, Operation} from '../../checks/evidence.ts'
 import type {Verdict} from '../../checks/verdict.ts'
+import {crashOf} from '../../checks/verdict.ts'
 import {isMetadata} from '../../checks/words.ts'
 import {keptLines} from '../../cluster/output/kept-logs.ts'
 import type {StoredEvidence} from '../../lab/evidence/stored-evidence.ts'
@@ -245,7 +246,7 @@ function slowest(ok: readonly Operation[], most: number): Operation[] {
 function marksOf(report: Report, stored: StoredEvidence | undefined): TimelineData['marks'] {
   return report.steps.flatMap(s =>
     s.checks
-      .filter(c => !c.crash && (c.result === 'fail' || c.result === 'unknown'))
+      .filter(c => !crashOf(c) && (c.result === 'fail' || c.result === 'unknown'))
       .flatMap(c => {
         const judgedAt = stored?.judged.find(j => j.number === c.number)?.atMs
         const from = s.atMs === undefined ? undefined : tenth(s.atMs)

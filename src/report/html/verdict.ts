@@ -1,7 +1,8 @@
 import type {CrashFinding} from '../../base/contracts/crash-search.ts'
-import type {Operation} from '../../checks/evidence.ts'
-import {type Cite, findingOf, labelled, outcomeOf, type WithResult} from '../../checks/verdict.ts'
+import type {Cite, Operation} from '../../checks/evidence.ts'
+import {crashOf, labelled, outcomeOf, type WithResult} from '../../checks/verdict.ts'
 import type {NumberedVerdict, StepReport} from '../../lab/results.ts'
+import {labelledGroups} from '../headline.ts'
 import {killCaption} from '../kill-traces.ts'
 import {nextCommands} from '../next-commands.ts'
 import {seeCommandOf, WORD} from '../text.ts'
@@ -45,7 +46,8 @@ export function badge(of: WithResult): string {
 export function verdictArticle(v: NumberedVerdict, step: StepReport, facts: PageFacts, open: boolean): string {
   const nodes =
     v.nodes.length > 0 ? ` <span class="nodes">${[...new Set(v.nodes)].map(n => `n${text(n)}`).join(' ')}</span>` : ''
-  const body = v.crash ? crashBody(v, v.crash, facts) : checkBody(v, step, facts)
+  const crash = crashOf(v)
+  const body = crash ? crashBody(v, crash, facts) : checkBody(v, step, facts)
   return `<details class="verdict ${CLASS[outcomeOf(v)]}" id="check-${text(v.number)}"${open ? ' open' : ''}>
 <summary>${badge(v)} <span class="number">${text(v.number)}</span> <strong>${text(v.title)}</strong>${nodes}</summary>
 ${body}
@@ -56,7 +58,7 @@ ${body}
 function crashBody(v: NumberedVerdict, crash: CrashFinding, facts: PageFacts): string {
   const pictured = crash.operations.length > 0 ? ['trace'] : []
   const rows = (labels: readonly string[]): Array<[string, string]> =>
-    labelledGroups(v.lines).flatMap(
+    textsByLabel(v.lines).flatMap(
       ([label, lines]): Array<[string, string]> =>
         labels.includes(label) ? [[label, lines.map(line => text(line)).join('<br>')]] : [],
     )
@@ -65,30 +67,23 @@ function crashBody(v: NumberedVerdict, crash: CrashFinding, facts: PageFacts): s
     ...rows(STORY_LABELS),
     ...(v.result === 'unknown' ? [['doubt', text(v.because)]] : []),
   ]
-  const shown = new Set([...STORY_LABELS, ...pictured, ...(crash.dir ? ['files'] : [])])
-  const details = labelledGroups(v.lines).flatMap(([label, lines]) => (shown.has(label) ? [] : labelled(label, lines)))
+  const shown = new Set([...STORY_LABELS, ...pictured, ...(v.finding?.dir ? ['files'] : [])])
+  const details = textsByLabel(v.lines).flatMap(([label, lines]) => (shown.has(label) ? [] : labelled(label, lines)))
   return `<dl class="story">${story.map(([label, content]) => `<dt>${text(label)}</dt><dd${label === 'calls' ? ' class="calls"' : ''}>${content}</dd>`).join('')}</dl>
 ${findingPicture(crash, facts.isOfCommand)}
 ${changedFilesFigure(crash)}
 ${sourceFigures(crash)}
 ${linesTable({...v, lines: details})}
 ${commandsOf(v, facts)}
-${findingFiles(crash, v.nodes, facts.dir)}`
+${findingFiles(v.finding?.dir, crash, v.nodes, facts.dir)}`
 }
 
-/** A line without a label continues the one before it. */
-function labelledGroups(lines: NumberedVerdict['lines']): Array<[label: string, texts: string[]]> {
-  const groups: Array<[string, string[]]> = []
-  for (const line of lines) {
-    const last = line.label === '' ? groups.at(-1) : undefined
-    if (last) last[1].push(line.text)
-    else groups.push([line.label, [line.text]])
-  }
-  return groups
+function textsByLabel(lines: NumberedVerdict['lines']): Array<[label: string, texts: string[]]> {
+  return labelledGroups(lines).map(group => [group[0].label, group.map(line => line.text)])
 }
 
 function withoutLabel(omitted: string, lines: NumberedVerdict['lines']): NumberedVerdict['lines'] {
-  return labelledGroups(lines).flatMap(([label, texts]) => (label === omitted ? [] : labelled(label, texts)))
+  return textsByLabel(lines).flatMap(([label, texts]) => (label === omitted ? [] : labelled(label, texts)))
 }
 
 function commandsOf(v: NumberedVerdict, {run}: PageFacts): string {
@@ -145,7 +140,7 @@ function linesTable(v: NumberedVerdict): string {
   const commands = see
     .map(
       l =>
-        `<p class="see">${findingOf(v) ? 'Regression test' : v.restartCounts ? 'See' : 'See the bytes'}: <code>${text(seeCommandOf(l.text))}</code></p>`,
+        `<p class="see">${v.finding?.test && l.text.includes(v.finding.test) ? 'Regression test' : v.restartCounts ? 'See' : 'See the bytes'}: <code>${text(seeCommandOf(l.text))}</code></p>`,
     )
     .join('')
   return table + commands

@@ -98,11 +98,8 @@ export class Exploration {
   }
 
   get failures(): ExploredFailure[] {
-    return this.#search.findings.map(({first, summary, symptoms: [{kindOfAnomaly, verdict}]}) => {
-      const {command, needs, runs} = summary
-      const own = verdict.anomalies?.filter(({kind}) => kind === kindOfAnomaly)
-      const seen = own?.at(0)?.text ?? verdict.seen
-      return {verdict: {...verdict, seen, anomalies: own, again: command}, report: first.report, runs, needs}
+    return this.#search.findings.map(({first, summary: {command, needs, runs}, failures: [failure]}) => {
+      return {failure, report: first.report, runs, needs, again: command}
     })
   }
 

@@ -1,9 +1,9 @@
 import {writeFileSync} from 'node:fs'
 import {join} from 'node:path'
 import {packageVersion} from '../../base/package-root.ts'
-import {redactedPair} from '../../base/secrets.ts'
-import type {RunOptions} from '../../lab/request.ts'
-import {SHARD_FILE} from '../runs.ts'
+import {knownSecrets} from '../../base/redaction/known-secrets.ts'
+import {hasCommand, type RunOptions, redactRequest} from '../../lab/request.ts'
+import {SHARD_FILE} from '../folder/layout.ts'
 import type {Shard} from './schedule.ts'
 
 /** Lists the runs of all shards, so that a merge can tell which are missing. */
@@ -21,14 +21,16 @@ export function writeManifest(
   dir: string,
   shard: Shard,
   runs: ShardManifest['runs'],
-  {set, ...options}: RunOptions & {phase?: number; runs?: number},
+  options: RunOptions & {phase?: number; runs?: number},
 ): void {
+  // The shell may have put a secret of the environment into a command.
+  if (hasCommand(options)) knownSecrets.setEnvironment(process.env)
   const manifest: ShardManifest = {
     schema: 1,
     chronik: packageVersion(),
     ...shard,
     // The machines of a CI matrix may have the broker in different places.
-    flags: {...options, set: set?.map(redactedPair), binary: undefined, kafkaHome: undefined},
+    flags: {...redactRequest(options).shown, binary: undefined, kafkaHome: undefined},
     runs: runs.map(({id, shard}) => ({id, shard})),
   }
   writeFileSync(join(dir, SHARD_FILE), `${JSON.stringify(manifest, null, 2)}\n`, {mode: 0o600})

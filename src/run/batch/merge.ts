@@ -1,4 +1,4 @@
-import {cpSync, existsSync, readFileSync} from 'node:fs'
+import {cpSync, existsSync, readFileSync, realpathSync} from 'node:fs'
 import {join} from 'node:path'
 import {isDeepStrictEqual} from 'node:util'
 import * as z from 'zod'
@@ -9,13 +9,15 @@ import {some} from '../../base/lists.ts'
 import {oneLine} from '../../base/one-line.ts'
 import {longFlag} from '../../lab/request.ts'
 import {GONE_TITLE, mergeAccepted} from '../../report/accepted-findings.ts'
-import {writeSummary} from '../../report/json.ts'
 import {countsOf, type Report, type SummaryReport, verdictsOf} from '../../report/report.ts'
 import {circumstancesOf, concluded, concludeRun, workOfRun} from '../../report/run-work.ts'
 import {differencesOf} from '../../search/crash/continuation/earlier-runs.ts'
 import {readProgress} from '../../search/crash/continuation/progress-file.ts'
 import {addShards} from '../../search/crash/summary/site-results.ts'
-import {makeRunDir, overlaps, readReport, SHARD_FILE} from '../runs.ts'
+import {inventoryCopy} from '../folder/inventory.ts'
+import {SHARD_FILE} from '../folder/layout.ts'
+import {makeRunDir, readReport, requireOutside} from '../runs.ts'
+import {storeSummary} from '../storing.ts'
 import type {ShardManifest} from './manifest.ts'
 import {engineTables, type FinishedRun, summaryOf, workOfFinished} from './summary.ts'
 
@@ -32,15 +34,23 @@ const manifestSchema: z.ZodType<ShardManifest> = z.object({
   runs: z.array(z.object({id: z.string().regex(/^\d+-[a-z0-9-]+$/), shard: z.int().min(1)})).min(1),
 })
 
+interface MergeOptions {
+  allowsPartial?: boolean
+  isStrict?: boolean
+  needsAccepted?: boolean
+  /** Is called if the result is a failure, and `out` could not be written. */
+  notStored?(why: string): void
+}
+
 /** Copies the runs of these shards to `out` and writes one summary. It requires every run of their plan. */
 export function mergeShards(
   dirs: readonly string[],
   out: string,
-  {allowsPartial = false, isStrict = false, needsAccepted = false} = {},
+  {allowsPartial = false, isStrict = false, needsAccepted = false, notStored}: MergeOptions = {},
 ): SummaryReport {
   const shards = dirs.map(readShard)
   checkSamePlan(shards)
-  checkSeparate(dirs, out)
+  requireOutside(out, dirs)
   const [plan] = shards
   const planned = plan.runs.map(({id, shard}) => {
     const folder = shards.find(({index}) => index === shard)
@@ -53,10 +63,11 @@ export function mergeShards(
   const top = makeRunDir('merged', {out, atWallMs: Date.now()})
   const runs: FinishedRun[] = []
   const missing: string[] = []
+  const sources = new Map<string, string>()
   for (const {id, shard, source, report} of planned) {
     if (source && report && isConsistent(report)) {
       const dir = join(top, 'runs', id)
-      cpSync(source, dir, {recursive: true})
+      sources.set(dir, realpathSync(source))
       runs.push({dir, report: asMerged(report)})
     } else missing.push(`${id} (shard ${shard}/${plan.count})`)
   }
@@ -87,7 +98,13 @@ export function mergeShards(
     missing: missing.length > 0 ? missing : undefined,
   }
   if (new Set(summary.runs.flatMap(run => run.engine ?? [])).size > 1) summary.engines = engineTables(runs)
-  writeSummary(top, summary)
+  const whyNotStored = storeSummary(top, summary, () => {
+    for (const [dir, source] of sources) {
+      cpSync(source, dir, {recursive: true})
+      inventoryCopy(dir)
+    }
+  })
+  if (whyNotStored) notStored?.(whyNotStored)
   return summary
 }
 
@@ -144,13 +161,6 @@ function checkSameProgram(runDirs: readonly string[]): void {
     if (differences.length > 0)
       throw new UsageError(oneLine(`Cannot merge ${first.dir} and ${dir}: the second differs in ${some(differences)}.`))
   }
-}
-
-/** An earlier report in `out` is deleted, which must not take an input with it. */
-function checkSeparate(dirs: readonly string[], out: string): void {
-  const overlapping = dirs.find(dir => overlaps(dir, out))
-  if (overlapping !== undefined)
-    throw new UsageError(`--out ${out} overlaps the shard ${overlapping}: use a separate folder.`)
 }
 
 /** Whether the totals of a report follow from its checks. */

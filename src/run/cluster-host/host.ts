@@ -4,6 +4,7 @@ import type {Lab} from '../../lab/api.ts'
 import {loadTracedWorkloads} from '../../search/crash/subjects/cluster/cluster-search.ts'
 import {emit, type HostEnd} from '../hosting.ts'
 import type {HostedRun} from '../resolved-run.ts'
+import {endFiles} from './end-files.ts'
 import {leaveCluster} from './leave.ts'
 import {LabParts} from './parts.ts'
 import {writePlan} from './plan-file.ts'
@@ -25,9 +26,7 @@ export async function onCluster(
   emit({say: 'progress', text: run.cluster ? 'restoring the cluster' : 'stopping the cluster'})
   const counted = await endLab(parts)
   const left = await leaveCluster(parts, counted.loss)
-  opened.history.close()
-  parts.evidenceRecorder.end()
-  writePlan(parts)
+  const writeError = endFiles(parts, () => writePlan(parts))
   Object.assign(times, parts.context.times)
-  return summaryOf(parts, {times, error, counted, left})
+  return summaryOf(parts, {times, error: error ?? writeError, counted, left})
 }

@@ -5,6 +5,7 @@ import {brokersOf} from '../../base/contracts/layout.ts'
 import {timeoutClock} from '../../base/io/node/timeout-clock.ts'
 import type {Address} from '../../base/io/ports.ts'
 import type {About} from '../../checks/evidence.ts'
+import {crashOf} from '../../checks/verdict.ts'
 import {knownFindingsOf} from '../../engines/findings/index.ts'
 import type {Lab} from '../../lab/api.ts'
 import {LabConformanceClient} from '../../lab/conformance.ts'
@@ -51,6 +52,8 @@ export interface LabPartsOptions {
 
 /** The parts depend on each other in cycles, so a part reaches those that are built after it through callbacks. */
 export class LabParts {
+  /** An error or `--fail-fast` has ended the lab before its last step. */
+  hasEndedEarly = false
   readonly run: HostedRun
   readonly lab: Lab
   readonly signal: AbortSignal
@@ -336,6 +339,7 @@ export class LabParts {
       newRapidFaults: incidents => this.#newRapidFaults(incidents),
       deadline: this.#deadline,
       timedSteps: run.lab.isCrashSearch ? cluster.crashPoints.map(({name}) => name) : undefined,
+      hasHadNemesis: () => cluster.hasHadNemesis,
       beforeStep: () => this.ruleOutUntrackedPowerLoss(),
       waits: cluster.waits,
       replicas: this.#newReplicaComparison(),
@@ -360,7 +364,7 @@ export class LabParts {
   /** A step's evidence is on disk before the step is reported. */
   #emitAfterEvidence(line: HostLine): void {
     if (line.say === 'stepDone') {
-      this.opened.cluster.logRecorder.stepEnded(line.step.checks.filter(verdict => !verdict.crash))
+      this.opened.cluster.logRecorder.stepEnded(line.step.checks.filter(verdict => !crashOf(verdict)))
       this.evidenceRecorder.write()
     }
     emit(line)

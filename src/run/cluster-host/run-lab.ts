@@ -37,6 +37,7 @@ export async function runLab(parts: LabParts): Promise<unknown> {
     if (lab.about.continueOnFailure) await judgeDisks(parts)
     return undefined
   } catch (thrown) {
+    parts.hasEndedEarly = true
     if (!signal.aborted) context.failed(thrown)
     await judgeDisks(parts)
     return thrown instanceof LabStopped || isVerdict(thrown) ? undefined : thrown
@@ -52,7 +53,10 @@ export async function endLab(parts: LabParts): Promise<CountedRecords> {
   if (violation) context.found('the log client returns valid results', violation)
   const {readerError: seen} = cluster.nodeDisks
   if (seen)
-    context.found("the engine's disk reader decodes every disk", unknown({expected: 'no error', seen, because: seen}))
+    context.found(
+      "the engine's disk reader decodes every disk",
+      unknown({reason: 'error', expected: 'no error', seen, because: seen}),
+    )
   context.close()
   const records = history.operations.length > 0 ? recordCounts(history.operations, cluster.lacks) : undefined
   const loss = lostRecords(book.evidence, parts.about())

@@ -5,6 +5,7 @@ import {offers} from '../../base/contracts/capabilities.ts'
 import type {EngineContract, EngineRules} from '../../base/contracts/engine.ts'
 import type {ClusterSnapshot} from '../../base/contracts/supervisor-protocol.ts'
 import {timeoutClock} from '../../base/io/node/timeout-clock.ts'
+import {endWithoutVerdict} from '../../base/no-verdict.ts'
 import {SeededRandom} from '../../base/random.ts'
 import type {SupervisorClient} from '../../cluster/supervisor/client.ts'
 import {unsyncedDirOf} from '../../cluster/supervisor/files/spec.ts'
@@ -18,7 +19,7 @@ import {EvidenceBook} from '../../lab/evidence/evidence-book.ts'
 import {KillTraces} from '../../lab/kill-traces.ts'
 import {allCodecs} from '../../protocol/kafka/codecs.ts'
 import {HistoryFile} from '../../workloads/history-file.ts'
-import {withDisks} from '../disks.ts'
+import {whyLogsAreUntraced, withDisks} from '../disks.ts'
 import {emit, now} from '../hosting.ts'
 import {lackedForSync, rulesUnder} from '../promise.ts'
 import type {HostedRun} from '../resolved-run.ts'
@@ -95,7 +96,7 @@ export async function openCluster(
   })
   const clients = await labClients(cluster)
   cluster.addLacks({...clients.unsupported, ...lacksOfSettings(inForce, rules), 'power-loss': started.whyNot})
-  if (!tracesKills || run.cluster) cluster.addLacks({'traced-logs': "chronik does not trace this cluster's writes"})
+  if (!tracesKills || run.cluster) cluster.addLacks({'traced-logs': whyLogsAreUntraced(run, lab.about, contract)})
   return {
     client,
     snapshot,
@@ -116,6 +117,7 @@ export async function openCluster(
 async function startOrConnect(run: HostedRun, lab: Lab, isLossy: boolean, signal: AbortSignal): Promise<Connection> {
   if (run.cluster) {
     const client = await connect(run.cluster, run.who)
+    void client.lost.then(endWithoutVerdict)
     return {client, snapshot: await client.snapshot()}
   }
   const onProgress = (text: string): void => emit({say: 'progress', text})

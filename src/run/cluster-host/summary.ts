@@ -37,6 +37,8 @@ export function summaryOf(parts: LabParts, {times, error, counted, left}: StageR
     ],
     limits: [...app.limits, ...lateRequests.limits],
     table: beforeAndAfter(book.evidence, parts.about(), context.verdicts),
+    afterwards: context.afterwards,
+    hasEndedEarly: parts.hasEndedEarly,
     interrupted: signal.aborted,
     ...left,
     error: error === undefined || signal.aborted ? undefined : errorOf(error),

@@ -1,16 +1,21 @@
 // `chronik engine check`: uses each part of an engine once. It tests the engine file; the suites test the broker.
-import {rmSync} from 'node:fs'
+import {existsSync, rmSync} from 'node:fs'
 import {basename, join} from 'node:path'
 import type {Requester} from '../../base/contracts/action.ts'
 import {type Lacks, lacksOfEngine, lacksOfSize, type Need, unmetNeed} from '../../base/contracts/capabilities.ts'
 import {ChronikError, messageOf} from '../../base/errors.ts'
+import {noVerdict} from '../../base/no-verdict.ts'
+import {redactData} from '../../base/redaction/data.ts'
+import {knownSecrets} from '../../base/redaction/known-secrets.ts'
 import {checksAddedBy} from '../../checks/definitions/index.ts'
 import {keepLogs} from '../../cluster/output/kept-logs.ts'
+import {readListedSecrets} from '../../cluster/supervisor/files/secrets-file.ts'
 import {engineChecksRoot} from '../../cluster/supervisor/registry.ts'
 import {startLimitMs} from '../../cluster/supervisor/start-limit.ts'
 import {takeDown} from '../../cluster/supervisor/take-down.ts'
 import {scratch, type UpRequest} from '../../cluster/supervisor/up.ts'
 import {contractOf, DEFAULT_ENGINE} from '../../engines/index.ts'
+import {redactFolder} from '../redaction.ts'
 import {SUITES} from '../suites.ts'
 import {EngineProbes} from './probes.ts'
 
@@ -30,6 +35,8 @@ interface Part {
   /** What the size of the cluster must allow. */
   requires?: Need
   after?: string
+  /** The fault that it injects, which a failure names. */
+  fault?: string
   /** Returns what it observed, or throws. */
   probe(probes: EngineProbes): Promise<string> | string
 }
@@ -41,16 +48,29 @@ const PARTS: readonly Part[] = [
   {name: 'client', probe: p => p.appendAndRead()},
   {name: 'proxies', offers: ['links'], probe: p => p.proxies()},
   {name: 'partitions', offers: ['partition-leaders'], after: 'client', probe: p => p.partitions()},
-  {name: 'pause', probe: p => p.pause()},
-  {name: 'failover', requires: 'failover', after: 'client', probe: p => p.failover()},
-  {name: 'restart', after: 'client', probe: p => p.restart()},
-  {name: 'no quorum', requires: 'peers', after: 'restart', probe: p => p.restartWithoutQuorum()},
+  {name: 'pause', fault: 'pauses a node', probe: p => p.pause()},
+  {name: 'failover', requires: 'failover', after: 'client', fault: 'kills the leader', probe: p => p.failover()},
+  {name: 'restart', after: 'client', fault: 'kills and restarts all nodes', probe: p => p.restart()},
+  {
+    name: 'no quorum',
+    requires: 'peers',
+    after: 'restart',
+    fault: 'kills all nodes, and starts n1 first',
+    probe: p => p.restartWithoutQuorum(),
+  },
   {name: 'state', offers: ['raft-state', 'recovered-state', 'replica-state'], probe: p => p.state()},
   {name: 'indexes', offers: ['commit-index', 'replica-state'], after: 'state', probe: p => p.indexes()},
   {name: 'data', after: 'restart', probe: p => p.dataDirectory()},
-  {name: 'power loss', offers: ['power-loss'], after: 'data', probe: p => p.powerLoss()},
-  {name: 'disk', offers: ['disk-reader'], probe: p => p.disk()},
+  {name: 'disk', offers: ['disk-reader'], fault: 'kills all nodes', probe: p => p.disk()},
   {name: 'damage', offers: ['damage'], after: 'client', probe: p => p.damage()},
+  // It follows the parts that read files, because it may remove unsynced ones.
+  {
+    name: 'power loss',
+    offers: ['power-loss'],
+    after: 'data',
+    fault: 'cuts the power of a node',
+    probe: p => p.powerLoss(),
+  },
   {name: 'groups', offers: ['groups'], probe: listed},
   {name: 'transactions', offers: ['transactions', 'idempotence'], probe: listed},
 ]
@@ -71,6 +91,23 @@ export async function checkEngine(
 ): Promise<EngineCheckResult> {
   const logDir = join(engineChecksRoot(), basename(request.engine ?? DEFAULT_ENGINE))
   rmSync(logDir, {recursive: true, force: true})
+  knownSecrets.setEnvironment(process.env)
+  try {
+    const result = await checkParts(request, who, begins, logDir)
+    readListedSecrets()
+    return redactData(result)
+  } finally {
+    readListedSecrets()
+    if (existsSync(logDir)) redactFolder(logDir)
+  }
+}
+
+async function checkParts(
+  request: Request,
+  who: Requester,
+  begins: (part: string) => void,
+  logDir: string,
+): Promise<EngineCheckResult> {
   const lacks = lacksOfEngine(contractOf(request))
   const withinMs = startLimitMs({nodes: request.nodes ?? 3})
   begins('start')
@@ -97,6 +134,7 @@ export async function checkEngine(
       else {
         begins(part.name)
         results.push(await tried(part, probes, lacks))
+        noVerdict.throwIfAborted()
       }
     }
     await probes.close()
@@ -113,7 +151,8 @@ async function tried(part: Part, probes: EngineProbes, lacks: Lacks): Promise<Pa
     return {part: part.name, result: 'ok', detail: await part.probe(probes)}
   } catch (error) {
     const detail = messageOf(error)
-    return isNotApplicable(error) ? absent(part, detail, lacks) : {part: part.name, result: 'fail', detail}
+    if (isNotApplicable(error)) return absent(part, detail, lacks)
+    return {part: part.name, result: 'fail', detail: part.fault ? `This part ${part.fault}: ${detail}` : detail}
   }
 }
 

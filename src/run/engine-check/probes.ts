@@ -34,12 +34,33 @@ const LOG = {topic: 'engine-check', partition: 0}
 const ALL = {role: 'all'} as const
 const INDEXES = ['commit', 'applied', 'lastIndex'] as const
 const RETRY_MS = 100
-/** With this delay in each direction, a new leader needs longer than one poll of `state` to commit its first entry. */
-const FAILOVER_DELAY_MS = 60
+/**
+ * With the first delay in each direction, a new leader needs longer than one poll of `state` to commit its first entry,
+ * so a wrong `term` or `commit` shows. A program with a shorter lease or election timeout gets the next one.
+ */
+const FAILOVER_DELAYS_MS = [60, 30, 15]
+/** A program that cannot bear the first delay has short timeouts, so each further one gets only this long. */
+const SHORTER_DELAY_WITHIN_MS = 3_000
 /** A probe gives up after an election storm of this length, by the wall clock, which the program's timeouts follow. */
 const STORM_MS_MAX = 15_000
+const NO_LEADER = 'no node reports that it leads'
 const USE_NODE_DIR =
   'Pass `node.dir` to the program. If it stores data in its working directory, add `cwd: node => node.dir`.'
+
+interface WrittenRecord {
+  client: CheckedClient
+  offset: number
+  value: string
+}
+
+interface Limits {
+  withinMs: number
+  /** The length of an election storm after which to give up. */
+  stormMs: number
+}
+
+/** A call has failed until its limit, although no node has exited and the client has kept its contract. */
+class OutOfTime extends Error {}
 
 /** Each probe returns what it observed, or throws the reason why the part does not work. */
 export class EngineProbes {
@@ -51,7 +72,7 @@ export class EngineProbes {
   readonly #rises = new TermRises()
   #source: LogClientSource | undefined
   #hasStaleReads = false
-  #written: {client: CheckedClient; offset: number; value: string} | undefined
+  #written: WrittenRecord | undefined
 
   constructor(supervisor: SupervisorClient, cluster: ClusterSnapshot) {
     this.#supervisor = supervisor
@@ -174,16 +195,53 @@ export class EngineProbes {
 
   async failover(): Promise<string> {
     const showsLeader = !this.#contract.lacks?.['raft-state']
-    if (showsLeader) await this.#leader()
-    if (showsLeader && !this.#contract.cannot.links)
-      await this.#supervisor.act({do: 'link', who: ALL, shape: {latencyMs: FAILOVER_DELAY_MS}})
+    const isDelayed = showsLeader && !this.#contract.cannot.links
+    // The delay may depose the leader, so it is chosen first.
+    const who = showsLeader ? {nodes: [await this.#leader()]} : ({role: 'leader'} as const)
     try {
-      const {did} = await this.#supervisor.act({do: 'kill', who: {role: 'leader'}, timeoutMs: 0})
+      if (isDelayed) await this.#delayLinks(FAILOVER_DELAYS_MS[0])
+      const {did} = await this.#supervisor.act({do: 'kill', who, timeoutMs: 0})
+      const delay = isDelayed ? delayWords(await this.#electWithDelay()) : ''
       const elected = showsLeader ? `, n${await this.#leader()} was elected` : ''
       await this.#readBack()
-      return `n${did[0].node} was killed${elected}, and the record was read back`
+      return `n${did[0].node} was killed${elected}, and the record was read back${delay}`
     } finally {
       await this.#supervisor.act({do: 'heal', start: true})
+    }
+  }
+
+  /** Returns the longest delay with which a new leader has acknowledged a write, if any, and removes the delay. */
+  async #electWithDelay(): Promise<number | undefined> {
+    const [longestMs, ...shorterMs] = FAILOVER_DELAYS_MS
+    try {
+      if (await this.#electsWithin(this.#contract.rules.leaderWithinMs)) return longestMs
+      for (const delayMs of shorterMs) {
+        await this.#delayLinks(delayMs)
+        if (await this.#electsWithin(SHORTER_DELAY_WITHIN_MS)) return delayMs
+      }
+      return undefined
+    } finally {
+      await this.#supervisor.act({do: 'heal'})
+    }
+  }
+
+  /** It replaces an earlier delay. */
+  async #delayLinks(latencyMs: number): Promise<void> {
+    await this.#supervisor.act({do: 'link', who: ALL, shape: {latencyMs}})
+  }
+
+  async #electsWithin(withinMs: number): Promise<boolean> {
+    const attempt = async (): Promise<string | undefined> => {
+      if (!(await this.#supervisor.snapshot()).leader) return NO_LEADER
+      const sent = await this.#record().client.append(LOG, `delayed-${Date.now()}`)
+      return sent.result === 'ok' ? undefined : sent.error
+    }
+    try {
+      await this.#retry('election', attempt, {withinMs, stormMs: 0})
+      return true
+    } catch (error) {
+      if (error instanceof OutOfTime) return false
+      throw error
     }
   }
 
@@ -225,10 +283,12 @@ export class EngineProbes {
   }
 
   async powerLoss(): Promise<string> {
-    await this.#supervisor.act({do: 'kill', who: {nodes: [this.#cluster.nodes.length]}, powerLoss: true, timeoutMs: 0})
+    const {length: last} = this.#cluster.nodes
+    await this.#supervisor.act({do: 'heal', start: true})
+    await this.#supervisor.act({do: 'kill', who: {nodes: [last]}, powerLoss: true, timeoutMs: 0})
     const side = `${this.#cluster.nodes[0].dataDir}.unsynced`
-    if (!hasJournal(side)) return 'the broker tracks its unsynced writes itself'
-    return `chronik sees the broker's writes and fsyncs by ${readHeader(side).mechanism === 'ptrace' ? 'ptrace' : 'LD_PRELOAD'}`
+    if (!hasJournal(side)) return `n${last} lost power; the broker tracks its unsynced writes itself`
+    return `n${last} lost power; chronik sees the broker's writes and fsyncs by ${readHeader(side).mechanism === 'ptrace' ? 'ptrace' : 'LD_PRELOAD'}`
   }
 
   async disk(): Promise<string> {
@@ -239,7 +299,7 @@ export class EngineProbes {
     const hardState = log?.hardState
     if (!log || !hardState) throw new Error('no HardState was found on the disk of n1')
     const entries = [...log.items].filter(item => item.kind === 'Entry').length
-    return `n1: ${hardStateWords(hardState)} in ${hardState.file}, ${count(entries, 'entry', 'entries')}`
+    return `all nodes were killed; n1: ${hardStateWords(hardState)} in ${hardState.file}, ${count(entries, 'entry', 'entries')}`
   }
 
   damage(): string {
@@ -258,9 +318,7 @@ export class EngineProbes {
     await this.#retry('election', async () => {
       const snapshot = await this.#supervisor.snapshot()
       leader = snapshot.leader
-      return leader
-        ? undefined
-        : (snapshot.nodes.find(n => n.stateError)?.stateError ?? 'no node reports that it leads')
+      return leader ? undefined : (snapshot.nodes.find(n => n.stateError)?.stateError ?? NO_LEADER)
     })
     return leader
   }
@@ -275,9 +333,13 @@ export class EngineProbes {
     })
   }
 
-  async #readBack(): Promise<void> {
+  #record(): WrittenRecord {
     if (!this.#written) throw new Error('no record was written')
-    const {client, offset, value} = this.#written
+    return this.#written
+  }
+
+  async #readBack(): Promise<void> {
+    const {client, offset, value} = this.#record()
     await this.#retry('read', async () => {
       // A new leader may apply the entries of earlier terms only with its first write.
       if (this.#hasStaleReads) await client.append(LOG, `after-${Date.now()}`)
@@ -290,22 +352,35 @@ export class EngineProbes {
   }
 
   /** `attempt` returns its error, or undefined on success. */
-  async #retry(what: string, attempt: () => Promise<string | undefined>): Promise<void> {
+  async #retry(what: string, attempt: () => Promise<string | undefined>, limits?: Limits): Promise<void> {
+    const {withinMs, stormMs} = limits ?? {withinMs: this.#contract.rules.leaderWithinMs, stormMs: STORM_MS_MAX}
     let error: string | undefined
+    let isFinal = false
     const beganMs = performance.now()
     const storm = (): Storm | undefined => this.#rises.storm(beganMs, performance.now())
     const isOver = async (): Promise<boolean> => {
       error = await attempt()
-      if (error === undefined || this.#source?.violation !== undefined) return true
+      isFinal = error === undefined || this.#source?.violation !== undefined
+      if (isFinal) return true
       const {id, state, detail, failure} = (await this.#supervisor.snapshot()).nodes.find(n => n.failure) ?? {}
       if (failure) error = `n${id} ${state} (${detail}).${quotedOutput(failure)}`
-      return failure !== undefined || (storm()?.tookMs ?? 0) >= STORM_MS_MAX
+      isFinal = failure !== undefined
+      return isFinal || (storm()?.tookMs ?? -1) >= stormMs
     }
-    await timeoutClock.until(isOver, {withinMs: this.#contract.rules.leaderWithinMs, everyMs: RETRY_MS})
+    await timeoutClock.until(isOver, {withinMs, everyMs: RETRY_MS})
     if (error === undefined) return
     const elections = storm()
-    throw new Error(`${what} failed: ${error}${elections ? `; ${stormWords(elections)}` : ''}`)
+    const message = `${what} failed: ${error}${elections ? `; ${stormWords(elections)}` : ''}`
+    throw isFinal ? new Error(message) : new OutOfTime(message)
   }
+}
+
+function delayWords(delayMs: number | undefined): string {
+  const [longestMs] = FAILOVER_DELAYS_MS
+  const added = `The links were delayed by ${longestMs} ms each way during the election, to test \`state\``
+  if (delayMs === longestMs) return `. ${added}`
+  const instead = delayMs === undefined ? 'without a delay' : `with ${delayMs} ms`
+  return `. ${added}. No leader lasted with that, so it went on ${instead}, and a wrong \`term\` may not have shown`
 }
 
 function stormWords(storm: Storm): string {

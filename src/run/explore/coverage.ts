@@ -41,7 +41,7 @@ export class Coverage {
   /** `last`: the run that decides the schedule, which is `first` or a repeat. */
   add(testCase: TestCase, first: RunResult, last: RunResult): void {
     const {incidents} = testCase
-    const outcome = last.symptoms.length > 0 ? 'failed' : last.report.result === 'pass' ? 'passed' : 'inconclusive'
+    const outcome = last.failures.length > 0 ? 'failed' : last.report.result === 'pass' ? 'passed' : 'inconclusive'
     const {report, states, steps} = outcome === 'passed' ? last : first
     this.runs.total++
     this.runs[outcome]++

@@ -1,18 +1,21 @@
-import {existsSync} from 'node:fs'
+import {lstatSync} from 'node:fs'
 import {basename, isAbsolute, join} from 'node:path'
 import type {KillTrace} from '../../base/contracts/kill-trace.ts'
-import {BUG_REPORT, regressionTestOf, writeFinding} from '../../base/finding/folder.ts'
+import {BUG_REPORT, isWritten, regressionTestOf, writeFinding} from '../../base/finding/folder.ts'
 import type {NumberedVerdict} from '../../lab/results.ts'
+import type {Failure} from '../../report/failure-groups.ts'
 import {killsIn} from '../../report/findings.ts'
 import type {Report} from '../../report/report.ts'
 import {verdictsOf} from '../../report/report.ts'
+import {closeInventory} from '../folder/inventory.ts'
 import {several} from '../several.ts'
+import {failureWriteError} from '../storing.ts'
 import {describeSchedule} from './describe.ts'
+import {describeFailure} from './failures.ts'
 import {type Feature, featuresOf, featureWords, meetsNeeds} from './features.ts'
 import {filesOf} from './files.ts'
 import type {Runner, RunResult} from './runner.ts'
 import {asExecuted, type ShrinkOptions, shrink} from './shrink.ts'
-import {type Symptom, symptomsOf} from './symptoms.ts'
 import {faultCount, type TestCase} from './test-case.ts'
 
 export interface ReduceOptions {
@@ -42,10 +45,12 @@ export interface FindingSummary {
   runDirs: string[]
   /** For a loss on tracked disks: the last file operations of the killed nodes. */
   kills?: KillTrace[]
+  /** Why `lab` and `markdown` are missing or incomplete, such as a full disk. */
+  writeError?: string
 }
 
-/** A run whose first symptom is that of a finding. */
-export interface FailedRun extends Pick<RunResult, 'report' | 'symptoms' | 'dir'> {
+/** A run whose first failure is that of a finding. */
+export interface FailedRun extends Pick<RunResult, 'report' | 'failures' | 'dir'> {
   /** What it did up to its failure. */
   testCase: TestCase
   /** Its number in the search. Unique. */
@@ -64,7 +69,7 @@ interface StoredRun {
 /** A failure and its smallest known test case. Its files are rewritten at each improvement, so they survive Ctrl-C. */
 export class ScheduleFinding {
   /** Those of the first run. The first is the one that shrinking preserves. */
-  readonly symptoms: readonly Symptom[]
+  readonly failures: readonly Failure[]
   readonly first: FailedRun
   /** The number of the latest run that was counted. */
   #lastRun: number
@@ -75,15 +80,16 @@ export class ScheduleFinding {
   readonly #originalFaults: number
   readonly #runDirs: string[]
   #stored: StoredRun | undefined
+  #writeError: string | undefined
   #runs = 1
   #otherRuns: FailedRun[] = []
   #isIsolated = false
   #testCase: TestCase
-  #evidence: {report: Report; symptoms: readonly Symptom[]}
+  #evidence: {report: Report; failures: readonly Failure[]}
   #replays = {failed: 0, total: 0}
 
   constructor(run: FailedRun, runner: Runner, outDir?: string) {
-    this.symptoms = run.symptoms
+    this.failures = run.failures
     this.first = run
     this.#lastRun = run.number
     this.#runner = runner
@@ -97,7 +103,7 @@ export class ScheduleFinding {
   }
 
   writeTo(outDir: string): void {
-    this.#dir = unusedFolder(join(outDir, this.symptoms[0].key))
+    this.#dir = unusedFolder(join(outDir, this.failures[0].name))
     this.#write()
   }
 
@@ -118,14 +124,15 @@ export class ScheduleFinding {
   }
 
   get summary(): FindingSummary {
-    const {key, text} = this.#symptomIn(this.#evidence) ?? this.symptoms[0]
+    const failure = this.#failureIn(this.#evidence) ?? this.failures[0]
+    const {name: key} = failure
     const dir = this.#dir ?? key
     const lab = regressionTestOf(dir)
     // The steps of a run are not numbered like those of a finding.
     const kills = killsIn(verdictsOf(this.#evidence.report)).map(({step: _, ...kill}) => kill)
     return {
       key,
-      text,
+      text: describeFailure(failure),
       runs: this.#runs,
       needs: this.needs && featureWords(this.needs),
       originalFaults: this.#originalFaults,
@@ -137,6 +144,7 @@ export class ScheduleFinding {
       command: this.#runner.command(isAbsolute(lab) ? lab : `./${lab}`),
       runDirs: this.#runDirs,
       ...(kills.length > 0 && {kills}),
+      ...(this.#writeError && {writeError: this.#writeError}),
     }
   }
 
@@ -150,7 +158,7 @@ export class ScheduleFinding {
     if (run.number === this.#lastRun) return
     this.#runs++
     this.#lastRun = run.number
-    if (this.#otherRuns.length < RUNS_KEPT && run.symptoms[0].key === this.symptoms[0].key) this.#otherRuns.push(run)
+    if (this.#otherRuns.length < RUNS_KEPT && run.failures[0].key === this.failures[0].key) this.#otherRuns.push(run)
   }
 
   /** Returns a counted run that has none of these lists of needs, and only once. */
@@ -182,8 +190,8 @@ export class ScheduleFinding {
       fails: async candidate => {
         o.progress(`shrinking: ${this.#originalFaults} faults -> ${faultCount(this.#testCase)}, attempt ${++attempts}`)
         const result = await this.#runner.run(candidate, this.#seed)
-        if (this.#symptomIn(result)) failures.set(JSON.stringify(candidate), result)
-        return this.#symptomIn(result) !== undefined
+        if (this.#failureIn(result)) failures.set(JSON.stringify(candidate), result)
+        return this.#failureIn(result) !== undefined
       },
       improved: testCase => {
         const result = failures.get(JSON.stringify(testCase)) as RunResult
@@ -214,7 +222,7 @@ export class ScheduleFinding {
   /** Adopts the test case if it is the current one, or fails more often. */
   async #replay(testCase: TestCase, {jobs, progress, replays}: ReduceOptions): Promise<void> {
     let [failed, total, kept] = [0, 0, this.#runDirs.length]
-    const keep = (result: RunResult): boolean => this.#symptomIn(result) !== undefined && kept++ < 2
+    const keep = (result: RunResult): boolean => this.#failureIn(result) !== undefined && kept++ < 2
     const replay = async (_: unknown, at: number): Promise<void> => {
       progress(`replay ${at + 1} of ${replays}`)
       const result = await this.#runner.run(testCase, this.#seed, {keep})
@@ -222,9 +230,9 @@ export class ScheduleFinding {
       if (result.dir) this.#runDirs.push(result.dir)
       this.#keep(result)
       total++
-      if (this.#symptomIn(result)) failed++
+      if (this.#failureIn(result)) failed++
       if (testCase !== this.#testCase && failed <= this.#replays.failed) return
-      if (this.#symptomIn(result)) this.#evidence = result
+      if (this.#failureIn(result)) this.#evidence = result
       this.#testCase = testCase
       this.#replays = {failed, total}
       this.#write()
@@ -232,25 +240,23 @@ export class ScheduleFinding {
     await several(Array.from({length: replays}), jobs, () => this.#runner.isInterrupted, replay)
   }
 
-  #symptomIn({symptoms}: {symptoms: readonly Symptom[]}): Symptom | undefined {
-    return symptoms.find(symptom => symptom.key === this.symptoms[0].key)
+  #failureIn({failures}: {failures: readonly Failure[]}): Failure | undefined {
+    return failures.find(failure => failure.key === this.failures[0].key)
   }
 
-  /** A run has one finding, so it stands for this one only if it begins with the same failure. */
-  #keep({dir, report, symptoms}: Pick<RunResult, 'report' | 'symptoms' | 'dir'>): void {
-    const verdict = verdictsOf(report).find(({faults}) => faults)
-    const {key} = this.symptoms[0]
-    if (dir && verdict && this.#symptomIn({symptoms}) && symptomsOf(report)[0].key === key)
-      this.#stored = {dir, verdict}
+  /** A run stands for this finding only if one of its own findings begins with the same failure. */
+  #keep({dir, failures}: Pick<RunResult, 'failures' | 'dir'>): void {
+    const {verdict} = this.#failureIn({failures}) ?? {}
+    if (dir && verdict?.finding) this.#stored = {dir, verdict}
   }
 
   /** The stored run gets the smallest test case too, for `finding save`. */
   #write(): void {
     if (this.#dir === undefined) return
     const {report} = this.#evidence
-    const {verdict: cause} = this.#symptomIn(this.#evidence) ?? this.symptoms[0]
-    const inRun = this.#stored?.verdict.faults?.dir
-    for (const dir of [this.#dir, ...(this.#stored && inRun ? [join(this.#stored.dir, inRun)] : [])]) {
+    const {verdict: cause} = this.#failureIn(this.#evidence) ?? this.failures[0]
+    const inRun = this.#stored?.verdict.finding?.dir
+    const writeTo = (dir: string): void => {
       const {needs} = this.summary
       const files = filesOf({
         name: basename(dir),
@@ -262,12 +268,33 @@ export class ScheduleFinding {
       })
       writeFinding(dir, files, {rerun: lab => this.#runner.command(lab)})
     }
+    try {
+      writeTo(this.#dir)
+      this.#writeError = undefined
+    } catch (error) {
+      this.#writeError = failureWriteError(this.#dir, error)?.message
+      if (this.#writeError === undefined) throw error
+    }
+    if (!this.#stored || !inRun) return
+    const {dir} = this.#stored
+    isWritten(() => writeTo(join(dir, inRun)))
+    closeInventory(dir)
   }
 }
 
 function unusedFolder(wanted: string): string {
   for (let n = 1; ; n++) {
     const dir = n === 1 ? wanted : `${wanted}-${n}`
-    if (!existsSync(dir) && !existsSync(regressionTestOf(dir))) return dir
+    if (!isTaken(dir) && !isTaken(regressionTestOf(dir))) return dir
+  }
+}
+
+/** A dangling link takes its name too. If the path cannot be read, the write that follows reports why. */
+function isTaken(path: string): boolean {
+  try {
+    lstatSync(path)
+    return true
+  } catch {
+    return false
   }
 }

@@ -1,9 +1,10 @@
 // The findings of a search. It decides which failures are new, and divides the time for shrinking among them.
+import {type Failure, type FailureGroup, isSevere, workloadOf} from '../../report/failure-groups.ts'
+import {candidatesIn, incidentOf, needsRepetition} from './failures.ts'
 import {type Feature, meetsNeeds} from './features.ts'
 import {type FailedRun, type ReduceOptions, ScheduleFinding} from './finding.ts'
 import type {Runner, RunResult} from './runner.ts'
 import {asExecuted} from './shrink.ts'
-import {byCause, leading, type Symptom} from './symptoms.ts'
 import type {TestCase} from './test-case.ts'
 
 export interface FindingsOptions extends Omit<ReduceOptions, 'jobs'> {
@@ -40,8 +41,9 @@ export class Findings {
    * rare, unless they are known to end a run.
    */
   triggersAfter(runs: number): Feature[][] {
-    return this.all.flatMap(({needs, suspects, summary, symptoms: [{kind}]}) => {
-      const isAvoided = summary.runs > FREQUENT_SHARE * runs || (needs !== undefined && kind !== 'client')
+    return this.all.flatMap(({needs, suspects, summary, failures: [first]}) => {
+      const endsRun = workloadOf(first) === undefined && first.anomaly.harm !== 'wrong result'
+      const isAvoided = summary.runs > FREQUENT_SHARE * runs || (needs !== undefined && endsRun)
       return suspects && isAvoided ? [suspects] : []
     })
   }
@@ -51,23 +53,23 @@ export class Findings {
     return this.#urgent.length > 0
   }
 
-  /** The most severe symptom of a run that no finding has. */
-  newSymptom({symptoms}: Pick<RunResult, 'symptoms'>): Symptom | undefined {
-    const candidates = byCause(symptoms).flatMap(leading)
-    return symptoms.find(symptom => candidates.includes(symptom) && !this.#findingOf(symptom))
+  /** The most serious group of a run's failures that no finding has. Timeouts that need a repetition come last. */
+  newFailure({failures}: Pick<RunResult, 'failures'>): FailureGroup | undefined {
+    const unknown = candidatesIn(failures).filter(([first]) => !this.#findingOf(first))
+    return unknown.find(group => !needsRepetition(group)) ?? unknown.at(0)
   }
 
   /** Counts a failed run for the findings that it repeats, and adds those that are new. */
   record(number: number, testCase: TestCase, result: RunResult): void {
-    const confirmed = this.newSymptom(result)
-    for (const related of byCause(result.symptoms))
-      for (const symptom of leading(related)) {
-        const symptoms = [symptom, ...related.filter(other => other !== symptom && isSameBug(symptom, other))]
-        const run = {...result, symptoms, testCase: asExecuted(testCase, result.steps, symptom.incident), number}
-        const known = this.#findingOf(symptom)
-        if (known) known.countRun(run)
-        else if (symptom.kind !== 'timeout' || symptom === confirmed) this.#add(run)
-      }
+    const confirmed = this.newFailure(result)?.[0]
+    for (const failures of candidatesIn(result.failures)) {
+      const [first] = failures
+      const executed = asExecuted(testCase, result.steps, incidentOf(first, result.report))
+      const run = {...result, failures, testCase: executed, number}
+      const known = this.#findingOf(first)
+      if (known) known.countRun(run)
+      else if (!needsRepetition(failures) || first === confirmed) this.#add(run)
+    }
   }
 
   async doUrgentWork(): Promise<void> {
@@ -94,7 +96,7 @@ export class Findings {
     const finding = new ScheduleFinding(run, this.#runner, this.#o.outDir)
     this.all.push(finding)
     this.#o.found(run.number, finding)
-    if (this.#o.reducesLossFirst && run.symptoms[0].kind === 'loss') this.#urgent.push(() => this.#reduce(finding, 1))
+    if (this.#o.reducesLossFirst && isSevere(run.failures[0])) this.#urgent.push(() => this.#reduce(finding, 1))
   }
 
   async #reduce(finding: ScheduleFinding, share: number): Promise<void> {
@@ -103,10 +105,10 @@ export class Findings {
     this.#o.reduced(finding)
   }
 
-  /** A run that has the symptom without the finding's needs may have another cause. Its own needs show that. */
+  /** A run that has the failure without the finding's needs may have another cause. Its own needs show that. */
   async #separateCauses(finding: ScheduleFinding, share: number): Promise<void> {
-    const {key} = finding.symptoms[0]
-    const known = this.all.flatMap(({needs, symptoms}) => (needs && symptoms[0].key === key ? [needs] : []))
+    const {key} = finding.failures[0]
+    const known = this.all.flatMap(({needs, failures}) => (needs && failures[0].key === key ? [needs] : []))
     const run = finding.takeUnexplainedRun(known)
     if (!run || this.#shrinkMsLeft === 0) return
     const other = new ScheduleFinding(run, this.#runner)
@@ -127,12 +129,7 @@ export class Findings {
   }
 
   /** One bug often fails several checks, and not all of them in every run. */
-  #findingOf({key}: Symptom): ScheduleFinding | undefined {
-    return this.all.find(finding => finding.symptoms.some(symptom => symptom.key === key))
+  #findingOf({key}: Failure): ScheduleFinding | undefined {
+    return this.all.find(finding => finding.failures.some(failure => failure.key === key))
   }
-}
-
-/** Each kind of a workload's anomalies is a finding of its own, unless something worse explains it. */
-function isSameBug(symptom: Symptom, other: Symptom): boolean {
-  return symptom.workload === undefined || other.workload === undefined || symptom.isCause === true
 }

@@ -22,6 +22,7 @@ export function labOptions(name: string, {cluster, incidents}: TestCase): LabOpt
     },
     damages: steps.some(isDamage) || undefined,
     survivesOneNode: losesPower({incidents}) || steps.some(isDamage) || undefined,
+    skipsIdleTime: true,
     withinMs: steps.reduce((ms, step) => ms + STEP_MS + (step.afterMs ?? 0), RUN_MS),
   }
 }

@@ -3,6 +3,7 @@ import {EventEmitter, once} from 'node:events'
 import {readdirSync, readFileSync, renameSync, rmSync, writeFileSync} from 'node:fs'
 import {join} from 'node:path'
 import {pathToFileURL} from 'node:url'
+import {isWritten} from '../../base/finding/folder.ts'
 import {makeFolder} from '../../base/io/node/make-folder.ts'
 import {packageRoot} from '../../base/package-root.ts'
 import {startTimeOf} from '../../cluster/supervisor/processes/process-id.ts'
@@ -10,12 +11,15 @@ import {runsRoot} from '../../cluster/supervisor/registry.ts'
 import {type RunOptions, testCommand} from '../../lab/request.ts'
 import type {HostLine} from '../../lab/run-events.ts'
 import type {StepResult} from '../../lab/schedule/model.ts'
+import type {Failure} from '../../report/failure-groups.ts'
 import type {Report} from '../../report/report.ts'
+import {SCHEDULE_FILE, SCHEDULE_LAB} from '../folder/layout.ts'
 import type {ResolvedRun} from '../resolved-run.ts'
 import {type RunningSuite, startSuite} from '../run.ts'
-import {pointLatest, SCHEDULE_FILE, SCHEDULE_LAB, stampOf} from '../runs.ts'
+import {pointLatest, stampOf} from '../runs.ts'
+import {isStored, storeReport} from '../storing.ts'
+import {failuresOfRun} from './failures.ts'
 import {labOptions, labSource} from './lab-source.ts'
-import {type Symptom, symptomsOf} from './symptoms.ts'
 import {type TestCase, untilLastStep} from './test-case.ts'
 
 /** The engine and configuration under test. */
@@ -23,7 +27,7 @@ export type Subject = Omit<ResolvedRun, 'lab' | 'request'> & {options: RunOption
 
 export interface RunResult {
   report: Report
-  symptoms: Symptom[]
+  failures: Failure[]
   steps: StepResult[]
   states: Array<{state: string}>
   /** The run folder, if it was kept. */
@@ -92,17 +96,19 @@ export class LabRunner implements Runner {
       const events = lines.map(line => JSON.parse(line) as StepResult | RunResult['states'][number])
       const result: RunResult = {
         report,
-        // What an interruption itself may have caused is unknown, and no symptom.
-        symptoms: symptomsOf(report),
+        // What an interruption itself may have caused is unknown, and no failure.
+        failures: failuresOfRun(report),
         steps: events.filter(event => 'step' in event),
         states: events.filter(event => 'state' in event),
       }
-      if (!keep?.(result)) return result
+      if (!keep?.(result) || !isStored(report)) return result
       const begun = untilLastStep(testCase, result.steps)
-      writeFileSync(join(out, SCHEDULE_LAB), labSource('explore', begun, []))
-      writeFileSync(join(out, SCHEDULE_FILE), JSON.stringify(begun))
-      renameSync(out, dir)
-      pointLatest(dir)
+      const stored = storeReport(out, report, () => {
+        writeFileSync(join(out, SCHEDULE_LAB), labSource('explore', begun, []))
+        writeFileSync(join(out, SCHEDULE_FILE), JSON.stringify(begun))
+      })
+      if (!isStored(stored) || !isWritten(() => renameSync(out, dir))) return result
+      isWritten(() => pointLatest(dir))
       return {...result, dir}
     } finally {
       this.#running.delete(suite)

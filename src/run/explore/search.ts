@@ -6,7 +6,9 @@ import {distinct} from '../../base/lists.ts'
 import {oneLine} from '../../base/one-line.ts'
 import {count} from '../../base/plural.ts'
 import {chance, type Random, SeededRandom} from '../../base/random.ts'
+import {mayBeSlowness} from '../../checks/timeouts.ts'
 import {incidentStepId} from '../../lab/schedule/model.ts'
+import {clockAdvice} from '../../report/clock-words.ts'
 import {distinctLimits} from '../../report/limits.ts'
 import {type Report, verdictsOf} from '../../report/report.ts'
 import {type Concluded, concluded} from '../../report/run-work.ts'
@@ -14,6 +16,7 @@ import {WORD} from '../../report/text.ts'
 import {ADJUST_EVERY_MS, JobLimit, type Jobs, loadMeter} from '../batch/job-limit.ts'
 import type {Shard} from '../batch/schedule.ts'
 import {Coverage} from './coverage.ts'
+import {describeFailure, needsRepetition} from './failures.ts'
 import {needsLossyDisks} from './fault-kinds.ts'
 import type {Feature} from './features.ts'
 import type {ScheduleFinding} from './finding.ts'
@@ -251,14 +254,15 @@ export class Search {
   /** Returns whether it has passed. */
   async #runOne(testCase: TestCase, seed: string, finish: AbortSignal): Promise<boolean> {
     const first = await this.#runner.run(testCase, seed, {keep: result => this.#keeps(result), finish})
-    for (const warning of first.report.cluster?.warnings ?? []) {
-      if (!this.#warnings.has(warning)) this.#o.warn(`${WORD.warning}  ${oneLine(warning)}`)
+    const ofSettings = (first.report.cluster?.warnings ?? []).map(warning => `${WORD.warning}  ${warning}`)
+    for (const warning of ofSettings.concat(clockAdvice(first.report) ?? [])) {
+      if (!this.#warnings.has(warning)) this.#o.warn(oneLine(warning))
       this.#warnings.add(warning)
     }
     // The step of one schedule may miss its moment. The counts of the triggers show what all of them have hit.
     const limits = (first.report.limits ?? []).filter(({id}) => id !== 'missed-moment')
     this.#limits = distinctLimits([...(this.#limits ?? []), ...limits])
-    const isLeftOpen = first.report.interrupted && first.symptoms.length === 0
+    const isLeftOpen = first.report.interrupted && first.failures.length === 0
     if (isLeftOpen || this.#withdrawsLossyDisks(testCase, first) || this.#withdrawsSize(testCase, first)) return false
     const result = await this.#confirmed(testCase, await this.#decided(testCase, first))
     this.coverage.add(testCase, first, result)
@@ -267,12 +271,12 @@ export class Search {
     return result.report.result === 'pass'
   }
 
-  /** Repeats a schedule, with its seed, until a run passes or has a symptom. After a finding, that changes nothing. */
+  /** Repeats a schedule, with its seed, until a run passes or has a failure. After a finding, that changes nothing. */
   async #decided(testCase: TestCase, first: RunResult): Promise<RunResult> {
     let last = first
     this.#checkStarted(first)
     for (let repeats = 0; repeats < REPEATS_MAX; repeats++) {
-      const hasVerdict = last.report.result === 'pass' || last.symptoms.length > 0
+      const hasVerdict = last.report.result === 'pass' || last.failures.length > 0
       if (hasVerdict || this.findings.length > 0 || this.error !== undefined || this.#runner.isInterrupted) break
       const next = await this.#runner.run(untilLastStep(testCase, first.steps), first.report.seed, {
         keep: run => this.#keeps(run),
@@ -284,14 +288,14 @@ export class Search {
     return last
   }
 
-  /** A new timeout counts only if it is the run's only new symptom, and a second run in real time has it too. */
+  /** A new timeout counts only if it is the run's only new failure, and a second run in real time has it too. */
   async #confirmed(testCase: TestCase, first: RunResult): Promise<RunResult> {
-    const symptom = this.#findings.newSymptom(first)
-    if (symptom?.kind !== 'timeout') return first
-    this.#o.suspected(symptom.text)
+    const suspect = this.#findings.newFailure(first)
+    if (!suspect || !needsRepetition(suspect)) return first
+    this.#o.suspected(describeFailure(suspect[0]))
     const confirms = (run: RunResult): boolean => {
-      const again = this.#findings.newSymptom(run)
-      return again !== undefined && (again.key === symptom.key || again.kind !== 'timeout')
+      const again = this.#findings.newFailure(run)
+      return again !== undefined && (again[0].key === suspect[0].key || !needsRepetition(again))
     }
     const second = this.#runner.isInterrupted
       ? undefined
@@ -299,9 +303,9 @@ export class Search {
           keep: confirms,
           inRealTime: true,
         })
-    const symptoms = first.symptoms.filter(s => s.kind !== 'timeout')
-    const isCleared = second?.report.result === 'pass' && symptoms.length === 0
-    return second && (isCleared || confirms(second)) ? second : {...first, symptoms}
+    const failures = first.failures.filter(({anomaly}) => !mayBeSlowness(anomaly))
+    const isCleared = second?.report.result === 'pass' && failures.length === 0
+    return second && (isCleared || confirms(second)) ? second : {...first, failures}
   }
 
   /** Whether a program's unsynced writes can be tracked is known only when it is started. */
@@ -342,16 +346,16 @@ export class Search {
 
   /** The first run of each finding is kept, and the first that is inconclusive. */
   #keeps(result: RunResult): boolean {
-    const symptom = this.#findings.newSymptom(result)
-    if (result.symptoms.length > 0 && symptom?.kind !== 'timeout') return symptom !== undefined
+    const group = this.#findings.newFailure(result)
+    if (result.failures.length > 0 && !(group && needsRepetition(group))) return group !== undefined
     if (result.report.result === 'pass' || result.report.interrupted || this.#keptInconclusive) return false
     this.#keptInconclusive = true
     return true
   }
 
-  #checkStarted({report, steps, symptoms}: RunResult): void {
-    this.#falseStarts = steps.length + symptoms.length > 0 ? 0 : this.#falseStarts + 1
-    if (symptoms.length > 0) return
+  #checkStarted({report, steps, failures}: RunResult): void {
+    this.#falseStarts = steps.length + failures.length > 0 ? 0 : this.#falseStarts + 1
+    if (failures.length > 0) return
     const {error} = report
     if (this.#falseStarts < FALSE_STARTS_MAX && error?.exitCode !== EXIT.usage) return
     if (error) throw new ChronikError(error.code, report.exitCode, error.message, {next: error.next})

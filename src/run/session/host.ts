@@ -1,10 +1,12 @@
 // Runs `verify session`: it judges what has happened to a cluster since `cluster up`, and changes nothing in it.
+
 import {UsageError} from '../../base/errors.ts'
 import {type Lab, lab} from '../../lab/api.ts'
 import {moveTimeAxisTo, SessionClock} from '../../lab/session/clock.ts'
 import {sessionStartOf} from '../../lab/session/files.ts'
 import {restartTable} from '../../lab/session/restarts.ts'
 import {LabStopped} from '../../lab/step-recorder.ts'
+import {endFiles} from '../cluster-host/end-files.ts'
 import {copyRunningNodes, needsInspection} from '../cluster-host/leave.ts'
 import {LabParts} from '../cluster-host/parts.ts'
 import {writePlan} from '../cluster-host/plan-file.ts'
@@ -40,21 +42,24 @@ export async function onSession(
   writePlan(parts)
   emit({say: 'cluster', cluster: clusterReport(parts)})
   const error = await runSteps(parts)
+  // The regression test of a finding repeats them.
+  opened.cluster.actions.push(...steps.replayed.actions)
   const counted = await endLab(parts)
   if (needsInspection(parts, counted.loss)) copyRunningNodes(parts)
   opened.client.close()
-  opened.history.close()
-  parts.evidenceRecorder.end()
+  const writeError = endFiles(parts, () => writePlan(parts))
   const table = restartTable(steps.replayed.restarts, opened.contract.metadataGroup)
-  return {...summaryOf(parts, {times, error, counted, left: {stopped: 0}}), table}
+  return {...summaryOf(parts, {times, error: error ?? writeError, counted, left: {stopped: 0}}), table}
 }
 
 /** Returns the error that has ended the steps, unless a verdict says all about it. */
-async function runSteps({context, lab, signal}: LabParts): Promise<unknown> {
+async function runSteps(parts: LabParts): Promise<unknown> {
+  const {context, lab, signal} = parts
   try {
     await Promise.race([lab.run(context), aborted(signal)])
     return undefined
   } catch (thrown) {
+    parts.hasEndedEarly = true
     if (!signal.aborted) context.failed(thrown)
     return thrown instanceof LabStopped || isVerdict(thrown) ? undefined : thrown
   }

@@ -33,7 +33,7 @@ export interface Session {
 }
 
 export class SessionSteps {
-  replayed: ReplayedSession = {restarts: [], injected: 0, actionsInProgress: 0, lastActionMs: -Infinity}
+  replayed: ReplayedSession = {restarts: [], actions: [], injected: 0, actionsInProgress: 0, lastActionMs: -Infinity}
   written: Written = {values: new Set(), logs: []}
   readonly #parts: LabParts
   readonly #session: Session
@@ -122,7 +122,11 @@ export class SessionSteps {
     this.#hasCaughtUp = behind.length === 0
     if (this.#hasCaughtUp) context.found(title, pass({expected: title, seen: 'all nodes are up and have caught up'}))
     else if (cluster.snapshot().health === 'NO LEADER' && !this.#wasDisturbed)
-      context.check.that('the cluster has a leader', false, {expected: 'a leader', seen: 'none, without any fault'})
+      context.check.that('the cluster has a leader', false, {
+        expected: 'a leader',
+        seen: 'none, without any fault',
+        harm: 'timeout',
+      })
     else this.#lacks(title, `${nodeNames(behind)} did not catch up in time`, this.#advice('wait', 'chronik status'))
   }
 
@@ -171,7 +175,7 @@ export class SessionSteps {
   }
 
   #lacks(title: string, seen: string, because: string): void {
-    this.#parts.context.found(title, unknown({expected: title, seen, because}))
+    this.#parts.context.found(title, unknown({reason: 'not exercised', expected: title, seen, because}))
   }
 
   #advice(words: string, command: string): string {

@@ -74,7 +74,12 @@ function reportUntraceable(error: unknown, {judged}: SearchHost): void {
   if (error instanceof ChronikError && error.code === 'CHRONIK_NOT_APPLICABLE') {
     judged(TRACED, notApplicable(error.message))
   } else if (error instanceof Untraceable) {
-    const judgement = unknown({expected: 'a complete trace', seen: error.message, because: 'no crash state was tried'})
+    const judgement = unknown({
+      reason: 'error',
+      expected: 'a complete trace',
+      seen: error.message,
+      because: 'no crash state was tried',
+    })
     judged(error instanceof FailedByItself ? WORKS : TRACED, judgement)
   } else throw error
 }

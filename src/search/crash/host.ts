@@ -2,10 +2,10 @@
 import type {CrashCoverage} from '../../base/contracts/crash-search.ts'
 import type {FileSystemModel} from '../../base/contracts/power-loss.ts'
 import type {Judgement} from '../../checks/verdict.ts'
-import type {ReporterOptions} from './finding/reporter.ts'
+import type {EntryOptions} from './finding/entries.ts'
 import type {TitledJudgement} from './finding/verdict.ts'
 
-export interface SearchHost extends ReporterOptions {
+export interface SearchHost extends EntryOptions {
   signal: AbortSignal
   /** The user's time limit. */
   forMs?: number

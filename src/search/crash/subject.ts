@@ -107,7 +107,7 @@ export interface LoneNodes {
   accepts?(timeline: Timeline): boolean
 }
 
-/** What a finding's folder says about the program. It has no secrets. */
+/** What a finding's folder says about the program. Only `command` has secrets. */
 export interface Program {
   /** Its name, commands and settings. */
   summary: string[]

@@ -13,7 +13,7 @@ import {AcceptedCases, kindsIn} from './accepted-cases.ts'
 import {Batches, type BatchOptions, type BatchResult} from './batch.ts'
 import {Control} from './control.ts'
 import {describeEvidence} from './finding/describe.ts'
-import {Reporter, type ReportingHost} from './finding/reporter.ts'
+import {type VerdictHost, Verdicts} from './finding/verdicts.ts'
 import {
   excuse,
   Investigation,
@@ -41,7 +41,7 @@ const ON_ONE_NODE_FIRST = 3
 const FIRST_SHARE = 0.25
 const COPIES_OF_CASE = 8
 
-export interface SearchHost extends ReportingHost {
+export interface SearchHost extends VerdictHost {
   seed: string
   signal: AbortSignal
   workers: number
@@ -58,7 +58,7 @@ export class RestartSearch {
   readonly #host: SearchHost
   readonly #ended = new AbortController()
   readonly #batches: Batches
-  readonly #reporter: Reporter
+  readonly #verdicts: Verdicts
   readonly #accepted: AcceptedCases
   readonly #beganMs = realMs()
   readonly #triggers: Trigger[] = []
@@ -73,7 +73,7 @@ export class RestartSearch {
     setMaxListeners(0, signal)
     this.#host = host
     this.#batches = new Batches(servers, signal)
-    this.#reporter = new Reporter(this.#batches, host)
+    this.#verdicts = new Verdicts(this.#batches, host)
     this.#accepted = new AcceptedCases(host.accepted, this.#batches)
     this.tally = new Tally(servers, sequencesPerServer(this.#batches))
   }
@@ -90,22 +90,22 @@ export class RestartSearch {
     cancelTimer()
     if (failure) throw failure.error
     for (const {kind, seen, plan} of this.#suspects.keys())
-      if (seen.exit?.isCrash) this.#reporter.unshrunkCrash(kind, seen.exit, plan)
+      if (seen.exit?.isCrash) this.#verdicts.unshrunkCrash(kind, seen.exit, plan)
     if (this.#host.isShare && this.tally.counts.sequences + this.#suspects.size === 0) return
     const isOutOfTime = this.#host.forMs !== undefined || this.#leftMs() <= 0
-    this.#reporter.summarise([...this.tally.work(isOutOfTime), ...this.#undecided()], this.tally.summary)
+    this.#verdicts.summarise([...this.tally.work(isOutOfTime), ...this.#undecided()], this.tally.summary)
   }
 
   /** Runs one case, as the regression test of a finding does. */
   async check(one: RestartCase): Promise<void> {
     const result = await this.#runCase(one)
     this.tally.add(one, result)
-    this.#reporter.judgeCase(one, result)
+    this.#verdicts.judgeCase(one, result)
   }
 
   async #runListed(): Promise<void> {
     for (const entry of this.#accepted.entries) {
-      const {result = 'pass'} = this.#reporter.judgeListed(entry, await this.#runCase(entry.case)) ?? {}
+      const {result = 'pass'} = this.#verdicts.judgeListed(entry, await this.#runCase(entry.case)) ?? {}
       if (result !== 'pass') this.#accepted.avoid(entry.case)
       if (result === 'fail' && this.#host.failFast) return this.#ended.abort()
     }
@@ -157,7 +157,7 @@ export class RestartSearch {
     return [
       work,
       ...(left ? [timeLeftWords(left)] : []),
-      findingsWords(this.#reporter.count, this.#suspects.size),
+      findingsWords(this.#verdicts.count, this.#suspects.size),
     ].join(', ')
   }
 
@@ -230,14 +230,14 @@ export class RestartSearch {
     }
     const kinds = kindsIn(diagnosis.repeated)
     // A long sequence may well contain a known bug.
-    const mayBeKnown = this.#reporter.count > 0 || this.#accepted.listing(kinds).length > 0
+    const mayBeKnown = this.#verdicts.count > 0 || this.#accepted.listing(kinds).length > 0
     if (diagnosis.result === 'finding' && !diagnosis.isShrunk && mayBeKnown) {
       this.#suspects.set(suspect, 'not shrunk')
       return
     }
     if (diagnosis.result === 'changes by itself') {
       this.tally.counts.changeByThemselves++
-      this.#reporter.dismissed(kind, diagnosis.repeated)
+      this.#verdicts.dismissed(kind, diagnosis.repeated)
       // The suspect stays open until then, in case the time ends.
       const further = await this.#furtherSuspects(suspect, diagnosis.controls)
       this.#suspects.delete(suspect)
@@ -247,7 +247,7 @@ export class RestartSearch {
     this.#suspects.delete(suspect)
     const entry = this.#accepted.entryFor(diagnosis.repeated.case, kinds)
     if (entry) {
-      this.#reporter.foundAccepted(entry, kind, diagnosis.repeated)
+      this.#verdicts.foundAccepted(entry, kind, diagnosis.repeated)
       this.#accepted.avoid(diagnosis.repeated.case)
       // The other differences of that sequence may come from another bug.
       const all = kindsIn(suspect.seen)
@@ -261,7 +261,7 @@ export class RestartSearch {
     this.#triggers.push(trigger)
     this.tally.counts.explained++
     this.#dropExplained()
-    if (!isKnown) await this.#reporter.report(kind, diagnosis, trigger)
+    if (!isKnown) await this.#verdicts.report(kind, diagnosis, trigger)
     if (this.#host.failFast) this.#ended.abort()
   }
 
@@ -294,7 +294,7 @@ export class RestartSearch {
       const detail = state.startsWith('not ') ? `it was ${state}` : 'the search ended before it was confirmed'
       const key = `${suspect.kind} ${detail}`
       const count = (items.get(key)?.count ?? 0) + 1
-      if (count === 1) this.#reporter.undecided(suspect)
+      if (count === 1) this.#verdicts.undecided(suspect)
       items.set(key, {kind: 'difference', name: suspect.kind, result: 'open', reason: 'no verdict', detail, count})
     }
     return [...items.values()]

@@ -2,6 +2,8 @@ import {existsSync, statSync} from 'node:fs'
 import {resolve} from 'node:path'
 import {Flags, type Interfaces} from '@oclif/core'
 import {EXIT, type ExitCode, UsageError} from '../../../base/errors.ts'
+import {some} from '../../../base/lists.ts'
+import {oneLine} from '../../../base/one-line.ts'
 import {createBundle} from '../../../run/bundle.ts'
 import {BaseCommand} from '../../base.ts'
 import {reportedRun} from '../../reported-run.ts'
@@ -24,7 +26,9 @@ export default class ReportBundle extends BaseCommand {
     if (existsSync(out)) throw new UsageError(`${tildePath(out)} already exists; choose another file with --out.`)
     const {files, bytes} = await createBundle(run.dir, id, out)
     const compressed = statSync(out).size
-    if (this.asJson) this.json({run: run.id, bundle: out, files, bytes, packedBytes: compressed})
+    const omitted = run.report.filesWithSecrets ?? []
+    if (omitted.length > 0) this.inform([oneLine(`Files with secrets are left out: ${some(omitted)}.`)])
+    if (this.asJson) this.json({run: run.id, bundle: out, files, bytes, packedBytes: compressed, omitted})
     else this.out(`${tildePath(out)}   ${files} files, ${Math.ceil(compressed / 1024)} KB compressed`)
     this.next(`chronik report replay ${tildePath(out)}`)
     return EXIT.ok

@@ -10,7 +10,7 @@ import {readEvidence, type StoredEvidence} from '../../../lab/evidence/stored-ev
 import {loadWorkload} from '../../../lab/own-workload.ts'
 import {lastLines} from '../../../report/last-line.ts'
 import {distinctLimits} from '../../../report/limits.ts'
-import {countsOf, type Report} from '../../../report/report.ts'
+import {countsOf, type Report, verdictsOf} from '../../../report/report.ts'
 import {type Concluded, circumstancesOf, concluded, workOfRun} from '../../../report/run-work.ts'
 import {resultParts, toneOf, WORD} from '../../../report/text.ts'
 import {detailLines} from '../../../report/tty.ts'
@@ -72,9 +72,7 @@ export function judgeAgain(
   {allowsPartial = false, isStrict = false} = {},
 ): RecheckedRun {
   const stored = evidenceOf(run.dir)
-  // The search of a command stores no history, so its verdicts are carried over.
-  const hasEvidence = stored !== undefined || run.report?.cluster?.command !== undefined
-  if (!run.report || !hasEvidence)
+  if (!run.report || !(stored || needsNoEvidence(run.report)))
     throw new ChronikError(
       'CHRONIK_NO_EVIDENCE',
       EXIT.unknown,
@@ -103,6 +101,13 @@ export function judgeAgain(
     limits: distinctLimits([...(run.report.limits ?? []), ...verdicts.flatMap(({limit}) => limit ?? [])]),
     endedEarly,
   }
+}
+
+/** The search of a command and `verify restart` store no history, so their verdicts are carried over. */
+function needsNoEvidence(report: Report): boolean {
+  const verdicts = verdictsOf(report)
+  const hasOnlyAssertions = verdicts.length > 0 && verdicts.every(({check}) => check === 'lab-assertion')
+  return report.cluster?.command !== undefined || hasOnlyAssertions
 }
 
 export function recheckedJson(judged: RecheckedRun) {

@@ -38,8 +38,17 @@ export default class ReportMerge extends BaseCommand {
   }: Interfaces.InferredFlags<typeof ReportMerge.flags>): Promise<ExitCode> {
     if (this.words.length === 0 || !out)
       throw new UsageError("Specify each shard's folder and --out DIR.", ReportMerge.examples[0])
-    const summary = mergeShards(this.words, out, {allowsPartial, isStrict: strict, needsAccepted: file !== undefined})
-    if (file !== undefined) {
+    let isStored = true
+    const summary = mergeShards(this.words, out, {
+      allowsPartial,
+      isStrict: strict,
+      needsAccepted: file !== undefined,
+      notStored: why => {
+        isStored = false
+        this.err(why)
+      },
+    })
+    if (file !== undefined && isStored) {
       this.inform([
         addAccepted(
           file,
@@ -61,7 +70,7 @@ export default class ReportMerge extends BaseCommand {
         columns: terminalColumns(),
       }))
         this.verbatim(line)
-      this.out(`report ${tildePath(join(out, 'report.html'))}`)
+      if (isStored) this.out(`report ${tildePath(join(out, 'report.html'))}`)
       this.out(totalsLine(summary, 0, terminalColumns()))
     }
     return summary.exitCode

@@ -1,9 +1,10 @@
 import {once} from 'node:events'
-import {existsSync} from 'node:fs'
-import {join} from 'node:path'
+import {lstatSync} from 'node:fs'
+import {basename, join} from 'node:path'
 import {EXIT, type ExitCode} from '../../../base/errors.ts'
 import {executable} from '../../../base/io/node/on-path.ts'
-import {writeReports} from '../../../report/json.ts'
+import {writePage} from '../../../report/json.ts'
+import {addToInventory} from '../../../run/folder/inventory.ts'
 import {BaseCommand} from '../../base.ts'
 import {reportedRun} from '../../reported-run.ts'
 import {tildePath} from '../../status-table.ts'
@@ -17,7 +18,10 @@ export default class ReportOpen extends BaseCommand {
   protected async execute(): Promise<ExitCode> {
     const run = reportedRun(this.words, 'chronik report open -h')
     const page = join(run.dir, 'report.html')
-    if (!existsSync(page)) writeReports(run.dir, run.report)
+    if (!lstatSync(page, {throwIfNoEntry: false})) {
+      writePage(run.dir, run.report)
+      addToInventory(run.dir, basename(page))
+    }
     const opener = this.asJson || !process.stdout.isTTY ? undefined : openerOf(process.platform, process.env)
     const opened = opener !== undefined && (await started(opener, page))
     if (this.asJson) this.json({run: run.id, page, opened})

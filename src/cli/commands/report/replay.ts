@@ -4,6 +4,7 @@ import {type ExitCode, UsageError} from '../../../base/errors.ts'
 import {oneLine} from '../../../base/one-line.ts'
 import {runsRoot} from '../../../cluster/supervisor/registry.ts'
 import {extractBundle} from '../../../run/bundle.ts'
+import {inventoryCopy} from '../../../run/folder/inventory.ts'
 import {RUN_ID, readReport, stampOf} from '../../../run/runs.ts'
 import {BaseCommand} from '../../base.ts'
 import {judgeAgain, recheckedJson, recheckedLines} from './check.ts'
@@ -31,6 +32,7 @@ export default class ReportReplay extends BaseCommand {
       throw new UsageError(`${oneLine(file)} has no report.json that this version can read.`)
     }
     const dir = freeName(root, RUN_ID.test(id) ? id : `${stampOf(report.startedAt)}-${id}`)
+    inventoryCopy(incoming)
     renameSync(incoming, dir)
     const judged = judgeAgain({id: basename(dir), dir, report})
     if (this.asJson) this.json(recheckedJson(judged))

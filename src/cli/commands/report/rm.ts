@@ -1,5 +1,5 @@
 import {ChronikError, EXIT, type ExitCode, UsageError} from '../../../base/errors.ts'
-import {findRun, removeRun} from '../../../run/runs.ts'
+import {findRun, removeRuns} from '../../../run/runs.ts'
 import {BaseCommand} from '../../base.ts'
 import {tildePath} from '../../status-table.ts'
 
@@ -23,8 +23,8 @@ export default class ReportRm extends BaseCommand {
       ))
     )
       throw new ChronikError('CHRONIK_NOT_CONFIRMED', EXIT.usage, 'Nothing was done.')
+    removeRuns(runs.map(run => run.dir))
     for (const run of runs) {
-      removeRun(run.dir)
       if (this.asJson) this.json({run: run.id, deleted: true})
       else this.out(`Deleted ${run.id}`)
     }

@@ -1,4 +1,5 @@
 import {EXIT, type ExitCode} from '../../../base/errors.ts'
+import {storedForm} from '../../../report/stored-form.ts'
 import {reportLines} from '../../../report/tty.ts'
 import {BaseCommand} from '../../base.ts'
 import {withInvocation} from '../../invocation.ts'
@@ -14,7 +15,7 @@ export default class ReportShow extends BaseCommand {
 
   protected async execute(): Promise<ExitCode> {
     const run = reportedRun(this.words, 'chronik report show -h')
-    if (this.asJson) this.json(run.report)
+    if (this.asJson) this.json(storedForm(run.report))
     else
       for (const line of reportLines(run.report, {
         paint: (text, tone) => painted(text, tone, this.colour),

@@ -4,11 +4,11 @@ import {oneLine} from '../../../base/one-line.ts'
 import {contractOf} from '../../../engines/index.ts'
 import type {Report} from '../../../report/report.ts'
 import {jobsOf} from '../../../run/batch/schedule.ts'
+import {failuresOfRun, incidentOf} from '../../../run/explore/failures.ts'
 import {ScheduleFinding} from '../../../run/explore/finding.ts'
 import {LabRunner, type RunResult, type Subject} from '../../../run/explore/runner.ts'
 import {asExecuted} from '../../../run/explore/shrink.ts'
 import {storedTestCase} from '../../../run/explore/stored-run.ts'
-import {symptomsOf} from '../../../run/explore/symptoms.ts'
 import type {TestCase} from '../../../run/explore/test-case.ts'
 import {plantNamed} from '../../../run/plants.ts'
 import {engineOptionsAsTyped} from '../../../run/resolved-run.ts'
@@ -42,7 +42,7 @@ export default class ReportShrink extends BaseCommand {
     const refusal = (why: string, next?: string): ChronikError =>
       new ChronikError('CHRONIK_CANNOT_SHRINK', EXIT.labState, `Cannot shrink ${oneLine(id)}: ${why}.`, {next})
     if (report.result !== 'fail') throw refusal('it did not fail', 'chronik report ls')
-    if (symptomsOf(report).length === 0) throw refusal('it only timed out on a busy machine')
+    if (failuresOfRun(report).length === 0) throw refusal('it only timed out on a busy machine')
     const call = await storedCall(report)
     if (!call || !report.cluster?.scratch) throw refusal('it did not test a broker on a temporary cluster')
     const testCase = storedTestCase(dir)
@@ -54,7 +54,7 @@ export default class ReportShrink extends BaseCommand {
     try {
       const run = await this.#reproduce(runner, testCase, report)
       if (!run) return EXIT.interrupted
-      const executed = asExecuted(testCase, run.steps, run.symptoms[0].incident)
+      const executed = asExecuted(testCase, run.steps, incidentOf(run.failures[0], run.report))
       const finding = new ScheduleFinding({...run, testCase: executed, number: 0}, runner, options.outDir)
       if (!this.asJson) this.out(`reproduced: ${oneLine(finding.summary.text)}`)
       await finding.reduce({
@@ -73,21 +73,22 @@ export default class ReportShrink extends BaseCommand {
 
   /** Replays the whole schedule until it fails as the stored run did. Undefined if interrupted. */
   async #reproduce(runner: LabRunner, testCase: TestCase, report: Report): Promise<RunResult | undefined> {
-    const keys = symptomsOf(report).map(symptom => symptom.key)
+    const keys = failuresOfRun(report).map(failure => failure.key)
+    const names = new Set(failuresOfRun(report).map(({name}) => name))
     for (let attempt = 1; attempt <= ATTEMPTS; attempt++) {
       showProgress(this.screen, `replaying the whole run, attempt ${attempt} of ${ATTEMPTS}`)
       const run = await runner.run(testCase, report.seed, {
-        keep: ({symptoms}) => symptoms.some(({key}) => keys.includes(key)),
+        keep: ({failures}) => failures.some(({key}) => keys.includes(key)),
       })
       clearLine(this.screen)
       if (runner.isInterrupted) return undefined
-      const symptoms = run.symptoms.filter(symptom => keys.includes(symptom.key))
-      if (symptoms.length > 0) return {...run, symptoms}
+      const failures = run.failures.filter(failure => keys.includes(failure.key))
+      if (failures.length > 0) return {...run, failures}
       const {error, exitCode} = run.report
       if (error && run.steps.length === 0)
         throw new ChronikError(error.code, exitCode, error.message, {next: error.next})
     }
-    const message = `The failure (${keys.join(', ')}) did not recur in ${ATTEMPTS} replays of the run's faults.`
+    const message = `The failure (${[...names].join(', ')}) did not recur in ${ATTEMPTS} replays of the run's faults.`
     throw new ChronikError('CHRONIK_NOT_REPRODUCED', EXIT.unknown, message)
   }
 

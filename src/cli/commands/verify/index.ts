@@ -34,7 +34,7 @@ export default class Verify extends VerifyCommand {
         flags,
         words.slice(1).filter(word => !isLabFile(word)),
       )
-    const calls = selectedCalls(words, flags, this.placeTyped)
+    const calls = await selectedCalls(words, flags, this.placeTyped)
     // A regression test has workers of its own, so the tests of a folder run one at a time.
     return this.runSuites(calls, flags, {isSequential: areFolders})
   }

@@ -1,6 +1,11 @@
 import type {InsideRequest} from '../../../base/contracts/inside.ts'
 import type {NodeConfig, ReadyLine} from '../../../base/contracts/node-config.ts'
-import type {GroupChange, GroupState, NodeLive} from '../../../base/contracts/node-state.ts'
+import {
+  type GroupChange,
+  type GroupState,
+  type NodeLive,
+  withoutMeasurements,
+} from '../../../base/contracts/node-state.ts'
 import type {NodeFailure, NodeReading, NodeStateWord} from '../../../base/contracts/supervisor-protocol.ts'
 import {ChronikError, EXIT} from '../../../base/errors.ts'
 import {sameJson} from '../../../base/same-json.ts'
@@ -73,6 +78,8 @@ export abstract class NodeHandle {
   interception: Interception | undefined
   /** Set if its last process crashed or did not start. */
   failure: NodeFailure | undefined
+  /** Its last process was killed by the death of chronik's tracer. */
+  hasLostTracer = false
   stateError: StateError | undefined
   /** The file operation at which its last process was killed, such as `before fsync 1.log`. */
   diedAt: string | undefined
@@ -177,12 +184,7 @@ export abstract class NodeHandle {
     this.asOfWallMs = Date.now()
     // Some engines report their progress only in such responses, and waits depend on it. An unchanged response triggers
     // no event: a listener that requests the state on each change would loop forever.
-    const parts = [
-      'refused',
-      'groups',
-      ...(live.groups.length <= 1 || live.groups[0].firstObserved ? (['partitions', 'topicsUnknown'] as const) : []),
-    ] as const
-    if (parts.some(part => !sameJson(before?.[part], live[part]))) this.events.changed()
+    if (!before || !sameJson(withoutMeasurements(before), withoutMeasurements(live))) this.events.changed()
   }
 
   protected change(change: GroupChange): void {

@@ -1,7 +1,7 @@
 // Finds a panic, a fatal error or an unexpected exception in the output of a node, which may still be running.
 import {oneLine} from '../../../base/one-line.ts'
 import {EXCEPTION, type Explanation, FATAL_LEVEL, goPanicLine, tracebackFrom} from '../../../base/program-output.ts'
-import {redactText} from '../../../base/secrets.ts'
+import {knownSecrets} from '../../../base/redaction/known-secrets.ts'
 import {linesWithFrames, textsOf} from './node-output.ts'
 
 const MESSAGE_MAX = 300
@@ -61,6 +61,16 @@ export function panicIn(logFile: string, from: number): Panic | undefined {
   return undefined
 }
 
+/** The place of the panic or exception with which a traceback begins. */
+export function panicLocationIn(traceback: readonly string[]): string | undefined {
+  for (const {begins, read} of FORMATS) {
+    const index = traceback.findIndex(text => begins.test(text))
+    const location = index < 0 ? undefined : read(traceback.slice(index))?.location
+    if (location) return location
+  }
+  return undefined
+}
+
 /** The first panic of a node that is still running. */
 export function explainPanic(logFile: string, name: string): Explanation | undefined {
   const panic = panicIn(logFile, 0)
@@ -75,7 +85,7 @@ export function describePanic({message, location}: Found): string {
 
 /** Text of a node or a client, on one line. It is cut between words, because half a secret would not be redacted. */
 export function quoted(text: string): string {
-  const line = oneLine(redactText(text.trim()).shown)
+  const line = oneLine(knownSecrets.redactQuote(text.trim()))
   if (line.length <= MESSAGE_MAX) return line
   return `${line.slice(0, line.lastIndexOf(' ', MESSAGE_MAX) + 1)}…`
 }

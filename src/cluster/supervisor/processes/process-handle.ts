@@ -19,6 +19,7 @@ import {newMark} from '../../../base/io/node/process-mark.ts'
 import {timeoutClock} from '../../../base/io/node/timeout-clock.ts'
 import {within} from '../../../base/io/node/within.ts'
 import {describeOperation} from '../../../disk/tracer/sites.ts'
+import type {TracerWatch} from '../../../disk/tracer/tracer-watch.ts'
 import type {Engine, EngineCluster, Measured, NodeLaunch, ProcessIncarnation} from '../../../engines/engine.ts'
 import {isFilePoint, parseFilePoint} from '../../faults/file-point.ts'
 import {OutputCapture} from '../../output/capture.ts'
@@ -103,6 +104,7 @@ export class ProcessHandle extends NodeHandle {
   #reusable: ReusableProcess | undefined
   /** Undefined for a program that is known to be one process. */
   #tree: NodeProcesses | undefined
+  #tracer: TracerWatch | undefined
   readonly #sharedMemory = new SharedMemory()
   readonly #clock = new NodeClock()
   #isInGracePeriod = false
@@ -182,6 +184,8 @@ export class ProcessHandle extends NodeHandle {
     const child = reused ? {pid: reused.pid, ...reused.run(this.logFile)} : this.#spawn(launch, output.descriptor, mark)
     closeSync(output.descriptor)
     this.#child = child
+    this.#tracer = launch.tracer
+    this.hasLostTracer = false
     this.#portTaken = false
     this.#isCrashRequested = false
     this.#notStarted = undefined
@@ -201,6 +205,7 @@ export class ProcessHandle extends NodeHandle {
     const unwatch = isLauncher && this.isTraced ? this.fileRules?.onKill(() => this.#kill()) : undefined
     this.become('starting')
     this.#exited = child.ended.then(async how => {
+      this.hasLostTracer = launch.tracer?.hasDied() ?? false
       // SIGTERM ends a launcher script at once, while its program is still shutting down.
       await this.#tree?.end(() => how === 'SIGTERM' && this.#isInGracePeriod)
       unwatch?.()
@@ -332,6 +337,7 @@ export class ProcessHandle extends NodeHandle {
 
   #ended(how: string, output: OutputCapture): void {
     this.#endFileRules()
+    if (this.hasLostTracer) this.expectKilled("by the death of chronik's tracer")
     const expected = this.#expected
     const child = this.#child
     this.#child = undefined
@@ -396,6 +402,8 @@ export class ProcessHandle extends NodeHandle {
   }
 
   #send(id: ProcessId, signal: NodeJS.Signals): boolean {
+    // This kill may reach the tracer too.
+    if (signal === 'SIGKILL') this.#tracer?.hasDied()
     if (signal !== 'SIGKILL' || !this.#child?.stop)
       return this.#tree ? this.#tree.signal(signal) : signalProcess(id, signal)
     this.#child.stop()

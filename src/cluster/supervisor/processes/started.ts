@@ -6,10 +6,12 @@ import {ChronikError, EXIT} from '../../../base/errors.ts'
 import {oneLine} from '../../../base/one-line.ts'
 import {Permissions} from '../../../checks/promise/permissions.ts'
 import {matchWithDisk, recoveredStateOf} from '../../../checks/recovered-state.ts'
+import {tracerDied} from '../../../disk/tracer/tracer-watch.ts'
 import type {NodeHandle} from './node-handle.ts'
 
 /** A node that did not come up: how its process ended, and the error in its output. */
 export function diedStarting(n: NodeHandle, reported?: {code: string; message: string}): ChronikError {
+  if (n.hasLostTracer) return tracerDied(`n${n.config.node}`)
   const command = n.command ? `\nCommand: ${oneLine(n.command)}` : ''
   return new ChronikError(
     'CHRONIK_NODE_FAILED',

@@ -1,4 +1,5 @@
 import type {ClusterSnapshot} from '../../../base/contracts/supervisor-protocol.ts'
+import {isWritten} from '../../../base/finding/folder.ts'
 import {type GroupName, groupName, type NodeId} from '../../../base/ids.ts'
 import type {Verdict} from '../../../checks/verdict.ts'
 import {withNewerReadings} from '../../../cluster/replica-logs/node-state.ts'
@@ -86,7 +87,8 @@ export class LogRecorder {
     return found?.filter(({replicas}) => replicas.length > 0) ?? []
   }
 
+  /** No verdict rests on a capture, so a full disk must not end the step. */
   #append(capture: LogCapture): void {
-    appendCapture(this.#runDir, {atMs: this.#book.now(), ...capture})
+    isWritten(() => appendCapture(this.#runDir, {atMs: this.#book.now(), ...capture}))
   }
 }

@@ -4,6 +4,7 @@ import type {LinkShape} from '../../../base/contracts/action.ts'
 import type {DirectedLink} from '../../../base/contracts/faults.ts'
 import type {NodeId} from '../../../base/ids.ts'
 import {type Random, shuffled} from '../../../base/random.ts'
+import type {KnownAnomaly} from '../../../checks/anomalies/index.ts'
 import type {NetworkAction, ScheduleStep} from '../../schedule/model.ts'
 
 /** Which requests are sent during a step. By default, each node that may lead gets writes and reads. */
@@ -45,7 +46,7 @@ export interface RapidSituation {
 export interface Shortfall {
   title: string
   expected: string
-  seen: string
+  anomaly: KnownAnomaly
 }
 
 /** Draws a sequence of steps. It asks for the situation before each, because the leader changes in between. */

@@ -1,6 +1,8 @@
 // Asks leaders to hand over their leadership: first while they are isolated, and then on a recovered cluster.
+
 import type {NodeId} from '../../../base/ids.ts'
 import type {Random} from '../../../base/random.ts'
+import {anomaly} from '../../../checks/anomalies/index.ts'
 import {HANDS_OVER, type ScheduleStep} from '../../schedule/model.ts'
 import {ELECTION_WAIT} from './isolations.ts'
 import {
@@ -49,7 +51,7 @@ export function* requiredTransfers(
         return {
           title: HANDS_OVER,
           expected: 'another node leads after a transfer on a healthy cluster',
-          seen: `n${leader} still leads after it has accepted ${ATTEMPTS} requests`,
+          anomaly: anomaly('no-transfer', {nodes: [leader]}, {requests: ATTEMPTS}),
         }
       yield {...step, actions: [transferFrom(leader)]}
       if (!situation().wasApplied) return undefined

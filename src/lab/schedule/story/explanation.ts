@@ -1,4 +1,4 @@
-// Completes the story of a failure under rapid faults, and turns it into the lines of its verdict.
+// Completes the story of a failure, and turns it into the lines of its verdict.
 import type {RaftStory, StoryEvent} from '../../../base/contracts/raft-story.ts'
 import type {CallStack} from '../../../base/contracts/source-lines.ts'
 import type {NodeId} from '../../../base/ids.ts'
@@ -7,7 +7,7 @@ import {excerptOf} from '../../../disk/source-lines/excerpt.ts'
 import {frameText} from '../../../disk/source-lines/frame-text.ts'
 import {linesOf} from '../../../disk/source-lines/lookup.ts'
 import type {Timeline} from '../timeline.ts'
-import {type Sources, storyOfRequests} from './of-requests.ts'
+import {type RequestStory, type Sources, storyOfRequests} from './of-requests.ts'
 import {outputFor} from './output.ts'
 
 const LINES_MAX = 10
@@ -18,9 +18,9 @@ const FRAMES_MAX = 5
 
 export interface StorySources extends Sources {
   timeline: Pick<Timeline, 'faultsFor'>
-  logFiles: ReadonlyMap<NodeId, string>
-  timeOf(wallMs: number): number
-  stackOf(id: string): CallStack | undefined
+  /** Absent: the story has no output of the nodes. */
+  output?: {logFiles: ReadonlyMap<NodeId, string>; timeOf(wallMs: number): number}
+  stackOf?(id: string): CallStack | undefined
   /** What the user can add to get more evidence. */
   hint?: string
 }
@@ -28,11 +28,15 @@ export interface StorySources extends Sources {
 export type Explanation = Pick<Verdict, 'lines' | 'story'>
 
 export function explanationOf(verdict: Verdict, sources: StorySources): Explanation {
-  const {logsAreRight, story: told} = verdict.story ? {story: verdict.story} : storyOfRequests(verdict, sources)
-  const decisive = told.broken ?? told.events.at(-1)
-  if (!decisive) return {lines: verdict.lines}
-  const stack = told.broken?.stack === undefined ? undefined : sources.stackOf(told.broken.stack)
-  const story = {...told, events: withContext(told.events, decisive.atMs, sources), code: stack && codeOf(stack)}
+  const {
+    decisiveMs,
+    logsAreRight,
+    story: told,
+  }: RequestStory = verdict.story
+    ? {story: verdict.story, decisiveMs: verdict.story.broken?.atMs ?? sources.nowMs}
+    : storyOfRequests(verdict, sources)
+  const stack = told.broken?.stack === undefined ? undefined : sources.stackOf?.(told.broken.stack)
+  const story = {...told, events: withContext(told.events, decisiveMs, sources), code: stack && codeOf(stack)}
   // Many requests are refused under rapid faults, so the commonest error explains only a cluster that has stalled.
   const isOfSafety = story.broken !== undefined || story.events.some(({source}) => source === 'client')
   const own = verdict.lines.filter(({context, label}) => !(isOfSafety && context && label === 'error'))
@@ -49,10 +53,11 @@ export function explanationOf(verdict: Verdict, sources: StorySources): Explanat
 function withContext(
   events: readonly StoryEvent[],
   decisiveMs: number,
-  {logFiles, timeline, timeOf}: StorySources,
+  {output, timeline}: StorySources,
 ): StoryEvent[] {
   const faults = timeline.faultsFor(events, decisiveMs).slice(0, FAULTS_MAX)
-  const all = [...events, ...faults, ...outputFor(events, decisiveMs, logFiles, timeOf).slice(0, OUTPUT_LINES_MAX)]
+  const printed = output ? outputFor(events, decisiveMs, output.logFiles, output.timeOf) : []
+  const all = [...events, ...faults, ...printed.slice(0, OUTPUT_LINES_MAX)]
   return all.slice(0, LINES_MAX).sort((a, b) => a.atMs - b.atMs)
 }
 

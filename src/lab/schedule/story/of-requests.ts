@@ -1,4 +1,5 @@
 // The story of a failure that no broken rule explains: the requests that show it, and what the nodes believed then.
+import type {DescribedAnomaly} from '../../../base/contracts/anomaly.ts'
 import type {RaftStory, StoryEvent} from '../../../base/contracts/raft-story.ts'
 import {reportedIndexes} from '../../../base/contracts/reported-indexes.ts'
 import type {GroupName, NodeId} from '../../../base/ids.ts'
@@ -28,26 +29,66 @@ export interface Sources {
   group: GroupName
   evidence: Evidence
   /** They are used if the nodes do not report their roles. */
-  leaderships: readonly Leadership[]
+  leaderships?: readonly Leadership[]
+  /** The time of an anomaly whose evidence has none. */
+  nowMs: number
 }
 
 export interface RequestStory {
   story: RaftStory
+  /** The moment that the story leads to. */
+  decisiveMs: number
   /** Present if the disks show that the write in question was never lost. */
   logsAreRight?: string
 }
 
-/** Without a cited request, it tells of the last leaders. */
-export function storyOfRequests(verdict: Pick<Verdict, 'calls' | 'cites'>, sources: Sources): RequestStory {
-  const {evidence, group, leaderships} = sources
+/** Without a cited request, it tells of the leaders at the time of the first anomaly. */
+export function storyOfRequests(
+  verdict: Pick<Verdict, 'anomalies' | 'calls' | 'cites'>,
+  sources: Sources,
+): RequestStory {
+  const {evidence, leaderships = [], nowMs} = sources
+  const [anomaly] = verdict.anomalies ?? []
+  const hasReports = evidence.changes.some(change => change.group === anomaly?.facts.group)
+  const group = hasReports ? String(anomaly.facts.group) : sources.group
   const reports = evidence.changes.filter(change => change.group === group)
   const requests = citedRequests(verdict, evidence)
   const last = requests.at(-1)
-  const leaders = leadersAround(reports.length > 0 ? reportedLeaders(reports) : leaderships.map(leaderEvent), requests)
+  const decisiveMs = last?.atMs ?? anomaly?.atMs ?? nowMs
+  const seen = leaderships.length > 0 ? leaderships : claimedLeaders(evidence, anomaly?.facts.group)
+  const all = reports.length > 0 ? reportedLeaders(reports) : seen.map(leaderEvent)
+  const leaders = last ? leadersAround(all, requests) : leadersAt(all, decisiveMs)
   const told = requests.map(({atMs, node, source, text}) => ({atMs, node, source, text}))
-  const events = [...leaders, ...told, ...(last ? beliefAt(last, reports) : [])].sort((a, b) => a.atMs - b.atMs)
+  const events = [...leaders, ...told, ...(last ? beliefAt(last, reports) : momentOf(anomaly))].sort(
+    (a, b) => a.atMs - b.atMs,
+  )
   const {logsAreRight, ...stored} = (last && storedWrite(requests, last, evidence)) ?? {logs: []}
-  return {story: {group, events, ...stored}, logsAreRight}
+  return {story: {group, events, ...stored}, decisiveMs, logsAreRight}
+}
+
+/** The time of a timeout is that of the beginning of its wait. */
+function momentOf(anomaly: DescribedAnomaly | undefined): StoryEvent[] {
+  if (anomaly?.atMs === undefined) return []
+  const {atMs, harm, nodes} = anomaly
+  return [
+    {atMs, node: nodes.at(-1), source: 'state', text: harm === 'timeout' ? 'the wait begins' : 'the failure happens'},
+  ]
+}
+
+/** For nodes that report no terms: each change of the leader that they claim, or that they name for the partition. */
+function claimedLeaders({readings}: Evidence, group: unknown): Leadership[] {
+  const claims = readings.flatMap(({live, monotonicMs: atMs, node}) => {
+    const partition = live?.partitions.find(one => `${one.topic}/${one.partition}` === group)
+    const leader = partition?.leader || (live?.isLeader ? node : 0)
+    return leader ? {atMs, node: leader} : []
+  })
+  return claims.filter(({node}, at) => node !== claims[at - 1]?.node)
+}
+
+/** The two before this moment, and the next one. */
+function leadersAt(all: readonly StoryEvent[], atMs: number): StoryEvent[] {
+  const next = all.findLastIndex(leader => leader.atMs <= atMs) + 1
+  return all.slice(Math.max(0, next - 2), next + 1)
 }
 
 /** The first, and those that end last. */
@@ -64,15 +105,14 @@ function citedRequests({calls = [], cites}: Pick<Verdict, 'calls' | 'cites'>, ev
   return all.toSpliced(1, all.length - REQUESTS_MAX)
 }
 
-function requestOf({do: action, endedAtMs, invokedAtMs, node, number, result, value}: Operation): Request {
+function requestOf({do: action, endedAtMs, error, invokedAtMs, node, number, result, value}: Operation): Request {
   const what = value === undefined ? action : `write of ${valueWords(value)}`
-  const text = `${what}${node === undefined ? '' : ` on n${node}`} -> ${result}`
+  const text = `${what}${node === undefined ? '' : ` on n${node}`} -> ${result}${error === undefined ? '' : `: ${error}`}`
   return {atMs: endedAtMs ?? invokedAtMs, sentAtMs: invokedAtMs, node, source: 'client', operation: number, text}
 }
 
 /** Begins with the predecessor of the leader at the first request, because that may still believe that it leads. */
 function leadersAround(all: readonly StoryEvent[], requests: readonly Request[]): StoryEvent[] {
-  if (requests.length === 0) return all.slice(-LEADERS_MAX)
   const from = Math.max(0, all.findLastIndex(({atMs}) => atMs <= requests[0].atMs) - 1)
   // A single request is a write that is missing, so what followed it matters.
   const toMs = requests.length === 1 ? Infinity : (requests.at(-1) as Request).atMs

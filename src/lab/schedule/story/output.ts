@@ -2,7 +2,7 @@
 import type {StoryEvent} from '../../../base/contracts/raft-story.ts'
 import type {NodeId} from '../../../base/ids.ts'
 import {oneLine} from '../../../base/one-line.ts'
-import {redactText} from '../../../base/secrets.ts'
+import {knownSecrets} from '../../../base/redaction/known-secrets.ts'
 import {withoutLeadingTime} from '../../../cluster/output/own-time.ts'
 import {OutputReader} from '../../../cluster/output/reader.ts'
 
@@ -26,7 +26,7 @@ export function outputFor(
     for (const {text, wallMs} of new OutputReader(file, {lastBytes: BYTES_READ}).lines()) {
       const atMs = wallMs === undefined ? -Infinity : timeOf(wallMs)
       if (atMs < fromMs || atMs > toMs || text.trim() === '') continue
-      const shown = oneLine(redactText(withoutLeadingTime(text)).shown).slice(0, CHARACTERS_MAX)
+      const shown = oneLine(knownSecrets.redactQuote(withoutLeadingTime(text))).slice(0, CHARACTERS_MAX)
       printed.push({atMs, node, source: 'output', text: `n${node} prints: ${shown}`})
     }
   }

@@ -11,7 +11,8 @@ import {systemCode} from '../../../base/errors.ts'
 import {realMs} from '../../../base/io/node/real-time.ts'
 import {count} from '../../../base/plural.ts'
 import {covers, isOfCrash, withAcceptance} from '../../../checks/accepted-findings.ts'
-import {fail, unknown} from '../../../checks/verdict.ts'
+import {crashOf, fail, unknown} from '../../../checks/verdict.ts'
+import {anomaliesOf} from '../finding/anomalies.ts'
 import type {TitledJudgement} from '../finding/verdict.ts'
 import {statesWords} from '../summary/coverage-words.ts'
 import {addProgress, failureKey, type Progress, type StoredFailure, writeProgress} from './progress-file.ts'
@@ -66,14 +67,18 @@ export class SearchRecord {
     return this.#earlier.failures
       .filter(failure => !repeated.has(failureKey(failure)))
       .filter(({signature}) => !signature || !signatures.some(other => covers(other, signature)))
-      .map(({title, result, harm = 'harm', because, signature, dir, date}) => {
+      .map(({title, result, harm, because, signature, dir, date}) => {
         const parts = {
           expected: 'the program recovers',
-          seen: `${harm} on ${date}, with the same program and settings`,
+          seen: `${harm ?? 'harm'} on ${date}, with the same program and settings`,
           because,
           lines: [{label: 'files', text: dir}],
         }
-        const judgement = result === 'fail' ? withAcceptance(fail(parts), signature, accepted) : unknown(parts)
+        const anomalies = anomaliesOf({harm: harm ?? 'wrong-data'}, parts.seen)
+        const judgement =
+          result === 'fail'
+            ? withAcceptance(fail({...parts, anomalies}), signature, accepted)
+            : unknown({reason: 'undecided', ...parts})
         return {title: `in an earlier run: ${title}`, judgement}
       })
   }
@@ -118,15 +123,15 @@ export class SearchRecord {
 
   #failuresOf(findings: readonly TitledJudgement[]): StoredFailure[] {
     const [date] = new Date().toISOString().split('T')
-    return findings.flatMap(({title, judgement: {result, because, crash, signature}}) =>
+    return findings.flatMap(({title, judgement: {result, because, finding, signature}}) =>
       result === 'fail' || result === 'unknown'
         ? {
             title,
             result,
-            harm: crash?.harm,
+            harm: crashOf({finding})?.harm,
             because: because || title,
             signature: signature && isOfCrash(signature) ? signature : undefined,
-            dir: join(this.#runDir, crash?.dir ?? ''),
+            dir: join(this.#runDir, finding?.dir ?? ''),
             date,
           }
         : [],

@@ -3,6 +3,7 @@
 import {CALLER_SEPARATOR} from '../../../base/contracts/accepted-findings.ts'
 import {partitionPoint} from '../../../base/lists.ts'
 import type {Step} from '../../../disk/power-loss/states/step.ts'
+import {stableName} from '../../../disk/source-lines/crash-frames.ts'
 import {linesOf} from '../../../disk/source-lines/lookup.ts'
 import {knownInterpreterStack} from '../diagnosis/interpreter-stacks.ts'
 import {runOf} from '../diagnosis/same-faults.ts'
@@ -12,8 +13,6 @@ import type {SentRequest, Timeline} from '../trace/timeline.ts'
 const DEPTH = 16
 /** A function without a symbol is shown as an address, which changes with each build. */
 const ADDRESS = /\+0x[\da-f]+$/
-/** Compilers and the JVM number anonymous functions. */
-const GENERATED_NUMBER = /0x[\da-f]+|(?<=\$|\.func)\d+/g
 
 const requestsOfRun = new WeakMap<Timeline, SentRequest[]>()
 
@@ -48,7 +47,7 @@ export function callPathOf(timeline: Timeline, step: Step): string | undefined {
   const {operation} = step
   const stack = knownInterpreterStack(runOf(timeline, step), operation) ?? operation.stack ?? operation.mappedBy
   const names = (stack ? linesOf(stack).frames : []).map(frame => frame.function).filter(name => !ADDRESS.test(name))
-  const distinct = new Set(names.map(name => name.replace(GENERATED_NUMBER, '')))
+  const distinct = new Set(names.map(stableName))
   return [...distinct].slice(0, DEPTH).join(CALLER_SEPARATOR) || undefined
 }
 

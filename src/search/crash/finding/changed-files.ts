@@ -1,6 +1,7 @@
 // Compares the files of a crash state with the same files before the update that the crash has interrupted.
 
 import type {FileAtCrash, FileVersion} from '../../../base/contracts/crash-search.ts'
+import {knownSecrets} from '../../../base/redaction/known-secrets.ts'
 import {redactText} from '../../../base/secrets.ts'
 import {PAGE_BYTES, SparseFile} from '../../../disk/power-loss/states/sparse-file.ts'
 import {isWrite} from '../../../disk/power-loss/states/step.ts'
@@ -15,10 +16,9 @@ const EXCERPT = {before: 24, bytes: 56}
 const SECRET_BYTES = 256
 
 type Files = Map<string, SparseFile>
-type Redact = (text: string) => string
 
 /** The file of the operation that has caused the failure comes first. */
-export function changedFiles({state, culprit}: Pick<Finding, 'state' | 'culprit'>, redact: Redact): FileAtCrash[] {
+export function changedFiles({state, culprit}: Pick<Finding, 'state' | 'culprit'>): FileAtCrash[] {
   const step = culprit?.step ?? state.step
   const before = filesOf(beforeUpdate(state, step?.operation.endedMs ?? state.atMs))
   const after = filesOf(state)
@@ -35,7 +35,7 @@ export function changedFiles({state, culprit}: Pick<Finding, 'state' | 'culprit'
     const excerptAt = Math.max(0, at - EXCERPT.before)
     const versionIn = (files?: Files): FileVersion | undefined => {
       const file = files?.get(path)
-      return file && {bytes: file.size, excerpt: excerptOf(file, excerptAt, redact)}
+      return file && {bytes: file.size, excerpt: excerptOf(file, excerptAt)}
     }
     const versions = {before: versionIn(before), written: versionIn(written), after: versionIn(after)}
     return {path: shownPath(path), excerptAt, ...versions, differs}
@@ -71,9 +71,9 @@ function differenceOf(one: SparseFile | undefined, other: SparseFile | undefined
   return offsets.length > 0 ? {from: offsets[0], to: offsets[offsets.length - 1]} : undefined
 }
 
-function excerptOf(file: SparseFile, at: number, redact: Redact): string {
+function excerptOf(file: SparseFile, at: number): string {
   const around = textOf(file, Math.max(0, at - SECRET_BYTES), at + EXCERPT.bytes + SECRET_BYTES)
-  if (redactText(redact(around)).shown !== around) return ''
+  if (redactText(knownSecrets.redactOutput(around)).shown !== around) return ''
   return textOf(file, at, at + EXCERPT.bytes)
     .replace(/[^\0 -~]/g, '¤')
     .replaceAll('\0', '·')

@@ -4,7 +4,7 @@ import {join} from 'node:path'
 import type {KnownFinding} from '../../../base/contracts/accepted-findings.ts'
 import type {OriginalProgram} from '../../../base/contracts/crash-search.ts'
 import type {BugReport} from '../../../base/finding/bug-report.ts'
-import {type FindingFiles, makeFindingFolder} from '../../../base/finding/folder.ts'
+import {type FindingFiles, labTest, makeFindingFolder} from '../../../base/finding/folder.ts'
 import {indented, labFile, literal} from '../../../base/finding/lab-file.ts'
 import {writeImage} from '../../../disk/power-loss/states/image-files.ts'
 import {injectedStep} from '../diagnosis/error.ts'
@@ -33,7 +33,7 @@ export function filesOf(findings: SameFix, test: string, known: KnownFinding | u
     ...programOf(finding).files,
     ...(stacks.length > 0 && {'stacks.txt': `${stacks.join('\n')}\n`}),
   }
-  return {report: bugReportOf(findings, known), test, evidence}
+  return {report: bugReportOf(findings, known), test: labTest(test), evidence}
 }
 
 export function writeDisks(finding: Finding, dir: string): void {
@@ -45,7 +45,7 @@ export function writeDisks(finding: Finding, dir: string): void {
 
 export function testOf(name: string, finding: Finding, original: OriginalProgram | undefined): string {
   const {command, nodes} = programOf(finding)
-  const subject = command ? {command} : {cluster: {nodes}, damages: true}
+  const subject = command ? {command} : {cluster: {nodes}, damages: true, skipsIdleTime: true}
   const check = `crashStates.check(${literal(selectorOf(finding, original))}),`
   const step = `step(${literal(headlineOf(shownOf(finding)))}, () =>\n${indented(check)}\n)`
   return labFile({

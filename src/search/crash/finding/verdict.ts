@@ -1,13 +1,16 @@
 // Presents a finding as a verdict.
+
 import {isDeepStrictEqual} from 'node:util'
-import type {AcceptedList, KnownFinding} from '../../../base/contracts/accepted-findings.ts'
+import type {CrashSignature, KnownFinding} from '../../../base/contracts/accepted-findings.ts'
 import type {CrashFinding, FailedCell, FileAtCrash, OriginalProgram} from '../../../base/contracts/crash-search.ts'
 import {fileSystemWords} from '../../../base/contracts/power-loss.ts'
 import {count} from '../../../base/plural.ts'
-import {withAcceptance} from '../../../checks/accepted-findings.ts'
-import {fail, filesLines, type Judgement, labelled, unknown} from '../../../checks/verdict.ts'
+import {slug} from '../../../base/slug.ts'
+import {fail, type Judgement, labelled, unknown} from '../../../checks/verdict.ts'
 import {siteOf} from '../../../disk/tracer/sites.ts'
+import type {FindingReporter, SavedFiles} from '../../../lab/finding-reporter.ts'
 import {firstCrashOf, isCleanStop} from '../trace/timeline.ts'
+import {anomaliesOf} from './anomalies.ts'
 import {codeLines, codeOf} from './code.ts'
 import {describeLosses, describeState, headlineOf, operationsAround, traceLines} from './describe.ts'
 import {type Finding, shownOf} from './finding.ts'
@@ -43,16 +46,14 @@ export interface Presentation {
   known?: KnownFinding
   original?: OriginalProgram
   whyWarning?: WarningReason
-  accepted?: AcceptedList
-  /** The finding's folder, relative to the run folder, and the command that runs the finding's regression test. */
-  saved?: {dir: string; rerun: string}
+  saved?: SavedFiles
   files?: FileAtCrash[]
   cells?: FailedCell[]
 }
 
-export function verdictOf(findings: SameFix, presentation: Presentation): TitledJudgement {
+export function verdictOf(findings: SameFix, presentation: Presentation, reporter: FindingReporter): TitledJudgement {
   const finding = shownOf(findings[0])
-  const {known, original, accepted, saved, files, cells = []} = presentation
+  const {known, original, saved, files, cells = []} = presentation
   const whyWarning = presentation.whyWarning === 'accepted' ? undefined : presentation.whyWarning
   const {state, violation, culprit, cause, repeats, fileSystems} = finding
   const first = firstCrashOf(state)
@@ -76,7 +77,6 @@ export function verdictOf(findings: SameFix, presentation: Presentation): Titled
     ...labelled('known', known && [`docs/findings.md lists this bug as ${known.id}`]),
     ...labelled('note', whyWarning && [describeWarning(whyWarning, finding)]),
     ...labelled('proof', [describeRepeats(finding)]),
-    ...(saved ? filesLines(saved.dir, saved.rerun) : []),
   ]
   const site = culprit && siteOf(culprit.step.operation)
   const crash: CrashFinding = {
@@ -91,7 +91,6 @@ export function verdictOf(findings: SameFix, presentation: Presentation): Titled
     isRepaired: finding.isRepaired,
     isBeforeFirstAcknowledgement: isEarly || undefined,
     known: known?.id,
-    dir: saved?.dir,
     node: state.node,
     operations: hasCrash ? operationsAround(state, cause && culprit?.step, DISTANCE.report) : [],
     code: code.length > 0 ? code : undefined,
@@ -101,18 +100,23 @@ export function verdictOf(findings: SameFix, presentation: Presentation): Titled
   }
   const title = headlineOf(finding)
   const parts = {expected: 'the program recovers', seen: harm, nodes: violation.nodes, lines}
-  const failed = {...fail({...parts, because: cause?.text}), crash}
-  if (whyWarning) return {title, judgement: {...failed, result: 'not applicable', warning: true}}
+  const failed = fail({...parts, anomalies: anomaliesOf(violation, harm), because: cause?.text})
+  const name = slug(`${crash.cause ?? crash.harm} ${crash.file ?? ''}`)
+  const reported = (judgement: Judgement, signature?: CrashSignature): TitledJudgement => ({
+    title,
+    judgement: reporter.report(judgement, {of: 'crash', details: crash, name, saved, signature}),
+  })
+  if (whyWarning) return reported({...failed, result: 'not applicable', warning: true})
   if (findings[0].isUnconfirmed) {
     const because = 'a real kill did not repeat it, and the trace does not show every change to mapped files'
-    return {title, judgement: {...unknown({...parts, because}), crash}}
+    return reported(unknown({...parts, reason: 'undecided', because}))
   }
   const lost = findings.map(shownOf).find(one => one.violation.harm === 'loss')
   const loss = lost && {loss: {permitted: false, summary: lost.violation.message}}
   const [signature] = signaturesOf(findings)
   const widest = signaturesOf(findings, widestSignatureOf)
   const entries = signature && !isDeepStrictEqual(widest, [signature]) ? widest : undefined
-  return {title, judgement: withAcceptance({...failed, ...loss, acceptedBy: entries}, signature, accepted)}
+  return reported({...failed, ...loss, acceptedBy: entries}, signature)
 }
 
 /** The other failures that the same fix cures, each with its trigger. */

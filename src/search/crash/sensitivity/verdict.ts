@@ -4,6 +4,7 @@ import type {CrashCoverage, Sensitivity} from '../../../base/contracts/crash-sea
 import type {Limit} from '../../../base/contracts/limits.ts'
 import type {WorkItem} from '../../../base/contracts/work.ts'
 import {some} from '../../../base/lists.ts'
+import {described} from '../../../checks/anomalies/index.ts'
 import {fail} from '../../../checks/verdict.ts'
 import {siteName} from '../../../disk/tracer/sites.ts'
 import type {CheckResults} from '../check/check-results.ts'
@@ -47,7 +48,7 @@ export function weakTestWarning(
   ]
   const judgement = fail({
     expected: 'a failure on a disk that has lost data',
-    seen: `it also passes ${accepted.filter(Boolean).join(', and ')}`,
+    anomalies: [described('weak-check', 'wrong result', `it also passes ${accepted.filter(Boolean).join(', and ')}`)],
     lines: [{label: 'fix', text: advice}],
   })
   const title = `this test cannot detect ${emptied === 'fails' ? 'a missing fsync' : 'a loss'}`

@@ -69,7 +69,7 @@ export class CommandCrashStates implements CrashStates {
   }
 
   async #newSubject(): Promise<CommandSubject | AdapterSubject> {
-    const {signal, redact, env, noShortcuts, sameFileSystem} = this.#context
+    const {signal, env, noShortcuts, sameFileSystem} = this.#context
     const why = process.platform === 'linux' ? await whyNoTracing() : 'tracing needs Linux'
     if (why !== undefined) throw new Untraceable(`the run cannot be crashed: ${why}`)
     await this.#openRecord()
@@ -77,7 +77,7 @@ export class CommandCrashStates implements CrashStates {
     const directory = new TracedDirectory(env, this.#calibration.names, {noShortcuts, sameFileSystem})
     this.#directories.push(directory)
     const {command} = this
-    const options = {...this.#calibration, signal, redact, noShortcuts, isFirst: this.#directories.length === 1}
+    const options = {...this.#calibration, signal, noShortcuts, isFirst: this.#directories.length === 1}
     return command.adapter === undefined
       ? new CommandSubject(command, directory, options)
       : new AdapterSubject(command, directory, options, this.#learned)

@@ -1,7 +1,7 @@
 // Tells the host about a search: its progress and each finding while it runs, and then its verdict.
 
 import {everyRealMs} from '../../../base/io/node/real-time.ts'
-import {type Entry, FindingReporter} from '../finding/reporter.ts'
+import {type Entry, FindingEntries} from '../finding/entries.ts'
 import type {TitledJudgement} from '../finding/verdict.ts'
 import type {SearchHost} from '../host.ts'
 import {restartKey} from '../scheduling/ledger.ts'
@@ -19,7 +19,7 @@ export class SearchReport {
   readonly #search: SearchState
   readonly #host: SearchHost
   readonly #notes: string[]
-  readonly #reporter: FindingReporter
+  readonly #entries: FindingEntries
   /** The time of the first trace, which the search's clock includes. */
   readonly #traceMs: number
   /** What has been printed of each entry, and with which number. */
@@ -33,7 +33,7 @@ export class SearchReport {
     this.#search = search
     this.#host = host
     this.#notes = notes
-    this.#reporter = new FindingReporter(search.findings, search.severity, host)
+    this.#entries = new FindingEntries(search.findings, search.severity, host)
     this.#traceMs = search.budget.elapsedMs
   }
 
@@ -85,7 +85,7 @@ export class SearchReport {
   #showProgress(): void {
     const search = this.#search
     const coverage = coverageOf(search)
-    const entries = this.#reporter.update(originalOf(search))
+    const entries = this.#entries.update(originalOf(search))
     const diagnosed = entries.filter(({shows}) => shows)
     const suspects = entries.filter(({shows, verdict}) => !shows && verdict.judgement.result === 'fail')
     this.#host.emit({say: 'progress', text: progressOf(search, diagnosed.length, suspects.length)})
@@ -131,12 +131,12 @@ export class SearchReport {
   #reportFindings(): void {
     const {record} = this.#search.options
     const coverage = coverageOf(this.#search)
-    const entries = this.#reporter.update(originalOf(this.#search), {isLast: true})
+    const entries = this.#entries.update(originalOf(this.#search), {isLast: true})
     this.#showFirstStep()
     for (const entry of entries) if (this.#shown.has(entry)) this.#show(entry)
     const found = entries.map(entry => this.#numbered(entry))
     record?.save(coverage, found)
-    this.#notes.push(...(record?.notes ?? []), ...this.#reporter.notes, ...notesOnReuse(this.#search))
+    this.#notes.push(...(record?.notes ?? []), ...this.#entries.notes, ...notesOnReuse(this.#search))
     for (const {title, judgement, number} of this.#withEarlier(found)) this.#host.judged(title, judgement, number)
     this.#host.emit({say: 'search', coverage, pending: []})
   }

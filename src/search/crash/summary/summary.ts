@@ -130,7 +130,7 @@ export function judgeCoverage(search: SearchState): Judgement {
   if (result === 'pass') return {...pass(parts), source: 'client history', work}
   const advice = coverage.neededMs === undefined ? [] : [timeAdvice(coverage)]
   const because = [...openLines(open), ...advice].join('; ') || 'a state has failed'
-  return {...unknown({...parts, because}), work, ...(isPartial && {partial: true})}
+  return {...unknown({...parts, reason: 'not exercised', because}), work, ...(isPartial && {partial: true})}
 }
 
 /** Explains why a search has become slow, also if it is then interrupted. */

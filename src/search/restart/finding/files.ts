@@ -1,7 +1,9 @@
 // What `verify restart` supplies for the folder of a finding: its bug report and its lab.
+
 import type {ServerPlan} from '../../../base/contracts/restart-case.ts'
 import type {Paragraph} from '../../../base/finding/bug-report.ts'
 import type {FindingFiles} from '../../../base/finding/folder.ts'
+import {labTest} from '../../../base/finding/folder.ts'
 import {indented, labFile, literal} from '../../../base/finding/lab-file.ts'
 import type {Diagnosis, Evidence, Repeated} from '../investigation.ts'
 import {describeCalls, describeEvidence, describeServer, titleOf} from './describe.ts'
@@ -35,10 +37,16 @@ export function filesOf({name, found, similar, hasScript}: Example, program: str
     ],
   }
   const test = labFile({
-    options: {name, proves: 'A restart after these calls changes nothing.', needs: ['generated-calls'], damages: true},
+    options: {
+      name,
+      proves: 'A restart after these calls changes nothing.',
+      needs: ['generated-calls'],
+      damages: true,
+      skipsIdleTime: true,
+    },
     run: sourceOfTest(repeated),
   })
-  return {report, test}
+  return {report, test: labTest(test)}
 }
 
 function sourceOfTest({case: one, failed, tried}: Repeated): string {

@@ -1,6 +1,9 @@
 // The script that repeats a finding with Node.js and the broker alone.
 import type {StandaloneScript} from '../../../base/contracts/generated-calls.ts'
 import type {ServerPlan} from '../../../base/contracts/restart-case.ts'
+import {literal, SECRET_READER, secretsOfLab} from '../../../base/finding/lab-file.ts'
+import {isDistinctive} from '../../../base/redaction/echoes.ts'
+import {knownSecrets} from '../../../base/redaction/known-secrets.ts'
 import {hasTimer} from '../../../workloads/generated/arguments.ts'
 import type {SequenceRun} from '../sequence-run.ts'
 import type {NodeLaunch} from '../server.ts'
@@ -83,6 +86,13 @@ function $compare(...states) {
   process.exit(changed.length > 0 ? 1 : 0)
 }`
 
+/** It exits with 2, because 0 and 1 are the script's verdicts. */
+const READ_SECRET = `function ${SECRET_READER}(name) {
+  if (process.env[name]) return process.env[name]
+  console.error(\`Set the environment variable \${name} to its secret.\`)
+  process.exit(2)
+}`
+
 /** Why no script can repeat a finding, if none can. */
 export function whyNoScript(
   script: StandaloneScript | undefined,
@@ -95,12 +105,13 @@ export function whyNoScript(
   return run.failure?.across === 'replica' ? 'it compares replicas' : undefined
 }
 
+/** Undefined if the engine's own code has a secret, which cannot be replaced in it. */
 export function scriptOf(
   script: StandaloneScript,
   {restarts, nodes}: ServerPlan,
   {made, scope, failure}: SequenceRun,
   launches: readonly NodeLaunch[],
-): string {
+): string | undefined {
   const paths = failure?.differences.map(({path}) => path) ?? []
   // The script does not read until the state is quiet, so it waits for work that a broker does once a second.
   const waitMs = (made.some(({args}) => hasTimer(args)) ? 4_000 : 3_000) + (nodes > 1 ? 5_000 : 0)
@@ -118,9 +129,13 @@ export function scriptOf(
   const portable = launches.map(({dir, client: _, ...launch}) =>
     JSON.parse(JSON.stringify(launch).replaceAll(dir, '{dir}')),
   )
+  const ofEngine = [script.prelude, script.state(scope, paths), ...rounds]
+  if (ofEngine.some(code => knownSecrets.spansIn(code).some(({value}) => isDistinctive(value)))) return undefined
+  const started = literal(portable)
   return `${[
     '// Run it with Node.js 20.16 or later. It exits with 1 if the restart changes the state. The calls are at the end.',
-    `const $nodes = ${JSON.stringify(portable, null, 2)}`,
+    ...(secretsOfLab(started).length > 0 ? [READ_SECRET] : []),
+    `const $nodes = ${started}`,
     `const $paths = ${JSON.stringify(paths)}`,
     `const {host, port} = ${JSON.stringify(launches[0].client)}`,
     HARNESS,

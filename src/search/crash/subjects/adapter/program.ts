@@ -1,11 +1,11 @@
 // Describes an adapter, and a failed conversation with it, for the folder of a finding.
 
 import type {CrashAdapter} from '../../../../base/contracts/crash-search.ts'
-import {shellWord} from '../../../../base/shell-word.ts'
+import {scriptWord} from '../../../../base/finding/secret-variables.ts'
 import type {Program} from '../../subject.ts'
 import {NODE} from '../directory/command-timeline.ts'
 import {withRelativePrograms} from '../directory/portable.ts'
-import {shownCommand, summaryOf} from '../directory/program.ts'
+import {summaryOf} from '../directory/program.ts'
 import {TEMPORARY, WORK} from '../directory/traced-directory.ts'
 import {type Call, concurrentWith, isRead, requestText, responseText} from './protocol.ts'
 
@@ -23,13 +23,12 @@ const INSTRUCTIONS = `The adapter is a small program that makes one call to the 
 | \`n${NODE}.log\` | What the program printed besides its responses |`
 
 export function programOfAdapter(adapter: CrashAdapter): Program {
-  const command = shownCommand(adapter)
   return {
     summary: summaryOf(adapter),
-    files: {'start.sh': startScript(command.adapter)},
+    files: {'start.sh': startScript(adapter.adapter)},
     instructions: INSTRUCTIONS,
     nodes: 1,
-    command: withRelativePrograms(command, process.cwd()),
+    command: withRelativePrograms(adapter, process.cwd()),
   }
 }
 
@@ -87,7 +86,7 @@ sed "s|^open$|open $work/${WORK}|" "$here/${REQUESTS}" | {
     done
     exit
   done
-} | TMPDIR="$work/${TEMPORARY}" /bin/sh -c ${shellWord(adapter)} >"$work/responses" || true
+} | TMPDIR="$work/${TEMPORARY}" /bin/sh -c ${scriptWord(adapter)} >"$work/responses" || true
 last=$(tr -cd ' -~' <"$work/last")
 echo "request:  $(tail -n 1 "$here/${REQUESTS}" | cut -c 1-200)"
 echo "response: $(printf '%s\\n' "\${last:-none}" | cut -c 1-200)"

@@ -29,5 +29,5 @@ export function afterFinalRead(
   const failures = [workload, ...(verdict.anomalies ?? []).map(({kind}) => `${workload}: ${kind}`)]
   if (retryMs === limitMs) for (const failure of failures) timeouts.expired(failure)
   if (failures.every(failure => timeouts.hasExpired(failure))) return verdict
-  return {...verdict, result: 'unknown', because: `${verdict.seen}, after a shortened final read`}
+  return {...verdict, result: 'unknown', reason: 'unreadable', because: `${verdict.seen}, after a shortened final read`}
 }

@@ -3,7 +3,8 @@ import {basename, dirname, join} from 'node:path'
 import type {ClusterSnapshot} from '../../../../base/contracts/supervisor-protocol.ts'
 import {invariant} from '../../../../base/invariant.ts'
 import {packageRoot, packageVersion} from '../../../../base/package-root.ts'
-import {redactArguments, redacted} from '../../../../base/secrets.ts'
+import {knownSecrets} from '../../../../base/redaction/known-secrets.ts'
+import {redacted} from '../../../../base/secrets.ts'
 import {nodeConfigs} from '../../../../cluster/supervisor/files/plan.ts'
 import {readSpec} from '../../../../cluster/supervisor/files/spec.ts'
 import {engineOf, releaseOf} from '../../../../engines/index.ts'
@@ -62,8 +63,9 @@ function withBundle(path: string): string[] {
 
 /** Without directories, numbers that may be ports, and the cluster's id and name. */
 function portable(words: string[], {dir, clusterId, cluster}: ClusterSnapshot): string {
-  return redactArguments(words)
-    .shown.map(word => word.replaceAll(dir, '').replaceAll(clusterId, 'ID').replaceAll(cluster, 'NAME'))
+  return knownSecrets
+    .redactCommand(words)
+    .map(word => word.replaceAll(dir, '').replaceAll(clusterId, 'ID').replaceAll(cluster, 'NAME'))
     .map(word => word.replace(/\/[^\s:=,]*\//g, '').replace(/\b\d{4,5}\b/g, 'N'))
     .join(' ')
 }

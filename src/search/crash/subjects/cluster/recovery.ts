@@ -173,7 +173,7 @@ export async function checkRecords(session: Session, lastOffset: number): Promis
     )
   const undecided = [lost.undecided, wrong.undecided].find(({count}) => count > 0)
   const parts = {expected: 'every acknowledged record', seen: ''}
-  return undecided ? unknown({...parts, because: reasonsOf(undecided)}) : pass(parts)
+  return undecided ? unknown({reason: 'undecided', ...parts, because: reasonsOf(undecided)}) : pass(parts)
 }
 
 function lossIn({timeline, terms}: Session, count: number): Violated {

@@ -7,6 +7,7 @@ import {errorKind} from '../../../../base/error-kind.ts'
 import {timeoutClock} from '../../../../base/io/node/timeout-clock.ts'
 import {some} from '../../../../base/lists.ts'
 import {explainCommand, linesOf, withLastLines} from '../../../../base/program-output.ts'
+import {knownSecrets} from '../../../../base/redaction/known-secrets.ts'
 import {withoutFrames} from '../../../../base/stack-frames.ts'
 import {formatDuration} from '../../../../base/units.ts'
 import {isCrash, isCrashSignal} from '../../../../cluster/supervisor/processes/crash.ts'
@@ -57,7 +58,6 @@ export interface SubjectOptions extends Calibration {
   signal: AbortSignal
   /** It tests the user's commands, and learns the generated names. */
   isFirst: boolean
-  redact?(text: string): string
   noShortcuts?: boolean
 }
 
@@ -283,8 +283,8 @@ export abstract class DirectorySubject<T extends CommandTimeline> implements Sub
 
   /** The anomalies quote the program, and are stored in files that the user commits. */
   protected withoutSecrets(failed: Failed): Failed {
-    const {redact = String} = this.options
-    const violations = failed.violations.map(one => ({...one, anomalies: one.anomalies?.map(text => redact(text))}))
+    const redact = (text: string): string => knownSecrets.redact(text)
+    const violations = failed.violations.map(one => ({...one, anomalies: one.anomalies?.map(redact)}))
     return {...failed, violations}
   }
 

@@ -2,10 +2,10 @@
 
 import {basename, resolve} from 'node:path'
 import type {CrashCommand, CrashProgram} from '../../../../base/contracts/crash-search.ts'
+import {scriptWord} from '../../../../base/finding/secret-variables.ts'
 import {some} from '../../../../base/lists.ts'
 import {packageVersion} from '../../../../base/package-root.ts'
-import {echoRedactor, redactText} from '../../../../base/secrets.ts'
-import {shellWord} from '../../../../base/shell-word.ts'
+import {knownSecrets} from '../../../../base/redaction/known-secrets.ts'
 import {COMMAND_PARTS} from '../../../../lab/request.ts'
 import type {Identity} from '../../continuation/progress-file.ts'
 import type {Program} from '../../subject.ts'
@@ -27,15 +27,11 @@ const INSTRUCTIONS = `\`./start.sh\` runs the check on a copy of the directory, 
 | \`${INPUT_FILE}\` | What the run had printed by then, which is the input of the check |
 | \`n${NODE}.log\` | The output of the check that failed |`
 
+/** Without their secrets. */
 function partsOf(command: CrashProgram): Array<[part: string, text: string]> {
-  const parts = COMMAND_PARTS.flatMap(part => (command[part] === undefined ? [] : {part, ...redactText(command[part])}))
-  const redact = echoRedactor(parts.flatMap(({secrets}) => secrets)) ?? String
-  return parts.map(({part, shown}) => [part, redact(shown)])
-}
-
-/** Without its secrets. */
-export function shownCommand<T extends CrashProgram>(command: T): T {
-  return {...command, ...Object.fromEntries(partsOf(command))}
+  return COMMAND_PARTS.flatMap(part =>
+    command[part] === undefined ? [] : [[part, knownSecrets.redact(command[part])]],
+  )
 }
 
 export function summaryOf(command: CrashProgram): string[] {
@@ -52,13 +48,12 @@ function jarsOf(command: string): string[] {
 }
 
 export function programOf(command: CrashCommand): Program {
-  const shown = shownCommand(command)
   return {
     summary: summaryOf(command),
-    files: {'start.sh': startScript(shown.check)},
+    files: {'start.sh': startScript(command.check)},
     instructions: INSTRUCTIONS,
     nodes: 1,
-    command: withRelativePrograms(shown, process.cwd()),
+    command: withRelativePrograms(command, process.cwd()),
   }
 }
 
@@ -72,7 +67,7 @@ trap 'rm -rf "$work"' EXIT
 trap 'exit 130' INT TERM
 cp -a "$here/n${NODE}/." "$work"
 cd "$work/${WORK}"
-TMPDIR="$work/${TEMPORARY}" /bin/sh -c ${shellWord(check)} <"$here/${INPUT_FILE}"
+TMPDIR="$work/${TEMPORARY}" /bin/sh -c ${scriptWord(check)} <"$here/${INPUT_FILE}"
 `
 }
 

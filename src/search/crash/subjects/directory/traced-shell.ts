@@ -10,14 +10,16 @@ import {setImmediate} from 'node:timers/promises'
 import {invariant} from '../../../../base/invariant.ts'
 import {executable} from '../../../../base/io/node/on-path.ts'
 import {timeoutClock} from '../../../../base/io/node/timeout-clock.ts'
+import {endWithoutVerdict} from '../../../../base/no-verdict.ts'
 import {hasJournalOpen} from '../../../../disk/power-loss/undo/completeness.ts'
 import {readHeader} from '../../../../disk/power-loss/undo/journal.ts'
-import {tracerPath} from '../../../../disk/tracer/tracer.ts'
+import {TracerWatch, tracerDied} from '../../../../disk/tracer/tracer-watch.ts'
 
 export const OUTPUT_BYTES_MAX = 16_000_000
 /** How much is kept of output that is only shown. */
 const SHOWN_BYTES_MAX = 256 << 10
 const DEATH_MS = 5_000
+const TRACED = 'the program'
 /**
  * When this process ends, it kills the process group on the last line of its input, and removes a directory. It changes
  * the modes only of directories, because a file may be a hard link to one of the user's.
@@ -83,6 +85,7 @@ export class TracedShell {
   readonly #options: {cwd: string; env: NodeJS.ProcessEnv}
   readonly #guard: ChildProcess
   #group: number | undefined
+  #tracer: TracerWatch | undefined
 
   constructor(o: ShellOptions) {
     this.#side = o.side
@@ -118,7 +121,9 @@ export class TracedShell {
     const stdio = [openSync(inputPath, 'r'), (output ?? log).writeFd, log.writeFd]
     const env: NodeJS.ProcessEnv = {...this.#options.env, ...further, PWD: cwd}
     const preload = `LD_PRELOAD=${[library, env.LD_PRELOAD].filter(Boolean).join(':')}`
-    const [program, ...args] = [...(library ? ['/usr/bin/env', preload] : [tracerPath()]), '/bin/sh', '-c', command]
+    const tracer = library ? undefined : new TracerWatch(join(this.#side, 'tracer.pid'))
+    this.#tracer = tracer
+    const [program, ...args] = [...(tracer?.command ?? ['/usr/bin/env', preload]), '/bin/sh', '-c', command]
     const child = spawn(program, args, {cwd, env, detached: true, stdio})
     for (const fd of new Set(stdio)) closeSync(fd)
     this.#watch(child.pid)
@@ -144,8 +149,10 @@ export class TracedShell {
       await this.#hasEnded(DEATH_MS)
     }
     this.#watch(undefined)
+    this.#noticeDeadTracer()
     const printed = (await output?.read()) ?? Buffer.alloc(0)
     await talk
+    if (tracer?.hasDied()) throw tracerDied(TRACED)
     return {
       isSuccess: code === 0,
       isLate,
@@ -158,6 +165,8 @@ export class TracedShell {
   }
 
   async close(): Promise<void> {
+    // If the guard killed a command that still runs, its tracer would seem to have died.
+    this.#kill()
     this.#guard.stdin?.end()
     if (this.#guard.exitCode === null && this.#guard.signalCode === null) await once(this.#guard, 'exit')
   }
@@ -169,11 +178,16 @@ export class TracedShell {
 
   /** The tracer is in the group, and its death kills the processes that have left it. */
   #kill(): void {
+    this.#noticeDeadTracer()
     try {
       if (this.#group !== undefined) process.kill(-this.#group, 'SIGKILL')
     } catch {
       // All have exited.
     }
+  }
+
+  #noticeDeadTracer(): void {
+    if (this.#tracer?.hasDied()) endWithoutVerdict(tracerDied(TRACED))
   }
 
   /** The tracer exits after the last process. */

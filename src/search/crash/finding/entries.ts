@@ -3,17 +3,11 @@
 import {existsSync} from 'node:fs'
 import {basename, join} from 'node:path'
 import {isDeepStrictEqual} from 'node:util'
-import type {AcceptedList, KnownFinding} from '../../../base/contracts/accepted-findings.ts'
+import type {KnownFinding} from '../../../base/contracts/accepted-findings.ts'
 import {CRASH_STATES_DIR, type FileAtCrash, type OriginalProgram} from '../../../base/contracts/crash-search.ts'
-import {
-  type FindingHost,
-  isWritten,
-  regressionTestOf,
-  removeFinding,
-  writeFinding,
-  writeFindingFile,
-} from '../../../base/finding/folder.ts'
+import {isWritten, regressionTestOf, removeFinding, writeFindingFile} from '../../../base/finding/folder.ts'
 import {some} from '../../../base/lists.ts'
+import {FindingReporter, type ReportingHost, type SavedFiles} from '../../../lab/finding-reporter.ts'
 import {changedFiles} from './changed-files.ts'
 import {directoryWords} from './file-words.ts'
 import {filesOf, testOf, writeDisks} from './files.ts'
@@ -25,11 +19,9 @@ import type {Severity} from './severity.ts'
 import {signaturesOf} from './signature.ts'
 import {type TitledJudgement, verdictOf} from './verdict.ts'
 
-export interface ReporterOptions extends FindingHost {
-  runDir: string
+export interface EntryOptions extends ReportingHost {
   /** The listed bugs of this program and release. */
   known?: readonly KnownFinding[]
-  accepted?: AcceptedList
 }
 
 /**
@@ -47,15 +39,16 @@ interface Saved extends Entry {
   findings: SameFix
   /** Relative to the run folder. */
   dir: string
-  /** False if its files could not be written. */
-  hasFiles: boolean
+  /** Absent if its files could not be written. */
+  written?: SavedFiles
   files: FileAtCrash[]
 }
 
-export class FindingReporter {
+export class FindingEntries {
   readonly #findings: Findings
   readonly #severity: Severity
-  readonly #options: ReporterOptions
+  readonly #options: EntryOptions
+  readonly #reporter: FindingReporter
   /** The complete findings. A finding that has since been merged into another finding stays in this list. */
   readonly #saved: Saved[] = []
   /**
@@ -65,10 +58,11 @@ export class FindingReporter {
   #provisional: Saved[] = []
   #original: OriginalProgram | undefined
 
-  constructor(findings: Findings, severity: Severity, options: ReporterOptions) {
+  constructor(findings: Findings, severity: Severity, options: EntryOptions) {
     this.#findings = findings
     this.#severity = severity
     this.#options = options
+    this.#reporter = new FindingReporter(options)
   }
 
   /** Writes what has changed, and returns all entries, the most serious first. */
@@ -135,14 +129,10 @@ export class FindingReporter {
   }
 
   #write(findings: SameFix, dir: string): Saved {
-    const {runDir, redact = String} = this.#options
-    const path = join(runDir, dir)
-    const hasFiles = isWritten(() => {
-      const test = testOf(basename(dir), findings[0], this.#original)
-      writeFinding(path, filesOf(findings, test, this.#knownAs(findings)), this.#options)
-      writeDisks(findings[0], path)
-    })
-    const saved = {findings, dir, hasFiles, files: changedFiles(shownOf(findings[0]), redact)}
+    const test = testOf(basename(dir), findings[0], this.#original)
+    const written = this.#reporter.save(dir, filesOf(findings, test, this.#knownAs(findings)))
+    const isWhole = written && isWritten(() => writeDisks(findings[0], join(this.#options.runDir, dir)))
+    const saved = {findings, dir, written: isWhole ? written : undefined, files: changedFiles(shownOf(findings[0]))}
     return {...saved, verdict: this.#present(saved)}
   }
 
@@ -151,17 +141,20 @@ export class FindingReporter {
   }
 
   /** The lab is written again whenever the search has learnt more about the program. */
-  #present({findings, dir, hasFiles, files}: Omit<Saved, 'verdict'>): TitledJudgement {
+  #present({findings, dir, written, files}: Omit<Saved, 'verdict'>): TitledJudgement {
     const [finding] = findings
-    const {runDir, rerun, accepted} = this.#options
     const original = this.#original
-    const path = join(runDir, dir)
+    const path = join(this.#options.runDir, dir)
     const hasLab =
-      hasFiles && isWritten(() => writeFindingFile(regressionTestOf(path), testOf(basename(dir), finding, original)))
-    const saved = hasLab ? {dir, rerun: rerun(regressionTestOf(path))} : undefined
+      written && isWritten(() => writeFindingFile(regressionTestOf(path), testOf(basename(dir), finding, original)))
+    const saved = hasLab ? written : undefined
     const whyWarning = this.#severity.whyWarning(finding)
     const cells = findings.flatMap(one => this.#findings.cellsOf(one))
-    return verdictOf(findings, {known: this.#knownAs(findings), original, saved, whyWarning, accepted, files, cells})
+    return verdictOf(
+      findings,
+      {known: this.#knownAs(findings), original, saved, whyWarning, files, cells},
+      this.#reporter,
+    )
   }
 }
 

@@ -1,10 +1,11 @@
 // Reads the place at which a program has crashed from its panic or its uncaught exception.
-import type {NamedFrame, SourceFrame} from '../../../base/contracts/source-lines.ts'
-import type {OwnFrame, RawFrame} from '../../../disk/source-lines/frame.ts'
-import {ownGoFrames} from '../../../disk/source-lines/go-frames.ts'
-import {shownFrame} from '../../../disk/source-lines/lookup.ts'
-import {ownNamedFrame} from '../../../disk/source-lines/named-frames.ts'
-import {sourceFileOf} from '../../../disk/source-lines/source-file.ts'
+import {CALLER_SEPARATOR} from '../../base/contracts/accepted-findings.ts'
+import type {NamedFrame, SourceFrame} from '../../base/contracts/source-lines.ts'
+import type {OwnFrame, RawFrame} from './frame.ts'
+import {ownGoFrames} from './go-frames.ts'
+import {shownFrame} from './lookup.ts'
+import {ownNamedFrame} from './named-frames.ts'
+import {sourceFileOf} from './source-file.ts'
 
 const GO_PLACE = /^\s*(\S+\.go):(\d+)(?: \+0x[\da-f]+.*)?$/
 const GO_ARGUMENTS = /\([^()]*\)$/
@@ -14,10 +15,24 @@ const NODE_FRAME = /^\s*at (?:(?<name>.+) \()?(?<file>[^\s()]+):(?<line>\d+):\d+
 const RUST_PANIC = /\bpanicked at (?:'.*', )?(\S+\.rs):(\d+):\d+/
 const CAUSED_BY = /^\s*(Caused by|\[cause\]): /
 
+const CALL_PATH_DEPTH = 8
+/** Compilers and the JVM number anonymous functions. */
+const GENERATED_NUMBER = /0x[\da-f]+|(?<=\$|\.func)\d+/g
+
 /** Returns the program's own frames, the innermost first. Of nested exceptions, the first to be thrown counts. */
 export function crashFramesIn(traceback: readonly string[]): SourceFrame[] {
   const formats = [goFrames, rustFrames, pythonFrames, jvmOrNodeFrames]
   return (formats.map(read => read(traceback)).find(frames => frames.length > 0) ?? []).map(shownFrame)
+}
+
+/** The names of the innermost of those frames, which are the same in every build. */
+export function crashCallPath(traceback: readonly string[]): string | undefined {
+  const names = new Set(crashFramesIn(traceback).map(frame => stableName(frame.function)))
+  return [...names].filter(Boolean).slice(0, CALL_PATH_DEPTH).join(CALLER_SEPARATOR) || undefined
+}
+
+export function stableName(name: string): string {
+  return name.replace(GENERATED_NUMBER, '')
 }
 
 function goFrames(lines: readonly string[]): OwnFrame[] {

@@ -1,42 +1,35 @@
-// Gives each bug one verdict and one folder, and the search its summary.
+// Gives each bug of `verify restart` one verdict, and the search its summary.
 
 import {join} from 'node:path'
-import type {AcceptedList, RestartSignature} from '../../../base/contracts/accepted-findings.ts'
+import type {RestartSignature} from '../../../base/contracts/accepted-findings.ts'
 import {FINDINGS_DIR} from '../../../base/contracts/finding.ts'
 import type {RestartCase, RestartCounts, ServerPlan} from '../../../base/contracts/restart-case.ts'
 import type {WorkItem} from '../../../base/contracts/work.ts'
 import {paragraphsText} from '../../../base/finding/bug-report.ts'
-import {
-  appendToFindingFile,
-  type FindingHost,
-  isWritten,
-  regressionTestOf,
-  writeFinding,
-  writeFindingFile,
-} from '../../../base/finding/folder.ts'
+import {appendToFindingFile, isWritten, writeFindingFile} from '../../../base/finding/folder.ts'
+import {slug} from '../../../base/slug.ts'
 import {formatCount} from '../../../base/units.ts'
-import {withAcceptance} from '../../../checks/accepted-findings.ts'
 import {conclude} from '../../../checks/conclusion.ts'
-import {fail, filesLines, type Judgement, labelled, pass, unknown, type VerdictLine} from '../../../checks/verdict.ts'
+import {fail, type Judgement, labelled, pass, unknown, type VerdictLine} from '../../../checks/verdict.ts'
+import {FindingReporter, type ReportingHost, type SavedFiles} from '../../../lab/finding-reporter.ts'
 import {kindOf} from '../../../workloads/generated/differences.ts'
 import {kindsIn} from '../accepted-cases.ts'
 import type {Batches, BatchResult} from '../batch.ts'
 import {type Evidence, kindOfExit, kindsOf, type Repeated, type Suspect} from '../investigation.ts'
 import type {Exit} from '../server.ts'
 import type {Trigger} from '../triggers.ts'
+import {anomalyOf} from './anomaly.ts'
 import {describeCalls, describeEvidence, describeServer, titleOf} from './describe.ts'
 import {caseParagraphs, describeRepeats, type Example, filesOf, SCRIPT} from './files.ts'
 import {scriptOf, whyNoScript} from './script.ts'
 
 const EXPECTED = 'no difference'
 
-export interface ReportingHost extends FindingHost {
-  runDir: string
+export interface VerdictHost extends ReportingHost {
   /** The engine and its release. */
   program: string
   /** Absent: until the required work is done. */
   forMs?: number
-  accepted?: AcceptedList
   note(text: string): void
   judged(title: string, judgement: Judgement): void
 }
@@ -49,16 +42,18 @@ interface Entry {
   example?: Example
 }
 
-export class Reporter {
+export class Verdicts {
   readonly #batches: Batches
-  readonly #host: ReportingHost
+  readonly #host: VerdictHost
+  readonly #reporter: FindingReporter
   readonly #findings: Entry[] = []
   /** The accepted findings that have a verdict. */
   readonly #shown = new Set<RestartSignature>()
 
-  constructor(batches: Batches, host: ReportingHost) {
+  constructor(batches: Batches, host: VerdictHost) {
     this.#batches = batches
     this.#host = host
+    this.#reporter = new FindingReporter(host)
   }
 
   get count(): number {
@@ -82,19 +77,17 @@ export class Reporter {
     }
     const example: Example = {name: `restart-${this.#findings.length + 1}`, found, similar: []}
     this.#findings.push({kind, triggers: [trigger], wrongField, example})
-    const dir = join(FINDINGS_DIR, example.name)
-    const path = join(this.#host.runDir, dir)
+    const path = join(this.#host.runDir, FINDINGS_DIR, example.name)
     // The finding survives if the process dies during the run for the script.
     this.#write(example)
     const whyNot = await this.#writeScript(path, repeated)
     example.hasScript = whyNot === undefined
-    const hasFiles = this.#write(example)
+    const saved = this.#write(example)
     const lines = [
       ...labelled('state', [describeRepeats(found)]),
       ...labelled('script', [example.hasScript ? `node ${join(path, SCRIPT)}` : `none, because ${whyNot}`]),
-      ...(hasFiles ? filesLines(dir, this.#host.rerun(regressionTestOf(path))) : []),
     ]
-    this.#fail(kind, repeated, lines, hasFiles ? dir : undefined, {differences: kindsIn(repeated), case: repeated.case})
+    this.#fail(kind, repeated, lines, saved, {differences: kindsIn(repeated), case: repeated.case})
   }
 
   /** The verdict on the case of an entry in the list of accepted findings. Undefined: it has none. */
@@ -154,7 +147,9 @@ export class Reporter {
     const lines = labelled('see', hasUndecided ? [join(this.#host.runDir, FINDINGS_DIR, 'undecided.md')] : [])
     const parts = {expected: 'the required comparisons', seen, lines}
     const judgement =
-      result === 'pass' ? pass(parts) : {...unknown({...parts, because}), ...(isPartial && {partial: true as const})}
+      result === 'pass'
+        ? pass(parts)
+        : {...unknown({reason: 'not exercised', ...parts, because}), ...(isPartial && {partial: true as const})}
     this.#host.judged('enough sequences were compared', {...judgement, work, restartCounts: counts})
   }
 
@@ -179,7 +174,7 @@ export class Reporter {
     const parts = {expected: EXPECTED, seen: EXPECTED, lines: labelled('calls', describeCalls(one, run))}
     this.#host.judged(
       titleOf(one, {}),
-      because === undefined ? pass(parts) : unknown({...parts, seen: 'no comparison', because}),
+      because === undefined ? pass(parts) : unknown({reason: 'no evidence', ...parts, seen: 'no comparison', because}),
     )
   }
 
@@ -187,7 +182,7 @@ export class Reporter {
     kind: string,
     repeated: Omit<Repeated, 'restartMs'>,
     more: VerdictLine[],
-    dir?: string,
+    saved?: SavedFiles,
     signature?: RestartSignature,
   ): Judgement {
     const {case: one, run, failed, tried} = repeated
@@ -198,42 +193,42 @@ export class Reporter {
       ...labelled('calls', run ? describeCalls(one, run) : []),
       ...more,
     ]
-    const restart = {...one, kind, differences: run?.failure?.differences ?? [], repeats: {failed, tried}, dir}
-    const judgement = withAcceptance(
-      {...fail({expected: EXPECTED, seen, lines}), restart},
+    const details = {...one, kind, differences: run?.failure?.differences ?? [], repeats: {failed, tried}}
+    const failure = fail({expected: EXPECTED, anomalies: [anomalyOf(kind, repeated, seen)], lines})
+    const judgement = this.#reporter.report(failure, {
+      of: 'restart',
+      details,
+      name: slug(`restart ${kind}`),
+      saved,
       signature,
-      this.#host.accepted,
-    )
+    })
     this.#host.judged(titleOf(one, repeated), judgement)
     return judgement
   }
 
-  #write(example: Example): boolean {
-    const {runDir, program} = this.#host
-    return isWritten(() =>
-      writeFinding(join(runDir, FINDINGS_DIR, example.name), filesOf(example, program), this.#host),
-    )
+  #write(example: Example): SavedFiles | undefined {
+    return this.#reporter.save(join(FINDINGS_DIR, example.name), filesOf(example, this.#host.program))
   }
 
   /** Adds a case that is no finding to a file of such cases. */
   #list(file: string, kind: string, plan: ServerPlan, evidence: Evidence): void {
-    const text = paragraphsText([kind, ...caseParagraphs(plan, evidence)], this.#host.redact)
-    appendToFindingFile(join(this.#host.runDir, FINDINGS_DIR, file), `# ${text}\n`)
+    const text = paragraphsText([kind, ...caseParagraphs(plan, evidence)])
+    isWritten(() => appendToFindingFile(join(this.#host.runDir, FINDINGS_DIR, file), `# ${text}\n`))
   }
 
   /** Runs the case alone once more, for the nodes' output and launch. Returns why there is no script, if so. */
   async #writeScript(dir: string, {case: one, run}: Repeated): Promise<string | undefined> {
     const {script} = this.#batches.servers.calls
-    const whyNot = run ? whyNoScript(script, one, run) : 'no sequence was completed'
-    const {redact = String} = this.#host
+    let whyNot = run ? whyNoScript(script, one, run) : 'no sequence was completed'
     const path = join(dir, SCRIPT)
     try {
       await this.#batches.run(one, () => [one], {
         async inspect(server) {
-          for (const [at, output] of server.output().entries())
-            writeFindingFile(join(dir, `n${at + 1}.log`), redact(output))
-          if (script && run && whyNot === undefined)
-            writeFindingFile(path, scriptOf(script, one, run, await server.export(dir)))
+          for (const [at, output] of server.output().entries()) writeFindingFile(join(dir, `n${at + 1}.log`), output)
+          if (!script || !run || whyNot !== undefined) return
+          const source = scriptOf(script, one, run, await server.export(dir))
+          if (source === undefined) whyNot = "the code of the engine's `script` has a secret"
+          else writeFindingFile(path, source)
         },
       })
     } catch {
