@@ -27,9 +27,14 @@ export default defineConfig({
         // Expected screens show times of day.
         env: {TZ: 'UTC'},
         pool: 'forks',
+        // Without it, a run of one file spends most of its time compiling the source again.
+        experimental: {fsModuleCache: true},
         setupFiles: [
           'test/helpers/clean-up.ts',
-          ...(project.isolate === false ? ['test/helpers/no-mocks.ts', 'test/helpers/forget-fake-time.ts'] : []),
+          'test/helpers/passed-before.ts',
+          ...(project.isolate === false
+            ? ['test/helpers/no-mocks.ts', 'test/helpers/forget-fake-time.ts', 'test/helpers/called-as-chronik.ts']
+            : []),
         ],
         hookTimeout: 120_000,
         disableConsoleIntercept: true,

@@ -6,6 +6,7 @@
  * @property {boolean} [runsAlone] No other part runs at the same time. Kafka's parts need that, because its brokers
  *   fence each other when they get too little CPU time.
  * @property {number} [workers] How many files run at once, where tests mostly wait. By default, one for each core.
+ * @property {boolean} [records] With `--record`, its tests store their runs in test/fixtures/runs.
  * @property {boolean} [downloadsWithNpm] Its tests need the user's extra root certificates for Node.js.
  */
 
@@ -36,6 +37,7 @@ export const PARTS = {
   'raft-mistakes': {
     about: "rapid faults and Raft's events find the mistakes that are planted in a Raft server",
     minutes: 13,
+    records: true,
   },
   'crash-bugs': {
     about: 'the crash search finds planted bugs, and its model agrees with ext4 and XFS',
@@ -52,10 +54,12 @@ export const PARTS = {
   'self-test-plants': {
     about: 'the suites find the bugs that are planted in the embedded broker',
     minutes: 8,
+    records: true,
   },
   'self-test-controls': {
     about: 'the suites pass harmless changes of the embedded broker, and fail bugs that they once missed',
     minutes: 4,
+    records: true,
   },
   usage: {
     about: 'clusters of many kinds, deadlines, the files of old releases, other clients, and npm install',
@@ -104,6 +108,7 @@ export const PARTS = {
   findings: {
     about: 'the findings in NATS, etcd, RabbitMQ and commands; needs Go, and RabbitMQ or micromamba',
     minutes: 7,
+    records: true,
   },
   'program-findings': {
     about: 'the findings in examples/programs; needs Go, Rust, Maven, Python, micromamba, and apt-get on Debian 12',
@@ -113,11 +118,13 @@ export const PARTS = {
   'kafka-findings': {
     about: 'the bugs of Apache Kafka in docs/findings.md; needs Java and Maven',
     minutes: 3,
+    records: true,
     runsAlone: true,
   },
   'kafka-durability': {
     about: 'the losses that verify durability shows on Apache Kafka, and its advice; needs Java and Maven',
     minutes: 2,
+    records: true,
     runsAlone: true,
   },
 }

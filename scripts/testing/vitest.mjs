@@ -19,7 +19,8 @@ let isInterrupted = false
  * @param {Record<string, string | undefined>} [options.variables] Environment variables to set or to remove.
  * @param {'default' | 'verbose'} [options.reporter] `verbose` prints each test as it ends, not when its file does.
  * @param {string} [options.prefix] The start of each line of output, for runs that print at the same time.
- * @returns {Promise<import('./reporter.ts').Totals>}
+ * @returns {Promise<import('./reporter.ts').Totals & {passedBefore: number, isBroken: boolean}>} `isBroken`: it has
+ *   failed, although no test or file has.
  */
 export async function runVitest(args, {variables = {}, reporter = 'default', prefix} = {}) {
   const scratch = mkdtempSync(join(tmpdir(), 'chronik-test-'))
@@ -41,11 +42,17 @@ export async function runVitest(args, {variables = {}, reporter = 'default', pre
   const removeScratch = () => rmSync(scratch, {recursive: true, force: true})
   process.on('exit', removeScratch)
   const code = await exitCodeOf(child)
-  const {passed = 0, failed = 0, skipped = []} = existsSync(file) ? JSON.parse(readFileSync(file, 'utf8')) : {}
+  const {
+    passed = 0,
+    failed = 0,
+    skipped = [],
+    passedBefore = 0,
+  } = existsSync(file) ? JSON.parse(readFileSync(file, 'utf8')) : {}
   process.off('exit', removeScratch)
   removeScratch()
   if (passed + failed === 0) console.log(`${prefix ?? ''}FAIL  no test ran`)
-  return {passed, failed: failed || (code === 0 && passed > 0 ? 0 : 1), skipped}
+  const isBroken = failed === 0 && (code !== 0 || passed === 0)
+  return {passed, failed: isBroken ? 1 : failed, skipped, passedBefore, isBroken}
 }
 
 /**

@@ -2,17 +2,25 @@ import {existsSync, readFileSync} from 'node:fs'
 import {join} from 'node:path'
 import {describe, expect, it} from 'vitest'
 import {startTimeOf} from '../../src/cluster/supervisor/processes/process-id.ts'
-import {outcome, projectRoot} from '../helpers/chronik.ts'
+import {outcome} from '../helpers/chronik.ts'
 import {until} from '../helpers/nodes.ts'
 import {suiteHostOf} from '../helpers/processes.ts'
-import {home, trial} from './app.setup.ts'
+import {home, resultsOf, run} from './app.setup.ts'
 
 describe('programs on trial', {timeout: 400_000}, () => {
-  it('one that never connects is not judged, and the user is told how it gets the address', async () => {
-    const done = await trial(['sh', '-c', 'echo no broker here; exit 7'])
+  it('a sound one passes without faults', async () => {
+    const flags = '--input orders --output invoices --instances 1 --rate 100 --steps quiet --json'
+    const done = await run([...flags.split(' '), '--', 'node', 'examples/sound.js'])
+    expect(resultsOf(done)).toMatchObject({everyInputHasItsOutput: 'pass', noneTwice: 'pass', resumes: 'pass'})
+    expect(done.code).toBe(0)
+  })
+
+  it('one that never connects is not judged, and has its words as they were typed', async () => {
+    const program = ['node', '-e', 'console.log(process.argv.slice(1).join("+")); process.exit(7)', 'a', 'b', 'a']
+    const done = await run(['--input', 'orders', '--steps', 'quiet', '--', ...program])
     expect(done.code).toBe(3)
-    expect(done.stderr).toMatch(/ended with exit 7: no broker here/)
-    expect(done.stdout).not.toContain('ended with exit 7')
+    expect(done.stderr).toMatch(/\b7\b.* a\+b\+a/)
+    expect(done.stdout).not.toContain('a+b+a')
   })
 
   it('kill -9 of all of chronik ends the program, too', async () => {
@@ -31,30 +39,5 @@ describe('programs on trial', {timeout: 400_000}, () => {
       what: 'the program is gone',
       withinMs: 15_000,
     })
-  })
-})
-
-describe('docs/app.md', {timeout: 400_000}, () => {
-  const text = readFileSync(join(projectRoot, 'docs', 'app.md'), 'utf8')
-  const turns = [...text.matchAll(/^\$ chronik (.*?)\n([\s\S]*?)(?=^\$ |^```)/gm)].map(([, typed, printed]) => [
-    typed,
-    printed,
-  ])
-  /** Each step or check with its result, and the causes: which records it met differs from run to run. */
-  const telling = (printed: string): string[] =>
-    printed
-      .split('\n')
-      .filter(line => /^(PASS|FAIL|UNKNOWN) |^ +cause/.test(line))
-      .map(line =>
-        line
-          .replace(/\d[\d,.]*/g, '0')
-          .slice(0, 44)
-          .trimEnd(),
-      )
-
-  it.each(turns)('chronik %s prints what stands there', async (typed, printed) => {
-    const done = await home.run(typed.split(' '), {cwd: projectRoot})
-    expect(telling(done.stdout)).toEqual(telling(printed))
-    expect(telling(printed).length).toBeGreaterThan(0)
   })
 })

@@ -1,109 +1,76 @@
-import {writeFileSync} from 'node:fs'
+import {readFileSync, writeFileSync} from 'node:fs'
 import {join} from 'node:path'
 import {describe, expect, it, vi} from 'vitest'
 import type {Report} from '../../src/report/report.ts'
-import type {Outcome} from '../helpers/chronik.ts'
-import {home, trial, verify} from './app.setup.ts'
+import {projectRoot} from '../helpers/chronik.ts'
+import {sampled} from '../helpers/sized.ts'
+import {home, resultsOf, run} from './app.setup.ts'
 
 // These tests mostly wait for rebalances and timeouts, each on its own cluster, so two of them run at a time.
 vi.setConfig({maxConcurrency: 2})
 
-/** The results of a report's checks by their titles, those that have no say left out. */
-function resultsOf({stdout, stderr}: Outcome): Record<string, string> {
-  if (stdout === '') throw new Error(stderr)
-  const report = JSON.parse(stdout) as Report
-  const checks = report.steps.flatMap(s => s.checks).filter(c => c.result !== 'not applicable')
-  return Object.fromEntries(checks.map(c => [c.title, c.result]))
-}
+const RELAY = '--input orders --output invoices'
+const AT_LEAST_ONCE = `${RELAY} --duplicates allowed`
+const IMPATIENT = `${AT_LEAST_ONCE} --within 15s`
+const OUTBOX = '--feed http://127.0.0.1:{port} --output events --duplicates allowed --steps crash --env OUTBOX='
+const PROGRAMS = 'test/app/programs'
+
+/** `command`: the flags, and after ` -- node ` the program. */
+const verify = (command: string) => run(['--json', ...command.split(' ')])
 
 describe('programs on trial', {timeout: 400_000, concurrent: true}, () => {
-  it('a sound one passes, whatever dies', async () => {
-    const flags = ['--duplicates', 'allowed', '--steps', 'broker,crash', '--json']
-    const done = await trial(['node', 'examples/sound.js'], ...flags)
-    expect([...new Set(Object.values(resultsOf(done)))]).toEqual(['pass'])
-    expect(done.code).toBe(0)
-  })
-
-  it('a sound one passes without committed offsets, and when its writes fail for good', async () => {
-    const done = await trial(['node', 'examples/sound.js'], '--duplicates', 'allowed', '--steps', 'first,reject,again')
-    expect(done.stdout.match(/^PASS +\d/gm)).toHaveLength(3)
-  })
-
-  it.each([
-    ['commits-first', 'crash', 'every input has its output'],
-    ['swallows-errors', 'refuse', 'every input has its output'],
-    ['swallows-errors', 'reject', 'every input has its output'],
-    ['hangs', 'crash', 'the program goes on'],
-    ['reorders', 'leaders', 'outputs in order for each key'],
-  ])('%s is caught when the step is %s: %s', async (name, steps, title) => {
-    const flags = ['--duplicates', 'allowed', '--steps', steps, '--within', '15s', '--json']
-    const done = await trial(['node', `examples/${name}.js`], ...flags)
-    expect(resultsOf(done)).toMatchObject({[title]: 'fail'})
+  it('the first command of the guide finds that offsets are committed too early', async () => {
+    const [, typed] = /^\$ chronik verify app (.*)/m.exec(readFileSync(join(projectRoot, 'docs/app.md'), 'utf8')) ?? []
+    const done = await verify(typed)
+    expect(resultsOf(done)).toMatchObject({everyInputHasItsOutput: 'fail', committedAfterDone: 'fail'})
     expect(done.code).toBe(1)
   })
 
-  it.each([
-    ['quiet', 'pass'],
-    ['crash', 'fail'],
-  ])('a count that is kept in memory, after the step %s: %s', async (steps, result) => {
-    const done = await trial(['node', 'test/app/programs/counts.js'], '--ignore', 'at', '--steps', steps, '--json')
-    expect(resultsOf(done)).toMatchObject({'final values match a fault-free run': result})
+  it.each(
+    sampled([
+      `${AT_LEAST_ONCE} --steps broker,crash -- node examples/sound.js`,
+      `${AT_LEAST_ONCE} --steps first,reject,again -- node examples/sound.js`,
+      `${RELAY} --ignore at --steps quiet -- node ${PROGRAMS}/counts.js`,
+      `${OUTBOX}{dir}/outbox -- node ${PROGRAMS}/outbox.js {port}`,
+      `--output events --steps broker,crash -- node ${PROGRAMS}/writes.js`,
+    ]),
+  )('passes %s', async command => {
+    const done = await verify(command)
+    expect(new Set(Object.values(resultsOf(done)))).toEqual(new Set(['pass']))
+    expect(done.code).toBe(0)
   })
 
-  it.each([
-    ['{dir}/outbox', 'pass'],
-    ['/dev/null', 'fail'],
-  ])('an HTTP service that responds first, with its outbox in %s: %s', async (outbox, result) => {
-    const flags = `--feed http://127.0.0.1:{port} --output events --env OUTBOX=${outbox} --duplicates allowed --steps crash --json`
-    const done = await verify(['node', 'test/app/programs/outbox.js', '{port}'], ...flags.split(' '))
-    expect(resultsOf(done)).toMatchObject({'every input has its output': result})
+  it.each(
+    sampled([
+      ['everyInputHasItsOutput', `${IMPATIENT} --steps refuse -- node examples/swallows-errors.js`],
+      ['everyInputHasItsOutput', `${IMPATIENT} --steps reject -- node examples/swallows-errors.js`],
+      ['resumes', `${IMPATIENT} --steps crash -- node examples/hangs.js`],
+      ['inOrderForEachKey', `${IMPATIENT} --steps leaders -- node examples/reorders.js`],
+      ['other', `${RELAY} --ignore at --steps crash -- node ${PROGRAMS}/counts.js`],
+      ['everyInputHasItsOutput', `${OUTBOX}/dev/null -- node ${PROGRAMS}/outbox.js {port}`],
+      ['noneTwice', `${RELAY} --steps retry -- node examples/sound.js`],
+      ['noneTwice', `${RELAY} --steps crash -- node examples/sound.js`],
+      ['everyInputHasItsOutput', `${IMPATIENT} --output audit --steps crash -- node ${PROGRAMS}/half-awaited.js`],
+    ]),
+  )('fails %s for %s', async (check, command) => {
+    const done = await verify(command)
+    expect(resultsOf(done)).toMatchObject({[check]: 'fail'})
+    expect(done.code).toBe(1)
   })
 
-  it.each([
-    ['retry', 'retried without idempotence'],
-    ['crash', 'delivered again'],
-  ])('the step %s makes an at-least-once service write a duplicate', async (steps, cause) => {
-    const {stdout} = await trial(['node', 'examples/sound.js'], '--steps', steps)
-    expect(stdout).toMatch(/^FAIL.*two outputs/m)
-    expect(stdout).toContain(cause)
-  })
-
-  it('a service that waits for only some of its writes is caught', async () => {
-    const flags = ['--output', 'audit', '--duplicates', 'allowed', '--steps', 'crash', '--within', '15s']
-    const {stdout} = await trial(['node', 'test/app/programs/half-awaited.js'], ...flags)
-    expect(stdout).toMatch(/^FAIL .*every input has its output.*\n.*missing from invoices/m)
-    expect(stdout).toContain('committed before the output is acknowledged')
-  })
-
-  it('an instance that stops consuming is reported, although the other takes over', async () => {
-    const flags = ['--duplicates', 'allowed', '--steps', 'sleep,again', '--within', '15s']
-    const {stdout} = await trial(['node', 'test/app/programs/gives-up.js'], ...flags)
-    expect(stdout).toMatch(/^FAIL +1\.6 .*is running but has stopped consuming/m)
-    expect(stdout).toMatch(/^PASS +2 +no faults again/m)
-  })
-
-  it('one that only writes is judged by what it sends', async () => {
-    const flags = ['--output', 'events', '--steps', 'broker,crash', '--json']
-    const done = await verify(['node', 'test/app/programs/writes.js'], ...flags)
-    expect([...new Set(Object.values(resultsOf(done)))]).toEqual(['pass'])
+  it('an instance that stops consuming is reported once, although the other takes over', async () => {
+    const done = await verify(`${IMPATIENT} --steps sleep,again -- node ${PROGRAMS}/gives-up.js`)
+    expect(resultsOf(done)).toMatchObject({resumes: 'fail'})
+    const {steps}: Report = JSON.parse(done.stdout)
+    expect(steps.slice(0, 2).map(({result}) => result)).toEqual(['fail', 'pass'])
   })
 
   it('one that only reads is judged by a command that tells what it has done', async () => {
     const file = join(home.dir, 'archive.txt')
     writeFileSync(file, '')
-    const flags = [
-      '--input',
-      'orders',
-      '--done',
-      `cat ${file}`,
-      '--duplicates',
-      'allowed',
-      '--steps',
-      'crash',
-      '--json',
-    ]
-    const done = await verify(['node', 'test/app/programs/reads.js', file], ...flags)
-    expect(resultsOf(done)).toMatchObject({'every input has its output': 'pass', 'the program goes on': 'pass'})
+    const flags = '--input orders --duplicates allowed --steps crash --json'.split(' ')
+    const done = await run([...flags, '--done', `cat ${file}`, '--', 'node', `${PROGRAMS}/reads.js`, file])
+    expect(resultsOf(done)).toMatchObject({everyInputHasItsOutput: 'pass', resumes: 'pass'})
     expect(done.code).toBe(0)
   })
 })

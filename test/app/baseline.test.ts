@@ -20,47 +20,53 @@ describe('the baseline of a service', () => {
   const mixed = () => learned(faultFree([['invoices', 'invoices'], [], ['dlt']]))
 
   it('accepts fan-out, filters and dead letters', () => {
-    expect(describeBaseline(mixed().baseline, ['', '', ''])).toBe(
-      'value 1 -> 2 records on invoices; value 2 -> nothing; value 3 -> 1 record on dlt',
+    expect(describeBaseline(mixed().baseline, ['', '', ''])).toMatchInlineSnapshot(
+      `"value 1 -> 2 records on invoices; value 2 -> nothing; value 3 -> 1 record on dlt"`,
     )
     expect(notPassed(mixed())).toEqual({})
-    expect(judged(mixed())['filtered inputs have no output'].result).toBe('pass')
+    expect(judged(mixed()).filteredStayOut.result).toBe('pass')
   })
 
   it('does not let a duplicate of one record stand in for another', () => {
     const seen = mixed()
     seen.outputs[1].digest = seen.outputs[0].digest
-    expect(notPassed(seen, {duplicatesAllowed: true})).toEqual({'every input has its output': 'fail'})
+    expect(notPassed(seen, {duplicatesAllowed: true})).toEqual({everyInputHasItsOutput: 'fail'})
   })
 
   it('fails a lost dead letter, and an output for a filtered input', () => {
     const seen = mixed()
     seen.outputs.splice(2, 1, anOutput(1))
     expect(notPassed(seen, {duplicatesAllowed: true})).toEqual({
-      'every input has its output': 'fail',
-      'filtered inputs have no output': 'fail',
+      everyInputHasItsOutput: 'fail',
+      filteredStayOut: 'fail',
     })
   })
 
   it('names the topic that an input went to instead', () => {
     const seen = mixed()
     seen.outputs.splice(3, 2, anOutput(3, {topic: 'dlt'}))
-    expect(causeIn(judged(seen)['every input has its output'])).toBe('the service wrote it to dlt instead of invoices')
+    expect(causeIn(judged(seen).everyInputHasItsOutput)).toMatchInlineSnapshot(
+      `"the service wrote it to dlt instead of invoices"`,
+    )
   })
 
   it('is refused when the named output stays empty', () => {
-    expect(learn(faultFree([[]]))).toContain('produced nothing on invoices.')
-    expect(learn(faultFree([['dlt']]))).toContain('but the service wrote to dlt')
+    expect(learn(faultFree([[]]))).toMatch(/invoices/)
+    expect(learn(faultFree([['dlt']]))).toMatch(/invoices.*dlt/s)
   })
 
   it('is refused when equal inputs have different results, unless a redelivery explains it', () => {
     const seen = faultFree()
     seen.outputs.push(anOutput(2))
-    expect(learn(seen)).toContain('not repeatable')
+    expect(learn(seen)).toMatchInlineSnapshot(
+      `"the baseline is not repeatable: without faults, "order 0" produced 1 record on invoices and "order 2" produced 2. If outputs depend on earlier inputs, use --aggregate, or --key {id} for unique keys"`,
+    )
     seen.reads.push(seen.reads[2])
     expect(learn(seen)).toMatchObject({yields: [[{count: 1}]]})
     seen.outputs.shift()
-    expect(learn(seen)).toContain('not repeatable')
+    expect(learn(seen)).toMatchInlineSnapshot(
+      `"the baseline is not repeatable: without faults, "order 0" produced 0 records on invoices and "order 1" produced 1. If outputs depend on earlier inputs, use --aggregate, or --key {id} for unique keys"`,
+    )
   })
 
   it('is refused when every instance processes every input', () => {
@@ -73,28 +79,26 @@ describe('the baseline of a service', () => {
   it('claims nothing about the results of a sink without --done', () => {
     const seen = learned({...faultFree([[]]), outputTopics: []})
     expect(notPassed(seen)).toEqual({
-      'every input has its output': 'not applicable',
-      'no input has two outputs': 'not applicable',
-      'outputs in order for each key': 'not applicable',
-      'offsets committed after the output': 'not applicable',
+      everyInputHasItsOutput: 'not applicable',
+      noneTwice: 'not applicable',
+      inOrderForEachKey: 'not applicable',
+      committedAfterDone: 'not applicable',
     })
-    expect(blindSpotsOf(seen, {discovered: [], withoutIds: [], hasSent: false})[0]).toContain(
-      'cannot be seen without --done',
-    )
+    expect(blindSpotsOf(seen, {discovered: [], withoutIds: [], hasSent: false})[0]).toContain('--done')
     seen.commits.pop()
     expect(notPassed(seen, {stoodMs: 60_000})).toEqual({
-      'every input has its output': 'not applicable',
-      'no input has two outputs': 'not applicable',
-      'outputs in order for each key': 'not applicable',
-      'offsets committed after the output': 'not applicable',
-      'the program goes on': 'fail',
+      everyInputHasItsOutput: 'not applicable',
+      noneTwice: 'not applicable',
+      inOrderForEachKey: 'not applicable',
+      committedAfterDone: 'not applicable',
+      resumes: 'fail',
     })
     // The same is normal for a service that commits every third record.
     expect(notPassed(learned(seen), {stoodMs: 60_000})).toEqual({
-      'every input has its output': 'not applicable',
-      'no input has two outputs': 'not applicable',
-      'outputs in order for each key': 'not applicable',
-      'offsets committed after the output': 'not applicable',
+      everyInputHasItsOutput: 'not applicable',
+      noneTwice: 'not applicable',
+      inOrderForEachKey: 'not applicable',
+      committedAfterDone: 'not applicable',
     })
   })
 })
@@ -125,16 +129,18 @@ describe('final values', () => {
     const fixes = () => compare(5, [4, 4], seen).lines.filter(line => line.label === 'fix')
     expect(fixes()).toEqual([])
     seen.reads.push(seen.reads[3])
-    expect(fixes()).toEqual([{label: 'fix', text: 'with Kafka Streams, set processing.guarantee=exactly_once_v2'}])
+    expect(fixes()).toMatchObject([{text: expect.stringContaining('processing.guarantee=exactly_once_v2')}])
     seen.outputs.push(anOutput(3, {offset: 9}))
-    expect(JSON.stringify(judged(seen)['no input has two outputs'])).toContain('processing.guarantee')
+    expect(JSON.stringify(judged(seen).noneTwice)).toContain('processing.guarantee')
   })
 
   it('blames redelivery only when there was one and the values are too high', () => {
     const seen = faultFree()
     expect(causeIn(compare(5, [4, 4], seen))).toBeUndefined()
     seen.reads.push(seen.reads[3])
-    expect(causeIn(compare(5, [4, 4], seen))).toContain('count twice')
+    expect(causeIn(compare(5, [4, 4], seen))).toMatchInlineSnapshot(
+      `"results are written outside a transaction, so redelivered inputs count twice (at least once)"`,
+    )
     expect(causeIn(compare(3, [4, 4], seen))).toBeUndefined()
   })
 })

@@ -133,18 +133,18 @@ describe(`${runs.numRuns} generated services`, () => {
 describe('a simulated service', () => {
   const heartbeats = {topic: 'heartbeats', value: 'constant'} as const
   it.each<[Partial<Behaviour>, Step, Outcome['result'], RegExp]>([
-    [{route: 'circles in retry'}, 'quiet', 'pass', /1 record on retry/],
-    [{route: 'feeds itself'}, 'quiet', 'untestable', /orders without end/],
-    [{noise: {topic: 'clock-repartition', value: 'counter'}}, 'quiet', 'untestable', /still busy/],
-    [{noise: {topic: 'invoices', value: 'last input'}}, 'quiet', 'untestable', /invoices keeps changing/],
-    [{noise: {topic: 'orders', value: 'constant'}, commitEveryTicks: 10}, 'quiet', 'pass', /Baseline/],
-    [{noise: heartbeats, hangsAtMs: 7_000}, 'quiet', 'fail', /never read/],
-    [{onRejection: 'ignore'}, 'refuse', 'pass', /Not checked.*reject/],
-    [{onRejection: 'ignore'}, 'reject', 'fail', /^fix .*librdkafka.*delivery report/m],
-    [{onRejection: 'retry'}, 'reject', 'pass', /Not checked.*--outage/],
-    [{onRejection: 'requeue once'}, 'reject', 'fail', /missing from invoices/],
-    [{onRejection: 'dead letter without id'}, 'reject', 'unknown', /Not checked.*dead/],
-    [{reset: 'latest'}, 'crash', 'pass', /Risk.*auto.offset.reset=latest/],
+    [{route: 'circles in retry'}, 'quiet', 'pass', /\bretry\b/],
+    [{route: 'feeds itself'}, 'quiet', 'untestable', /\borders\b/],
+    [{noise: {topic: 'clock-repartition', value: 'counter'}}, 'quiet', 'untestable', /--rate/],
+    [{noise: {topic: 'invoices', value: 'last input'}}, 'quiet', 'untestable', /\binvoices\b/],
+    [{noise: {topic: 'orders', value: 'constant'}, commitEveryTicks: 10}, 'quiet', 'pass', /\binvoices\b/],
+    [{noise: heartbeats, hangsAtMs: 7_000}, 'quiet', 'fail', /^orders\/\d+@/m],
+    [{onRejection: 'ignore'}, 'refuse', 'pass', /\breject\b/],
+    [{onRejection: 'ignore'}, 'reject', 'fail', /^fix .*librdkafka/m],
+    [{onRejection: 'retry'}, 'reject', 'pass', /--outage/],
+    [{onRejection: 'requeue once'}, 'reject', 'fail', /^orders\/\d+@.*\binvoices\b/m],
+    [{onRejection: 'dead letter without id'}, 'reject', 'unknown', /\bdead\b/],
+    [{reset: 'latest'}, 'crash', 'pass', /auto.offset.reset=latest/],
     [{reset: 'latest'}, 'first', 'fail', /^fix .*auto.offset.reset=earliest/m],
   ])('%j in the step %s: %s', async (behaviour, step, result, text) => {
     expect(await verify(behaviour, [step])).toMatchObject({result, text: expect.stringMatching(text)})

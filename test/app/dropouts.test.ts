@@ -42,8 +42,8 @@ it.each([
 
 it('an instance that stays out fails the step, although every input was processed', () => {
   const dropouts = {instances: [{instance: 2, group: 'g'}], waitedMs: 60_000}
-  expect(judged(faultFree(), {dropouts})['the program goes on']).toMatchObject({
+  expect(judged(faultFree(), {dropouts}).resumes).toMatchObject({
     result: 'fail',
-    seen: 'instance 2 is running but has stopped consuming',
+    lines: [{label: 'instance 2'}],
   })
 })

@@ -15,6 +15,7 @@ import {type AppOptions, withConfigFile} from '../../src/cli/verify/app/config-f
 import {appSpecOf} from '../../src/cli/verify/app/spec.ts'
 import {anInput} from '../helpers/app.ts'
 import {tempDir} from '../helpers/temp-dir.ts'
+import {thrownBy} from '../helpers/thrown.ts'
 
 const dir = tempDir()
 
@@ -55,18 +56,20 @@ describe('options of verify app', () => {
   })
 
   it.each<[string, Partial<AppOptions>]>([
-    ['indented JSON', {values: [file('comma', '{\n  "a": 1,\n}')]}],
-    ['not valid UTF-8', {values: [file('latin', Buffer.from('Zoë {id}', 'latin1'))]}],
-    ['both --input and --output', {output: ['in']}],
-    ['not from both', {feed: 'true'}],
-    ['--port runs one instance', {port: 9092, instances: 2}],
-    ['write NAME=TEXT', {env: ['A']}],
-    ['write TOPIC=FILE', {schema: ['typo=a.avsc']}],
-    ['--output TOPIC or --done', {feed: 'true', input: [], output: []}],
-    ['inputs of --feed', {feed: 'true', input: [], schema: ['a.avsc']}],
-    ['need --schema', {'schema-id': ['1']}],
-  ])('refuses with "%s"', (message, options) => {
-    expect(() => specOf(options)).toThrow(message)
+    ['indented text that is not JSON', {values: [file('comma', '{\n  "a": 1,\n}')]}],
+    ['Latin-1', {values: [file('latin', Buffer.from('Zoë {id}', 'latin1'))]}],
+    ['a topic that is input and output', {output: ['in']}],
+    ['--feed beside --input', {feed: 'true'}],
+    ['--port with two instances', {port: 9092, instances: 2}],
+    ['--env without a value', {env: ['A']}],
+    ['a schema of an unknown topic', {schema: ['typo=a.avsc']}],
+    ['--feed without a result', {feed: 'true', input: [], output: []}],
+    ['a schema for --feed', {feed: 'true', input: [], schema: ['a.avsc']}],
+    ['--schema-id alone', {'schema-id': ['1']}],
+  ])('refuses %s', async (_, options) => {
+    const error = await thrownBy(() => specOf(options))
+    expect(error).toMatchObject({exitCode: 2})
+    expect(error.message.replaceAll(dir, 'DIR')).toMatchSnapshot()
   })
 
   it.each([
@@ -96,12 +99,14 @@ describe('options of verify app', () => {
   })
 
   it.each([
-    ['inputs', '"a"', 'no option "inputs"'],
-    ['instances', '0', 'from 1 to 9'],
-    ['command', '"a b"', 'array of strings'],
-  ])('refuses %s: %s in a config file', async (name, value, message) => {
+    ['inputs', '"a"'],
+    ['instances', '0'],
+    ['command', '"a b"'],
+  ])('refuses %s: %s in a config file', async (name, value) => {
     const config = file(`${name}.json`, `{"${name}": ${value}}`)
-    await expect(withConfigFile({options: config, command: []})).rejects.toThrow(message)
+    const error = await thrownBy(() => withConfigFile({options: config, command: []}))
+    expect(error).toMatchObject({exitCode: 2})
+    expect(error.message.replaceAll(dir, 'DIR')).toMatchSnapshot()
   })
 
   it('refuses a --port that is in use', async () => {
@@ -155,7 +160,7 @@ describe('--schema', () => {
     const schema = [file('n.avsc', JSON.stringify({type: 'record', name: 'Outer', fields: [...fields, inner]}))]
     const error = await roundTrip({schema}, value).catch(thrown => thrown)
     expect(error.exitCode).toBe(2)
-    expect(error.message.split('cannot be encoded')[1]).toContain(place)
+    expect(error.message.replace(value, '')).toContain(place)
   })
 
   it.each(['{"n":3000000000}', '{"e":"Y"}', '{"a":{"typo":1}}'])('refuses the Protobuf template %s', async value => {
@@ -278,7 +283,7 @@ describe("the user's commands", () => {
     expect([await read('echo a'), await read('echo {dir}')]).toEqual([['a'], ["it's 1", "it's 2"]])
     await expect(read('echo no table >&2; exit 9')).rejects.toMatchObject({
       exitCode: 2,
-      message: expect.stringContaining('exit 9: no table'),
+      message: expect.stringMatching(/\b9\b\W+no table/),
     })
   })
 })

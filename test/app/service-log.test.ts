@@ -4,7 +4,8 @@ import {expect, it} from 'vitest'
 import {withLoggedErrors} from '../../src/app/checks/logged-errors.ts'
 import {excerptOf} from '../../src/app/service-log.ts'
 import {exitHint} from '../../src/app/start-hints.ts'
-import {fail, pass} from '../../src/checks/verdict.ts'
+import {pass} from '../../src/checks/verdict.ts'
+import {failure} from '../helpers/anomalies.ts'
 import {tempDir} from '../helpers/temp-dir.ts'
 
 const dir = tempDir()
@@ -53,5 +54,7 @@ it('gives a hint only if something points to it', () => {
 it('adds logged errors to the first failure only, and none twice', () => {
   const found = {expected: '', seen: '', lines: [{label: '', text: 'a'}]}
   const errors = ['a', 'b'].map(text => ({instance: 1, text}))
-  expect(withLoggedErrors([pass(found), fail(found), fail(found)], errors).map(j => j.lines?.length)).toEqual([1, 2, 1])
+  expect(withLoggedErrors([pass(found), failure(found), failure(found)], errors).map(j => j.lines?.length)).toEqual([
+    1, 2, 1,
+  ])
 })

@@ -67,7 +67,7 @@ describe('a program that writes its outputs and commits its offsets in transacti
     const shown = (number: number): void => {
       progress.output(anOutput(number, {atMs: ++nowMs}))
     }
-    const judged = (title: string) => judgeAll(seen)[title]
+    const judged = (check: string) => judgeAll(seen)[check]
     return {witness, progress, say, seen, begins, reads, writes, commits, ends, shown, judged}
   }
 
@@ -83,8 +83,8 @@ describe('a program that writes its outputs and commits its offsets in transacti
     shown(0)
     expect(progress.committedBy(seen.inputs[0])?.offset).toBe(1)
     expect(accountsOf(seen)[0].doneBy).toMatchObject({group: 'g', offset: 1})
-    expect(judged('offsets committed after the output')?.result).toBe('pass')
-    expect(judged('every input has its output')?.result).toBe('pass')
+    expect(judged('committedAfterDone')?.result).toBe('pass')
+    expect(judged('everyInputHasItsOutput')?.result).toBe('pass')
   })
 
   it('an input whose transaction was aborted, and that it did not go back to, is lost by the program', () => {
@@ -98,12 +98,15 @@ describe('a program that writes its outputs and commits its offsets in transacti
     commits(2)
     ends(true)
     shown(1)
-    const found = judged('every input has its output')
-    expect(found).toMatchObject({result: 'fail', seen: '1 of 2 missing'})
-    expect(found?.lines.map(l => l.text)).toEqual([
-      expect.stringContaining('write acknowledged in a transaction that was not committed'),
-      'its output was written in a transaction that was not committed, and not written again',
-    ])
+    const found = judged('everyInputHasItsOutput')
+    expect(found?.result).toBe('fail')
+    expect(found?.lines).toHaveLength(2)
+    expect(found?.lines.map(l => l.text)).toMatchInlineSnapshot(`
+      [
+        ""order 0"  read by instance 1 at 0.002 s, write acknowledged in a transaction that was not committed at 0.004 s, offset committed at 0.011 s, missing from invoices",
+        "its output was written in a transaction that was not committed, and not written again",
+      ]
+    `)
   })
   it('a repeated write that was there already is acknowledged', () => {
     const {commits, ends, judged, reads, shown, writes} = program()
@@ -112,7 +115,7 @@ describe('a program that writes its outputs and commits its offsets in transacti
     commits(1)
     ends(true)
     shown(0)
-    expect(judged('offsets committed after the output')?.result).toBe('pass')
+    expect(judged('committedAfterDone')?.result).toBe('pass')
   })
 
   it('reports both moments of a commit that advances, and whether an output is then unacknowledged', () => {

@@ -42,10 +42,10 @@ describe('lines of bytes', () => {
   })
 
   it('what is not UTF-16 after such a mark, and UTF-32, is refused by name', () => {
-    expect(() => linesOf(Buffer.concat([utf16('a\n'), Buffer.from([0x61])]))).toThrow('after line 1')
-    expect(() => linesOf(Buffer.concat([utf16('a\n'), Buffer.from([0x00, 0xd8, 0x61, 0x00])]))).toThrow(
-      'not valid UTF-16',
+    expect(() => linesOf(Buffer.concat([utf16('a\n'), Buffer.from([0x61])]))).toThrowErrorMatchingInlineSnapshot(
+      `[ChronikError: The input has a UTF-16 byte order mark, but is not valid UTF-16 after line 1.]`,
     )
+    expect(() => linesOf(Buffer.concat([utf16('a\n'), Buffer.from([0x00, 0xd8, 0x61, 0x00])]))).toThrow('UTF-16')
     expect(() => linesOf(Buffer.from([0xff, 0xfe, 0, 0, 0x61, 0, 0, 0]))).toThrow('UTF-32')
   })
 

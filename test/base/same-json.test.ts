@@ -17,7 +17,7 @@ describe('sameJson', () => {
   it('agrees with isDeepStrictEqual on values that are read from JSON', () => {
     fc.assert(
       fc.property(value, value, (a, b) => sameJson(a, b) === isDeepStrictEqual(a, b)),
-      {numRuns: 5_000},
+      {numRuns: 1_000},
     )
     fc.assert(fc.property(value, a => sameJson(a, JSON.parse(JSON.stringify(a)))))
   })

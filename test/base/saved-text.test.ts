@@ -15,11 +15,11 @@ it.each([
 })
 
 it.each([
-  ['Latin-1', Buffer.from('a=1\nZoë', 'latin1'), /^Line 2 of f .*valid UTF-8/],
-  ['UTF-16 that is cut short', utf16('\ufeffa\nb\nc').subarray(0, -1), /^Line 3 of f .*valid UTF-16LE/],
-  ['a lone surrogate', utf16('\ufeff\ud800a').swap16(), /^Line 1 of f .*valid UTF-16BE/],
-  ['UTF-16 without a mark', utf16('a=1'), /^Line 1 of f .*NUL/],
-  ['UTF-32', Buffer.from('fffe000061000000', 'hex'), /^Line 1 of f .*NUL/],
+  ['Latin-1', Buffer.from('a=1\nZoë', 'latin1'), /^\D*2\b.* f\b.*UTF-8/],
+  ['UTF-16 that is cut short', utf16('\ufeffa\nb\nc').subarray(0, -1), /^\D*3\b.* f\b.*UTF-16LE/],
+  ['a lone surrogate', utf16('\ufeff\ud800a').swap16(), /^\D*1\b.* f\b.*UTF-16BE/],
+  ['UTF-16 without a mark', utf16('a=1'), /^\D*1\b.* f\b.*NUL/],
+  ['UTF-32', Buffer.from('fffe000061000000', 'hex'), /^\D*1\b.* f\b.*NUL/],
 ])('refuses %s, and names the line and the cause', (_, bytes, message) => {
   expect(() => savedText(bytes, 'f')).toThrow(
     expect.objectContaining({exitCode: EXIT.usage, message: expect.stringMatching(message)}),

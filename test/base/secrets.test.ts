@@ -1,5 +1,5 @@
 import {describe, expect, it} from 'vitest'
-import {echoRedactor, REDACTED, redactArguments} from '../../src/base/secrets.ts'
+import {REDACTED, redactArguments} from '../../src/base/secrets.ts'
 
 const MARK = 'LEAK-4f9c'
 
@@ -25,7 +25,7 @@ describe('secrets in arguments', () => {
     const {shown, secrets} = redactArguments([template.replace('§', MARK)])
     expect(shown[0]).toMatch(/^[\w.=-]+(=|: )\[redacted\]$/)
     // A program may print the password without the text around it.
-    if (!template.startsWith('Cookie')) expect(secrets).toContain(MARK)
+    if (!template.startsWith('Cookie')) expect(secrets.map(({value}) => value)).toContain(MARK)
   })
 
   it.each([
@@ -44,12 +44,15 @@ describe('secrets in arguments', () => {
     'CONFIG={"db": {"password": "§"}}',
     'cd x && PGPASSWORD=§ psql -c "select 1"',
     'mysql --password § shop',
+    '(consul join -token §)|cat',
+    'app:§@tcp(db:3306)/x',
+    'echo "{\\"password\\": \\"§\\"}"',
     'curl -s -u app:§ http://localhost/rows',
     "curl -H 'Authorization: Bearer §' http://localhost/rows",
   ])('%s keeps everything else', template => {
     const {shown, secrets} = redactArguments([template.replace('§', MARK)])
     expect(shown).toEqual([template.replace('§', REDACTED)])
-    expect(new Set(secrets)).toEqual(new Set([MARK]))
+    expect(new Set(secrets.map(({value}) => value))).toEqual(new Set([MARK]))
   })
 
   it('include the word after a flag, and a password with an @', () => {
@@ -70,21 +73,10 @@ describe('secrets in arguments', () => {
     ['{"key": "k1", "token": "{uuid}"}'],
     ['postgres://app@db/x'],
     ['cd x && PGPASSWORD=$DB_PASSWORD psql'],
+    ['cd x; PGPASSWORD=$(cat f) psql; login --password "$pw"'],
+    ['--password-file', 'pw.txt', '--no-auth', 'data', 'TOKEN_TTL=3600', 'AUTH=false'],
     ['--seed', '5eed', '--key', 'customer'],
   ])('%s is not one', (...words) => {
     expect(redactArguments(words)).toEqual({shown: words, secrets: []})
-  })
-})
-
-describe('a secret that a program prints', () => {
-  it('is redacted in every usual encoding', () => {
-    const secret = 'p@ss "wo/rd"'
-    const forms = [secret, JSON.stringify(secret).slice(1, -1), encodeURIComponent(secret), btoa(secret)]
-    expect(forms.map(form => echoRedactor([secret])?.(`<${form}>`))).toEqual(forms.map(() => `<${REDACTED}>`))
-  })
-
-  it('is matched as a whole word if it is short, and not at all if it would match by chance', () => {
-    expect(echoRedactor(['test'])?.('test, latest')).toBe(`${REDACTED}, latest`)
-    expect(echoRedactor(['1', 'true'])).toBeUndefined()
   })
 })

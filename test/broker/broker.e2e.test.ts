@@ -2,6 +2,7 @@ import {existsSync} from 'node:fs'
 import {join} from 'node:path'
 import {Kafka, logLevel} from 'kafkajs'
 import {afterAll, beforeAll, describe, expect, it} from 'vitest'
+import {statesIn} from '../helpers/logged-states.ts'
 import {Nodes, until} from '../helpers/nodes.ts'
 
 describe('three node programs', {timeout: 60_000}, () => {
@@ -149,10 +150,10 @@ describe('three node programs', {timeout: 60_000}, () => {
     const before = await nodes.leader()
     const term = (await nodes.group(before))?.term ?? 0
     expect(await nodes.end(before, 'SIGTERM')).toBe(0)
-    expect(nodes.log(before)).toMatch(/handed over [1-9]\d* of \d+ leaderships/)
+    expect(statesIn(nodes.log(before))).toContain('handed over its leaderships')
     const next = await nodes.leader()
     expect((await nodes.group(next))?.term).toBe(term + 1)
-    expect(nodes.log(next)).toContain('and starts an election to get leadership')
+    expect(nodes.log(next)).toContain('MsgTimeoutNow')
     await nodes.start(before)
   })
 

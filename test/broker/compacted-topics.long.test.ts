@@ -3,6 +3,7 @@ import {afterAll, beforeAll, describe, expect, it} from 'vitest'
 import {nodeFiles} from '../../src/base/io/node/read-only-files.ts'
 import {groupPlaces} from '../../src/engines/wal/node.ts'
 import {verifyGroup} from '../../src/engines/wal/verify.ts'
+import {statesIn} from '../helpers/logged-states.ts'
 import {Nodes, until} from '../helpers/nodes.ts'
 
 const WITHIN_MS = 60_000
@@ -65,7 +66,7 @@ describe('a compacted topic of three node programs', {timeout: 300_000}, () => {
     }
     await producer.disconnect()
 
-    const compacted = (node: number): boolean => nodes.log(node).includes('table/0 is compacted up to index')
+    const compacted = (node: number): boolean => statesIn(nodes.log(node), 'table/0').includes('compacted by key')
     await until(async () => [1, 2, 3].every(compacted) || undefined, {what: 'compactions', withinMs: WITHIN_MS})
     const last = `c${ROUNDS - 1}`
     for (let leaders = 0; leaders < 2; leaders++) {

@@ -9,6 +9,7 @@ import type {KafkaInstall} from '../../src/engines/kafka/find.ts'
 import {projectRoot} from '../helpers/chronik.ts'
 import {installedKafka} from '../helpers/installed-kafka.ts'
 import {Nodes, until} from '../helpers/nodes.ts'
+import {sampled} from '../helpers/sized.ts'
 
 const WITHIN = {withinMs: 120_000}
 const kafka = installedKafka()
@@ -126,7 +127,7 @@ describe('the consumer group protocol', {timeout: 400_000}, () => {
     expect(await group.end()).toBe(0)
   })
 
-  for (const classic of ['eager', 'cooperative'])
+  for (const classic of sampled(['eager', 'cooperative']))
     it.skipIf(!kafka)(`Java: a group of ${classic} members changes its protocol, and back${UNLESS}`, async () => {
       group = new JavaMembers(nodes, classic)
       await group.createTopic()

@@ -6,6 +6,7 @@ import {clientPorts} from '../../src/base/io/node/client-ports.ts'
 import {reassign} from '../../src/protocol/client/admin.ts'
 import {KafkaCluster} from '../../src/protocol/client/metadata.ts'
 import {Home} from '../helpers/chronik.ts'
+import {commandsOf} from '../helpers/cluster-commands.ts'
 
 const LINES = Array.from({length: 50}, (_, n) => `line ${n}\n`).join('')
 const SOON = {timeout: 60_000}
@@ -15,6 +16,7 @@ const on = (topic: string, replicas: number[]): ITopicConfig => ({topic, replica
 
 describe('a partition that is moved to other nodes', {timeout: 240_000}, () => {
   const home = new Home()
+  const {rows} = commandsOf(home)
   let kafka: Kafka
   let dir: string
   let brokers: string[]
@@ -62,7 +64,7 @@ describe('a partition that is moved to other nodes', {timeout: 240_000}, () => {
   }, 120_000)
   afterAll(() => home.remove(), 60_000)
 
-  it('keeps its records, and needs its first nodes no more', async () => {
+  it('keeps its records, survives a cancelled move and restarts, and can come back', async () => {
     await move('three', [3, 4, 5])
     await move('one', [4])
     await home.ok('kill', '1', '2')
@@ -70,10 +72,8 @@ describe('a partition that is moved to other nodes', {timeout: 240_000}, () => {
       await write(topic)
       expect(await read(topic, 100)).toBe(LINES + LINES)
     }
-    expect((await home.ok('status', '-t', 'three')).stdout).toContain('quorum 2 of 3')
-  })
-
-  it('stays where it is when a move to a dead node is cancelled', async () => {
+    expect(await rows('status -t three')).toMatchObject([{quorum: 2}])
+    // It stays where it is when a move to a dead node is cancelled.
     await order('one', [2])
     const [host, port] = brokers[3].split(':')
     const client = new KafkaCluster(clientPorts({}), [{host, port: Number(port)}], 'test')
@@ -84,20 +84,15 @@ describe('a partition that is moved to other nodes', {timeout: 240_000}, () => {
     }
     await isOn('one', [4])
     await home.ok('start')
-    expect((await home.ok('kill', '--leader', '-t', 'three')).stdout).toContain('quorum 2 of 3')
+    await home.ok('kill', '--leader', '-t', 'three')
+    await isOn('three', [3, 4, 5])
     await home.ok('start')
-  })
-
-  it('is still open on a node that it has left and that was restarted, so no vote is forgotten', async () => {
+    // It is still open on a node that it has left and that was restarted, so no vote is forgotten.
     const inMemory = async (): Promise<string> => (await home.run(['hardstate', '1', '-t', 'three'])).stdout
     await expect.poll(inMemory, SOON).toMatch(/ same$/m)
-  })
-
-  it('leaves logs behind for which a verification accuses nobody', async () => {
+    // A verification accuses nobody for the logs that it has left behind.
     await home.ok('verify', 'recovery', '-c', 'default', '--yes')
-  })
 
-  it('can come back, and takes writes with one replica left', async () => {
     await move('three', [2])
     await write('three')
     expect(await read('three', 150)).toBe(LINES.repeat(3))

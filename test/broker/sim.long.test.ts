@@ -1,7 +1,8 @@
 import {execFileSync} from 'node:child_process'
-import {existsSync, readdirSync} from 'node:fs'
+import {existsSync, readdirSync, writeFileSync} from 'node:fs'
 import {delimiter, join} from 'node:path'
 import {afterAll, describe, expect, it} from 'vitest'
+import {generate} from '../../src/broker/sim/generate.ts'
 import {runTask} from '../../src/broker/sim/task.ts'
 import {Home} from '../helpers/chronik.ts'
 
@@ -45,7 +46,7 @@ describe('chronik sim', () => {
   }, async () => {
     const found = await home.run(['sim', '--plant', 'ignore-hardstate', '--shrink'])
     expect(found.code).toBe(1)
-    expect(found.stdout).toMatch(/FAIL {2}seed \d+ \(\w+\) {2}(term-monotonic|hard-state-recovered) at event/)
+    expect(found.stdout).toMatch(/FAIL .*(term-monotonic|hard-state-recovered)/)
     const [name] = readdirSync(join(home.dir, 'regressions'))
     const schedule = join('regressions', name)
     const again = await home.run(['sim', '--schedule', schedule, '--plant', 'R04'])
@@ -54,4 +55,29 @@ describe('chronik sim', () => {
     expect(sound.code).toBe(0)
     expect(sound.stdout).toContain('PASS')
   })
+
+  it('sim: what is no seed, fault, plant or schedule is refused with 2', async () => {
+    for (const words of [
+      ['--seeds', '5..1'],
+      ['--seed', '-1'],
+      ['--faults', 'flood'],
+      ['--plant', 'none'],
+      ['--schedule', 'nowhere.json'],
+      ['--trace'],
+    ])
+      expect((await home.run(['sim', ...words])).code, words.join(' ')).toBe(2)
+  }, 120_000)
+
+  it('sim reads over a byte order mark, and refuses a schedule with a typo by entry and key', async () => {
+    const path = join(home.dir, 'schedule.json')
+    const run = (list: unknown[]) => {
+      const schedule = {...generate({seed: 1, forMs: 500}), list}
+      writeFileSync(path, `\ufeff${JSON.stringify(schedule)}`, 'utf16le')
+      return home.run(['sim', '--schedule', path])
+    }
+    expect((await run([{atMs: 100, do: 'power-loss-all', downMs: 1}])).code).toBe(0)
+    const typo = await run([{atMs: 100, do: 'pwoer-loss-all', downMs: 1}])
+    expect(typo.code).toBe(2)
+    expect(typo.stderr).toMatch(/list\[0\]\.do.*"pwoer-loss-all".*power-loss-all/)
+  }, 60_000)
 })

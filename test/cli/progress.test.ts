@@ -27,7 +27,11 @@ describe('progress in a pipe', () => {
     vi.advanceTimersByTime(9_000)
     expect(printed).toEqual([])
     vi.advanceTimersByTime(1_000)
-    expect(printed).toEqual(['..    step 2: leader killed\n'])
+    expect(printed).toHaveLength(1)
+    expect(printed[0]).toMatchInlineSnapshot(`
+      "..    step 2: leader killed
+      "
+    `)
   })
 
   it('shows the number of steps, the time left and the failures', () => {
@@ -37,12 +41,20 @@ describe('progress in a pipe', () => {
     position.take({say: 'stepDone', step: {tookMs: 3_000} as StepReport})
     showRunEvent(OUTPUT, STEP, '', position)
     vi.advanceTimersByTime(10_000)
-    expect(printed).toEqual(['..    step 2 of 9, 24 s left, 1 failure: leader killed\n'])
+    expect(printed).toHaveLength(1)
+    expect(printed[0]).toMatchInlineSnapshot(`
+      "..    step 2 of 9, 24 s left, 1 failure: leader killed
+      "
+    `)
   })
 
   it('names a long wait at once, with its run', () => {
     showRunEvent(OUTPUT, {say: 'waiting', text: 'a leader'}, 'raft  ')
-    expect(printed).toEqual(['..    raft  waiting for a leader\n'])
+    expect(printed).toHaveLength(1)
+    expect(printed[0]).toMatchInlineSnapshot(`
+      "..    raft  waiting for a leader
+      "
+    `)
   })
 
   it('names what a command waits for, only while it does', async () => {
@@ -50,7 +62,11 @@ describe('progress in a pipe', () => {
     const waits = [whileWaiting(OUTPUT, 'a short call', takes(9_000)), whileWaiting(OUTPUT, 'a leader', takes(25_000))]
     await vi.advanceTimersByTimeAsync(200_000)
     await Promise.all(waits)
-    expect(printed).toEqual(['..    waiting for a leader\n'])
+    expect(printed).toHaveLength(1)
+    expect(printed[0]).toMatchInlineSnapshot(`
+      "..    waiting for a leader
+      "
+    `)
   })
 
   it('says how far a slow start has got', async () => {
@@ -60,7 +76,7 @@ describe('progress in a pipe', () => {
     progress.add('n1 started')
     await vi.advanceTimersByTimeAsync(15_000)
     await start
-    expect(printed).toEqual([expect.stringContaining('the first node'), expect.stringContaining('n1 started')])
+    expect(printed).toEqual([expect.not.stringContaining('n1 started'), expect.stringContaining('n1 started')])
   })
 
   it.each([{quiet: true}, {asJson: true}])('is left out with %j', flags => {

@@ -9,7 +9,11 @@ it('a rate is per second or per minute, and is printed in a form that parses', (
     '5/s',
     '7/m',
   ])
-  for (const text of ['', '0', '-1', '1.5/s', '5/h']) expect(() => parseRate(text)).toThrow('is not a rate')
-  expect(() => parseRate('101', {max: 100})).toThrow('above the maximum of 100/s')
-  expect(() => parseRate('90/m', {whole: true})).toThrow('not a whole number per second')
+  for (const text of ['', '0', '-1', '1.5/s', '5/h']) expect(() => parseRate(text)).toThrow(`"${text}"`)
+  expect(() => parseRate('101', {max: 100})).toThrowErrorMatchingInlineSnapshot(
+    `[ChronikError: 101 is above the maximum of 100/s]`,
+  )
+  expect(() => parseRate('90/m', {whole: true})).toThrowErrorMatchingInlineSnapshot(
+    `[ChronikError: 90/m is not a whole number per second]`,
+  )
 })

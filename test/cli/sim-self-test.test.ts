@@ -34,18 +34,16 @@ const green: SelfTest = {
 
 describe('chronik sim --self-test', () => {
   it('prints for each planted bug the expected checks that have found it', () => {
-    expect(selfTestText(green, CHECKS, false)).toBe(
-      [
-        'PLANT                    SEEDS  BY',
-        'R01    vote-before-sync     12  one-vote-per-term',
-        'R12    half                  3  one-leader-per-term',
-        '',
-        'CONTROL       SEEDS          WHAT IT CHANGES',
-        'synced-twice     50  passed  every file is synced twice',
-        '',
-        'PASS  2 of 2 planted bugs caught by an expected check, median 12 seeds; 1 of 1 controls passed; 0 vacuous checks; 65 seeds',
-      ].join('\n'),
-    )
+    expect(selfTestText(green, CHECKS, false)).toMatchInlineSnapshot(`
+      "PLANT                    SEEDS  BY
+      R01    vote-before-sync     12  one-vote-per-term
+      R12    half                  3  one-leader-per-term
+
+      CONTROL       SEEDS          WHAT IT CHANGES
+      synced-twice     50  passed  every file is synced twice
+
+      PASS  2 of 2 planted bugs caught by an expected check, median 12 seeds; 1 of 1 controls passed; 0 vacuous checks; 65 seeds"
+    `)
     expect(selfTestFailed(green)).toBe(false)
   })
 
@@ -60,16 +58,9 @@ describe('chronik sim --self-test', () => {
       controls: [{...green.controls[0], accused: {seed: 7, check: 'leader-elected', text: 'nobody serves'}}],
     }
     const vacuous: SelfTest = {...green, vacuous: ['one-leader-per-term']}
-    for (const [result, words] of [
-      [escaped, /R01 +vote-before-sync +ESCAPED +one-vote-per-term one-leader-per-term/],
-      [
-        accused,
-        /FALSE POSITIVE in leader-elected[\s\S]*synced-twice caused a false positive at seed 7: leader-elected nobody serves/,
-      ],
-      [vacuous, /VACUOUS {2}one-leader-per-term: no planted bug made it fail/],
-    ] as const) {
+    for (const [name, result] of Object.entries({escaped, accused, vacuous})) {
       expect(selfTestFailed(result)).toBe(true)
-      expect(selfTestText(result, CHECKS, false)).toMatch(words)
+      expect(selfTestText(result, CHECKS, false)).toMatchSnapshot(name)
       expect(selfTestText(result, CHECKS, false)).toContain('FAIL  ')
     }
   })

@@ -4,7 +4,7 @@ import {UNAVAILABLE} from '../disk/power-loss/undo/machine.ts'
 import {Home, projectRoot} from '../helpers/chronik.ts'
 
 it.skipIf(UNAVAILABLE.ptrace)(
-  'an external broker loses power at a listed point, and its trace shows that',
+  'an external broker loses power at a listed point, its trace shows that, and its disk takes faults',
   async () => {
     const home = new Home()
     onTestFinished(() => home.remove())
@@ -29,5 +29,11 @@ it.skipIf(UNAVAILABLE.ptrace)(
     await home.ok('kill', '1')
     expect(await json('kill', '1', '--at', name, '--power-loss')).toMatchObject([{did: [{node: 1, effect: 'killed'}]}])
     expect((await json('wal', 'trace', '--tail', '3')).map(row => row.call)).toEqual(['start', 'fsync', 'power-loss'])
+    await home.ok('start')
+    for (const fault of ['eio', 'full', 'hold']) {
+      await json('disk', fault, '1', '--file', '*.unused')
+      expect(await json('fault', 'ls'), fault).toMatchObject([{kind: 'disk', nodes: [1]}])
+      await home.ok('heal')
+    }
   },
 )

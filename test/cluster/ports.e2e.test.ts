@@ -6,8 +6,10 @@ const home = new Home()
 afterAll(() => home.remove())
 
 it('a port that is taken while its node is down accuses nobody', async () => {
-  const run = await home.run(['verify', join(projectRoot, 'test/labs/user-labs/port-taken.ts')])
-  expect(run.stdout).toContain('a port is taken')
-  expect(run.stdout).toContain(' 0 failed')
+  const run = await home.run(['verify', join(projectRoot, 'test/labs/user-labs/port-taken.ts'), '-n', '1', '--json'])
+  expect(JSON.parse(run.stdout)).toMatchObject({
+    counts: {failed: 0},
+    error: {code: 'CHRONIK_NODE_FAILED', message: expect.stringContaining('EADDRINUSE')},
+  })
   expect(run.code).toBe(4)
 })

@@ -1,28 +1,29 @@
 import {join} from 'node:path'
 import {afterAll, describe, expect, it} from 'vitest'
 import {Home, projectRoot} from '../helpers/chronik.ts'
-import {until} from '../helpers/nodes.ts'
+import {commandsOf} from '../helpers/cluster-commands.ts'
 
 const home = new Home()
 afterAll(() => home.remove(), 60_000)
-const printed = async (line: string): Promise<string> => (await home.ok(...line.split(' '))).stdout
+const {rows, snapshot} = commandsOf(home)
 
 describe('faults on single requests', {timeout: 180_000}, () => {
   it('a held request is listed, journalled, and delivered by heal', async () => {
-    await printed('cluster up -n 1')
-    expect(await printed('request hold CreateTopics')).toContain('hold one CreateTopics request from a client to n1')
-    const created = printed('topic create orders')
-    await until(async () => (await printed('fault ls')).includes('in force: held the CreateTopics'), {
-      what: 'the request is held',
-      withinMs: 60_000,
-    })
-    expect(await printed('heal')).toContain('released, and the node responded')
+    await rows('cluster up -n 1 --new-ports')
+    await rows('request hold CreateTopics')
+    const created = rows('topic create orders')
+    const held = {state: 'in force', proof: expect.stringContaining('CreateTopics')}
+    await expect.poll(async () => (await snapshot()).faults, {timeout: 60_000}).toMatchObject([held])
+    await rows('heal')
     await created
-    expect(await printed('events')).toMatch(/confirmed: held the CreateTopics[\s\S]*released/)
+    const kinds = (await rows('events')).map(({kind}) => kind)
+    expect(kinds.filter(kind => ['fault', 'proven', 'healed'].includes(kind))).toEqual(['fault', 'proven', 'healed'])
   })
 
   it('a lab cannot pass on a fault that matched nothing', async () => {
-    const {stdout} = await home.run(['verify', join(projectRoot, 'test/labs/user-labs/request-faults.ts'), '-n', '1'])
-    expect(stdout).toMatch(/^PASS +1 +matched.*\nUNKNOWN +2 +not matched .* 1 unknown$/m)
+    const lab = join(projectRoot, 'test/labs/user-labs/request-faults.ts')
+    const {code, stdout} = await home.run(['verify', lab, '-n', '1', '--json'])
+    expect(JSON.parse(stdout).steps).toMatchObject([{result: 'pass'}, {result: 'unknown'}])
+    expect(code).toBe(3)
   })
 })

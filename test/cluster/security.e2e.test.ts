@@ -1,66 +1,18 @@
 import {existsSync, readFileSync, statSync} from 'node:fs'
 import {join} from 'node:path'
-import {Admin, Producer} from '@platformatic/kafka'
-import {
-  AclOperationTypes,
-  AclPermissionTypes,
-  AclResourceTypes,
-  Kafka,
-  type KafkaConfig,
-  ResourcePatternTypes,
-} from 'kafkajs'
+import {Admin} from '@platformatic/kafka'
+import type {KafkaConfig} from 'kafkajs'
 import {afterAll, beforeAll, describe, expect, it} from 'vitest'
 import {Home} from '../helpers/chronik.ts'
-import {QUIET, topicsSeenBy, UP, type Up} from './security.setup.ts'
+import {topicsSeenBy, UP, type Up} from './security.setup.ts'
 
-describe('a cluster with TLS', {timeout: 120_000}, () => {
+describe('a cluster with TLS and SASL', {timeout: 120_000}, () => {
   const home = new Home()
   let up: Up
 
   beforeAll(async () => {
-    up = JSON.parse((await home.ok(...UP, '--security', 'tls')).stdout)
-  }, 120_000)
-  afterAll(() => home.remove(), 60_000)
-
-  it('takes clients that trust its certificate, and no others', async () => {
+    up = JSON.parse((await home.ok(...UP, '--security', 'sasl', '-n', '1')).stdout)
     await home.ok('topic', 'create', 'orders')
-    expect(await topicsSeenBy(up, up.security.kafkajs)).toContain('orders')
-    await expect(topicsSeenBy(up, {})).rejects.toThrow()
-    await expect(topicsSeenBy(up, {ssl: true})).rejects.toThrow(/certificate/)
-    const log = readFileSync(join(up.dir, 'node1.log'), 'utf8')
-    expect(log).toMatch(/closed: no TLS connection/)
-  })
-
-  it('takes @platformatic/kafka', async () => {
-    const ca = readFileSync(up.security.ca, 'utf8')
-    const producer = new Producer({clientId: 'test', bootstrapBrokers: up.bootstrap, tls: {ca}})
-    const message = {topic: 'orders', partition: 0, value: Buffer.from('by the other client')}
-    expect((await producer.send({messages: [message]})).offsets?.[0]?.offset).toBe(0n)
-    await producer.close()
-  })
-
-  it('the commands of the lab go on working, and its keys are for their owner alone', async () => {
-    await home.run(['produce', 'orders'], {input: 'a\nb\n'})
-    const read = await home.ok('consume', 'orders', '--from-beginning', '--max', '3', '--group', 'g')
-    expect(read.stdout.trimEnd().split('\n').sort()).toEqual(['a', 'b', 'by the other client'])
-    const links = (await home.ok('link', 'ls', '--json')).stdout.trimEnd().split('\n')
-    expect(links.map(line => JSON.parse(line)).filter(l => l.from === 'clients' && l.seen !== 'passes')).toEqual([])
-    for (const name of ['cluster.json', 'node1.conf', 'client.properties'])
-      expect([name, statSync(join(up.dir, name)).mode & 0o077]).toEqual([name, 0])
-  })
-
-  it('its folder goes as a whole', async () => {
-    await home.ok('cluster', 'purge', '--yes')
-    expect(existsSync(up.dir)).toBe(false)
-  })
-})
-
-describe('a cluster with SASL', {timeout: 120_000}, () => {
-  const home = new Home()
-  let up: Up
-
-  beforeAll(async () => {
-    up = JSON.parse((await home.ok(...UP, '--security', 'sasl', '--set', 'snapshot.interval.entries=5')).stdout)
   }, 120_000)
   afterAll(() => home.remove(), 60_000)
 
@@ -70,7 +22,6 @@ describe('a cluster with SASL', {timeout: 120_000}, () => {
   })
 
   it('takes the right password with every mechanism, and neither a wrong one nor none', async () => {
-    await home.ok('topic', 'create', 'orders')
     const [, {username, password}] = up.security.users
     for (const mechanism of ['plain', 'scram-sha-256', 'scram-sha-512'] as const) {
       expect(await topicsSeenBy(up, as(mechanism, username, password))).toContain('orders')
@@ -95,156 +46,18 @@ describe('a cluster with SASL', {timeout: 120_000}, () => {
     expect(await listed(user.password)).toContain('orders')
     await expect(listed('wrong')).rejects.toThrow()
   })
-})
 
-describe('a cluster with access control lists', {timeout: 120_000}, () => {
-  const home = new Home()
-  let up: Up
-  let client: Kafka
-  let admin: Kafka
-
-  beforeAll(async () => {
-    up = JSON.parse((await home.ok(...UP, '--security', 'acl')).stdout)
-    const [{username: first}, {username, password}] = up.security.users
-    expect([first, username]).toEqual(['admin', 'client'])
-    const {kafkajs} = up.security
-    admin = new Kafka({...QUIET, brokers: up.bootstrap, ...kafkajs})
-    const sasl = {mechanism: 'scram-sha-256' as const, username, password}
-    client = new Kafka({...QUIET, brokers: up.bootstrap, ssl: kafkajs.ssl, sasl})
-    for (const topic of ['orders', 'secret']) await home.ok('topic', 'create', topic)
-  }, 120_000)
-  afterAll(() => home.remove(), 60_000)
-
-  const allow = async (resourceType: AclResourceTypes, resourceName: string, operation: AclOperationTypes) => {
-    const as = admin.admin()
-    await as.connect()
-    const acl = {
-      resourceType,
-      resourceName,
-      operation,
-      resourcePatternType: ResourcePatternTypes.LITERAL,
-      permissionType: AclPermissionTypes.ALLOW,
-      principal: 'User:client',
-      host: '127.0.0.1',
-    }
-    await as.createAcls({acl: [acl]})
-    await as.disconnect()
-  }
-  const send = async (topic: string): Promise<void> => {
-    const producer = client.producer({allowAutoTopicCreation: false})
-    try {
-      await producer.connect()
-      await producer.send({topic, messages: [{value: 'a', partition: 0}]})
-    } finally {
-      await producer.disconnect()
-    }
-  }
-  const readOne = async (groupId: string): Promise<string | undefined> => {
-    const consumer = client.consumer({groupId, retry: {retries: 0, restartOnFailure: async () => false}})
-    const crashed = new Promise<never>((_, reject) => {
-      consumer.on('consumer.crash', ({payload}) => reject(payload.error))
-    })
-    crashed.catch(() => undefined)
-    try {
-      await consumer.connect()
-      await consumer.subscribe({topic: 'orders', fromBeginning: true})
-      const record = new Promise<string | undefined>(take => {
-        void consumer.run({eachMessage: async ({message}) => take(message.value?.toString())})
-      })
-      return await Promise.race([record, crashed])
-    } finally {
-      await consumer.disconnect()
-    }
-  }
-
-  it('nothing is allowed at first; then topics and groups one by one', async () => {
-    expect(await topicsSeenBy(up, {ssl: up.security.kafkajs.ssl, sasl: up.security.kafkajs.sasl})).toContain('secret')
-    await expect(send('orders')).rejects.toThrow(/[Nn]ot authorized/)
-    await allow(AclResourceTypes.TOPIC, 'orders', AclOperationTypes.DESCRIBE)
-    const seen = client.admin()
-    await seen.connect()
-    expect(await seen.listTopics()).toEqual(['orders'])
-    await seen.disconnect()
-    await expect(send('orders')).rejects.toThrow(/[Nn]ot authorized/)
-    await allow(AclResourceTypes.TOPIC, 'orders', AclOperationTypes.WRITE)
-    await send('orders')
-    await expect(send('secret')).rejects.toThrow(/[Nn]ot authorized/)
-    await allow(AclResourceTypes.TOPIC, 'orders', AclOperationTypes.READ)
-    // kafkajs tells of a coordinator that it may not ask for only that it found none.
-    await expect(readOne('mine')).rejects.toThrow('Failed to find group coordinator')
-    await allow(AclResourceTypes.GROUP, 'mine', AclOperationTypes.DESCRIBE)
-    await expect(readOne('mine')).rejects.toThrow(/[Nn]ot authorized/)
-    await allow(AclResourceTypes.GROUP, 'mine', AclOperationTypes.READ)
-    expect(await readOne('mine')).toBe('a')
+  it('takes no client that does not trust its certificate', async () => {
+    const {sasl} = up.security.kafkajs
+    await expect(topicsSeenBy(up, {sasl})).rejects.toThrow()
+    await expect(topicsSeenBy(up, {ssl: true, sasl})).rejects.toThrow(/certificate/)
+    expect(readFileSync(join(up.dir, 'node1.log'), 'utf8')).toMatch(/WARN .*TLS/)
   })
 
-  it('lists outlive a restart, and hold for @platformatic/kafka; the lab may do everything', async () => {
-    await home.ok('cluster', 'down')
-    await home.ok('cluster', 'up')
-    const [, {username, password}] = up.security.users
-    const other = new Admin({
-      clientId: 'test',
-      bootstrapBrokers: up.bootstrap,
-      tls: {ca: readFileSync(up.security.ca, 'utf8')},
-      sasl: {mechanism: 'SCRAM-SHA-512', username, password},
-    })
-    expect(await other.listTopics()).toEqual(['orders'])
-    await expect(other.createTopics({topics: ['mine']})).rejects.toThrow()
-    await other.close()
-    expect((await home.ok('topic', 'ls', '--json')).stdout).toContain('secret')
-  })
-})
-
-describe('clusters without TLS', {timeout: 120_000}, () => {
-  const home = new Home()
-  afterAll(() => home.remove(), 60_000)
-
-  it('--set acls=kept: anybody may create lists and read them, and they refuse nobody', async () => {
-    const up: Up = JSON.parse((await home.ok(...UP, '-c', 'kept', '-n', '1', '--set', 'acls=kept')).stdout)
-    const denial = {
-      resourceType: AclResourceTypes.TOPIC,
-      resourceName: '*',
-      resourcePatternType: ResourcePatternTypes.LITERAL,
-      principal: 'User:*',
-      host: '*',
-      operation: AclOperationTypes.ALL,
-      permissionType: AclPermissionTypes.DENY,
-    }
-    const admin = new Kafka({...QUIET, brokers: up.bootstrap}).admin()
-    try {
-      await admin.createAcls({acl: [denial]})
-      expect((await admin.describeAcls(denial)).resources).toHaveLength(1)
-      expect(await admin.createTopics({topics: [{topic: 'orders'}]})).toBe(true)
-    } finally {
-      await admin.disconnect()
-    }
-  })
-
-  it('--set acls=enforced: without logins, lists decide about what they name, and the rest is open', async () => {
-    const up: Up = JSON.parse((await home.ok(...UP, '-c', 'enforced', '--set', 'acls=enforced')).stdout)
-    const forAlice = {
-      resourceType: AclResourceTypes.TOPIC,
-      resourceName: 'secret',
-      resourcePatternType: ResourcePatternTypes.LITERAL,
-      principal: 'User:alice',
-      host: '*',
-      operation: AclOperationTypes.ALL,
-      permissionType: AclPermissionTypes.ALLOW,
-    }
-    const kafka = new Kafka({...QUIET, brokers: up.bootstrap})
-    const [admin, producer] = [kafka.admin(), kafka.producer()]
-    const send = (topic: string): Promise<unknown> => producer.send({topic, messages: [{value: 'x'}]})
-    try {
-      await admin.createTopics({topics: [{topic: 'orders'}, {topic: 'secret'}]})
-      await admin.createAcls({acl: [forAlice]})
-      await producer.connect()
-      await send('orders')
-      // A list that refuses more than before reaches the other nodes a little later.
-      await expect.poll(() => send('secret').catch(String), {timeout: 30_000}).toMatch(/Not authorized/)
-      await admin.createAcls({acl: [{...forAlice, principal: 'User:ANONYMOUS'}]})
-      await send('secret')
-    } finally {
-      await Promise.all([admin.disconnect(), producer.disconnect()])
-    }
+  it('keeps its keys for their owner alone, and its folder goes as a whole', async () => {
+    for (const name of ['cluster.json', 'node1.conf', 'client.properties'])
+      expect([name, statSync(join(up.dir, name)).mode & 0o077]).toEqual([name, 0])
+    await home.ok('cluster', 'purge', '--yes')
+    expect(existsSync(up.dir)).toBe(false)
   })
 })

@@ -1,10 +1,12 @@
 // Stored data of every release opens whole, and programs that follow the manual of the last release keep working.
+
 import {copyFileSync, cpSync, existsSync, mkdirSync, readdirSync, readFileSync, symlinkSync} from 'node:fs'
 import {join} from 'node:path'
 import {execa} from 'execa'
 import {afterAll, beforeAll, describe, expect, it} from 'vitest'
 import {Home, projectRoot} from '../helpers/chronik.ts'
 import {moveToFreePorts, programs, released, unpack} from '../helpers/released.ts'
+import {sampled} from '../helpers/sized.ts'
 
 /** How many checks passed in the bundled run of each release. */
 const CHECKS_PASSED: Record<string, number> = {
@@ -22,7 +24,7 @@ const CHECKS_PASSED: Record<string, number> = {
 const ONLY_LINUX = 'writes are tracked only on Linux'
 const isLinux = process.platform === 'linux'
 
-describe.each(readdirSync(released))('the stored data of %s', version => {
+describe.each(sampled(readdirSync(released)))('the stored data of %s', version => {
   const home = new Home()
   const stored = (name: string): string => join(released, version, name)
   afterAll(() => home.remove())
@@ -42,7 +44,7 @@ describe.each(readdirSync(released))('the stored data of %s', version => {
     copyFileSync(stored('run-recovery.tgz'), join(home.dir, 'run.tgz'))
     const replayed = await home.run(['report', 'replay', 'run.tgz'])
     // What is counted from another moment may differ, no verdict does.
-    expect(replayed.stdout.split('\n')).toContain(`PASS: ${CHECKS_PASSED[version]} passed, 0 failed, 0 unknown`)
+    expect(replayed.stdout).toMatch(new RegExp(`^PASS\\D+${CHECKS_PASSED[version]}\\D+0\\D+0\\D*$`, 'm'))
     expect(replayed.code).toBe(0)
   })
 
@@ -65,14 +67,16 @@ describe('the programs of the last release', {timeout: 900_000}, () => {
   beforeAll(() => cpSync(programs, home.dir, {recursive: true}))
   afterAll(() => home.remove())
 
-  it.for([
-    {words: ['verify', './user-lab.ts']},
-    {words: ['verify', './user-incident-lab.ts']},
-    {words: ['verify', 'recovery', '--engine', './user-engine.ts']},
-    {words: ['verify', './user-engine-lab.ts', '--engine', './user-engine.ts']},
-    {words: ['verify', './user-command-lab.ts'], tracksWrites: true},
-    {words: ['crash', '--adapter', 'node ./user-adapter.mjs'], tracksWrites: true},
-  ])('%j passes', async ({words, tracksWrites = false}, {skip}) => {
+  it.for(
+    sampled([
+      {words: ['verify', './user-lab.ts']},
+      {words: ['verify', './user-incident-lab.ts']},
+      {words: ['verify', 'recovery', '--engine', './user-engine.ts']},
+      {words: ['verify', './user-engine-lab.ts', '--engine', './user-engine.ts']},
+      {words: ['verify', './user-command-lab.ts'], tracksWrites: true},
+      {words: ['crash', '--adapter', 'node ./user-adapter.mjs'], tracksWrites: true},
+    ]),
+  )('%j passes', async ({words, tracksWrites = false}, {skip}) => {
     skip(tracksWrites && !isLinux, ONLY_LINUX)
     const {stdout, code} = await home.run([...words, '--json'])
     expect([code, JSON.parse(stdout).result]).toEqual([0, 'pass'])

@@ -33,7 +33,8 @@ it.each([
   if (process.platform === 'linux') expect(statSync(target).blocks * 512).toBeLessThan(SIZE / 8)
 })
 
-it.skipIf(process.platform !== 'linux')('finds data behind a hole, and does not read the last hole', () => {
+it('finds data behind a hole, and does not read the last hole', ({skip}) => {
+  skip(process.platform !== 'linux', 'needs Linux')
   const [source, target] = ['log', 'copy'].map(name => join(tempDir(), name))
   const fd = openSync(source, 'w+')
   for (const at of [0, 5 << 20]) writeSync(fd, 'a', at)

@@ -24,8 +24,8 @@ const resultsOf = (report: Report) => new Set(verdictsOf(report).map(({check, re
 
 const RUNS = [
   [`network --engine etcd@${ETCD.latest} --set consistency=serializable`, 1],
-  [`recovery --engine etcd@${ETCD.latest}`, 0],
-  [`recovery --engine nats@${NATS_SERVER.latest}`, 0],
+  [`recovery --brief --engine etcd@${ETCD.latest}`, 0],
+  [`recovery --brief --engine nats@${NATS_SERVER.latest}`, 0],
 ] as const
 
 it.runIf(hasClock).for(sampled(RUNS))(

@@ -1,4 +1,5 @@
 // Damage with the recorded outcome of a real start. test/fixtures/damage/README.md says how to record it again.
+
 import {mkdirSync} from 'node:fs'
 import {join} from 'node:path'
 import {afterAll, expect, it} from 'vitest'
@@ -7,6 +8,9 @@ import {readStore} from '../../src/engines/nats/disk/index.ts'
 import {Home} from '../helpers/chronik.ts'
 import {expectAgreement, recordedTrials, tally} from '../helpers/damage-agreement.ts'
 import {unpackRecord} from '../helpers/damage-record.ts'
+import {assumeNoUsers} from './remedies/no-users.ts'
+
+assumeNoUsers()
 
 const home = new Home()
 afterAll(() => home.remove())

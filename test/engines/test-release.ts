@@ -5,8 +5,7 @@ import {afterEach, beforeEach, describe, expect, it} from 'vitest'
 import type {OpenItem} from '../../src/base/contracts/work.ts'
 import {EXIT} from '../../src/base/errors.ts'
 import {isOfCrash, patternOf} from '../../src/checks/accepted-findings.ts'
-import type {NumberedVerdict} from '../../src/lab/results.ts'
-import type {Report} from '../../src/report/report.ts'
+import type {StoredReport, StoredVerdict} from '../../src/report/stored-form.ts'
 import type {FindingSummary} from '../../src/run/explore/finding.ts'
 import {BrokerHome} from '../helpers/broker-home.ts'
 import {expectIntact} from '../helpers/intact-files.ts'
@@ -19,7 +18,7 @@ export interface KnownBug {
   /** Its id in docs/findings.md, or its upstream report. */
   name: string
   /** `logs`: the output of the run's nodes. */
-  explains(failure: NumberedVerdict, run: {failures: readonly NumberedVerdict[]; logs: string}): boolean
+  explains(failure: StoredVerdict, run: {failures: readonly StoredVerdict[]; logs: string}): boolean
 }
 
 /** A bug that the crash search finds. The search itself labels it only in the release that docs/findings.md names. */
@@ -61,14 +60,14 @@ export function testRelease(name: string, {install, searchFor, bugs, explainsHar
     afterEach(() => home.remove())
 
     function runIn(dir: string) {
-      const report: Report = JSON.parse(readFileSync(join(dir, 'report.json'), 'utf8'))
+      const report: StoredReport = JSON.parse(readFileSync(join(dir, 'report.json'), 'utf8'))
       const failures = checksOf(report).filter(check => check.result === 'fail')
       const run = {failures, logs: logsIn(dir)}
       return {report, failures, unexplained: failures.filter(one => !bugs.some(bug => bug.explains(one, run)))}
     }
 
     /** Runs a suite, and expects that known bugs explain its failures, and that only its limits leave work open. */
-    async function verify(suite: string): Promise<Report> {
+    async function verify(suite: string): Promise<StoredReport> {
       const out = join(home.dir, 'run')
       const {code, stdout, stderr} = await home.run(`verify ${suite} ${engine} --seed 1 --out ${out}`.split(' '))
       const output = stdout + stderr
@@ -87,20 +86,16 @@ export function testRelease(name: string, {install, searchFor, bugs, explainsHar
       return report
     }
 
-    it.for([
-      ['kills', 'recovery --brief', 'kill'],
-      ['power losses', 'power-loss --brief', 'power loss'],
-      ['partitions', 'network --brief', 'partition'],
-    ])('judges %s', async ([, suite, fault]) => {
-      const report = await verify(suite)
+    const judges = (suite: string, fault: string) => async (): Promise<void> => {
+      const report = await verify(`${suite} --brief`)
       expect(report.faults).toContain(fault)
       expect(report.records?.acknowledged).toBeGreaterThan(0)
-    })
+    }
 
-    it('changes the leader with rapid faults', async () => {
+    async function changesLeader(): Promise<void> {
       const {rapidFaults} = await verify('raft --leader-changes 2')
       expect(rapidFaults?.leaderChanges).toBeGreaterThanOrEqual(2)
-    })
+    }
 
     async function comparesRestarts(): Promise<void> {
       // An old release has many such bugs. The seed decides the first, and the machine's speed how many are found.
@@ -127,12 +122,17 @@ export function testRelease(name: string, {install, searchFor, bugs, explainsHar
       expect(incidents).toBeGreaterThan(0)
     }
 
-    const searches = {
+    // In this order, each sample has one search, and the shortest search has two suites beside it.
+    const runs = {
+      explores,
       'checks crash states': checksCrashStates,
       'compares the states of generated calls': comparesRestarts,
-      explores,
+      'judges partitions': judges('network', 'partition'),
+      'judges kills': judges('recovery', 'kill'),
+      'judges power losses': judges('power-loss', 'power loss'),
+      'changes the leader with rapid faults': changesLeader,
     }
-    for (const [title, search] of sampled(Object.entries(searches))) it(title, search)
+    for (const [title, run] of sampled(Object.entries(runs))) it(title, run)
 
     it('reads the files with the wal commands', async () => {
       await home.typed(`cluster up --new-ports ${engine}`)
@@ -151,11 +151,11 @@ export function testRelease(name: string, {install, searchFor, bugs, explainsHar
   })
 }
 
-function checksOf({steps}: Report): NumberedVerdict[] {
+function checksOf({steps}: StoredReport): StoredVerdict[] {
   return steps.flatMap(step => step.checks)
 }
 
-function titleOf({number, title, seen}: NumberedVerdict): string {
+function titleOf({number, title, seen}: StoredVerdict): string {
   return `${number} ${title}: ${seen}`
 }
 

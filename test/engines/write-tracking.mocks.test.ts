@@ -26,7 +26,7 @@ it('without tracing, uses the library where it can work, and otherwise gives the
   for (const kind of ['Go', 'static'] as const)
     await expect(choose(kind)).rejects.toMatchObject({
       code: 'CHRONIK_NOT_APPLICABLE',
-      message: `Cannot simulate power loss: broker is a ${kind} program, which must be traced, but it is forbidden.`,
+      message: expect.stringMatching(`broker.* ${kind} .*it is forbidden`),
     })
   expect(await powerLossSupport()).toEqual({isComplete: false, text: expect.stringContaining('it is forbidden')})
   vi.stubEnv(WRITE_TRACKING, 'ptrace')
@@ -38,9 +38,9 @@ it(`${WRITE_TRACKING} overrides the choice`, async () => {
   expect(await choose('Java')).toBe('ptrace')
   vi.stubEnv(WRITE_TRACKING, 'preload')
   expect(await choose('other')).toBe('preload')
-  await expect(choose('Go')).rejects.toThrow(`${WRITE_TRACKING} is preload`)
+  await expect(choose('Go')).rejects.toThrow(WRITE_TRACKING)
   vi.stubEnv(WRITE_TRACKING, 'fuse')
-  await expect(choose('other')).rejects.toThrow('must be ptrace or preload, not "fuse"')
+  await expect(choose('other')).rejects.toThrow('"fuse"')
 })
 
 it.each([

@@ -2,8 +2,8 @@ import type {Finding} from '../../src/engines/findings/finding.ts'
 
 /** Each group has a test file of its name in this folder, so that the groups of a part run in parallel. */
 export type Group =
-  | 'kafka-new'
-  | 'kafka-known'
+  | 'kafka-fixed'
+  | 'kafka-unfixed'
   | 'kafka-durability'
   | 'nats'
   | 'etcd'
@@ -11,12 +11,12 @@ export type Group =
   | 'packaged-programs'
   | 'other-programs'
 
-export function groupOf({id, kind, reproduction, programLab}: Finding): Group {
+export function groupOf({id, upstream, reproduction, programLab}: Finding): Group {
   // These two groups take about the same time.
   if (programLab) return ['apt-get', 'micromamba'].includes(programLab.needs) ? 'packaged-programs' : 'other-programs'
   if (id.startsWith('nats-')) return 'nats'
   if (id.startsWith('etcd-')) return 'etcd'
   if (!id.startsWith('kafka-')) return 'others'
   if (reproduction?.command.startsWith('verify durability')) return 'kafka-durability'
-  return kind === 'new' ? 'kafka-new' : 'kafka-known'
+  return upstream.state === 'fixed' ? 'kafka-fixed' : 'kafka-unfixed'
 }

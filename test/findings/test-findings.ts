@@ -7,14 +7,21 @@ import {onPath} from '../../src/base/io/node/on-path.ts'
 import type {Finding, Reproduction} from '../../src/engines/findings/finding.ts'
 import {FINDINGS} from '../../src/engines/findings/index.ts'
 import {cacheDir} from '../../src/engines/releases.ts'
+import {verdictsOf} from '../../src/report/report.ts'
+import {readReport} from '../../src/run/runs.ts'
 import {Home, type Outcome, projectRoot} from '../helpers/chronik.ts'
 import {installRabbitMq, RABBITMQ_SERVER} from '../helpers/installed-rabbitmq.ts'
 import {sampled, sized} from '../helpers/sized.ts'
+import {tempDir} from '../helpers/temp-dir.ts'
+import {recordReport, recordRun} from '../judging/stored-runs.ts'
 import {type Group, groupOf} from './groups.ts'
+import {expectFound, expectNotFound, type JudgedRun} from './symptoms.ts'
 
 const RUNS = sized({long: 1, large: 5})
 /** For a run and its control, including the builds of their releases. */
 const RUN_MS = 30 * 60_000
+
+type Run = JudgedRun & {dir: string; transcript: string}
 
 /** Defines a test for each finding of the group that has a repeatable command. */
 export function testFindings(group: Group, {concurrent = false} = {}): void {
@@ -35,22 +42,19 @@ export function testFindings(group: Group, {concurrent = false} = {}): void {
 async function expectFinding(
   commands: Commands,
   nth: number,
-  {command, env, shows, exitCode}: Reproduction,
-  {id, control, recognition}: Finding,
+  reproduction: Reproduction,
+  finding: Finding,
 ): Promise<void> {
-  const found = await commands.run(command, nth, env)
-  expect(found.code, transcript(command, found)).toBe(exitCode ?? EXIT.failed)
-  expect(found.stdout, transcript(command, found)).toMatch(shows)
-  const labels = [...found.stdout.matchAll(/^ +known .* (\S+)$/gm)].map(([, label]) => label)
-  expect([...new Set(labels)], transcript(command, found)).toEqual(recognition ? [id] : [])
-  if (control?.inSameRun) expect(found.stdout, transcript(command, found)).toMatch(control.inSameRun)
+  const {id, control} = finding
+  const record = reproduction.finds.check === 'lab-assertion' ? recordReport : recordRun
+  const found = await commands.run(reproduction.command, nth, reproduction.env)
+  expectFound(finding, found, found.transcript)
+  record(`findings/${id}`, found.dir)
   if (!control?.command) return
 
   const clean = await commands.run(control.command, nth)
-  expect(clean.code, transcript(control.command, clean)).toBe(EXIT.ok)
-  // A hazard and a permitted loss also exit 0.
-  expect(clean.stdout, transcript(control.command, clean)).not.toMatch(shows)
-  expect(clean.stdout, transcript(control.command, clean)).not.toContain('LOST')
+  expectNotFound(finding, clean, clean.transcript)
+  record(`findings/${id}-control`, clean.dir)
 }
 
 function transcript(command: string, {stdout, stderr}: Outcome): string {
@@ -65,19 +69,23 @@ class Commands {
     PATH: [this.#home.env.PATH, dirname(RABBITMQ_SERVER)].join(delimiter),
   }
   readonly #installations = new Map<string, Promise<void>>()
-  readonly #outcomes = new Map<string, Outcome>()
+  readonly #runs = new Map<string, Run>()
 
-  async run(command: string, nth: number, variables: Record<string, string> = {}): Promise<Outcome> {
+  async run(command: string, nth: number, variables: Record<string, string> = {}): Promise<Run> {
     const key = JSON.stringify([command, nth, variables])
-    const earlier = this.#outcomes.get(key)
+    const earlier = this.#runs.get(key)
     if (earlier) return earlier
     for (const engine of enginesOf(command)) {
       if (!this.#installations.has(engine)) this.#installations.set(engine, this.#install(engine))
       await this.#installations.get(engine)
     }
-    const outcome = await this.#home.run(command.split(' '), {env: {...this.#env, ...variables}, cwd: projectRoot})
-    this.#outcomes.set(key, outcome)
-    return outcome
+    const dir = tempDir()
+    const options = {env: {...this.#env, ...variables}, cwd: projectRoot}
+    const done = await this.#home.run([...command.split(' '), '--out', dir], options)
+    const report = readReport(dir) ?? expect.fail(transcript(command, done))
+    const run = {dir, report, exitCode: done.code, verdicts: verdictsOf(report), transcript: transcript(command, done)}
+    this.#runs.set(key, run)
+    return run
   }
 
   remove(): Promise<void> {

@@ -1,19 +1,20 @@
 // Runs the labs of examples/programs with the command that docs/findings.md gives, which also installs their programs.
-import {readFileSync} from 'node:fs'
+
 import {homedir} from 'node:os'
 import {dirname, join} from 'node:path'
 import {execa} from 'execa'
 import {expect, it, onTestFinished} from 'vitest'
 import {EXIT} from '../../src/base/errors.ts'
 import {onPath} from '../../src/base/io/node/on-path.ts'
-import {patternOf} from '../../src/checks/accepted-findings.ts'
 import {PROGRAM_RUNNER, type ProgramLab} from '../../src/engines/findings/finding.ts'
 import {FINDINGS} from '../../src/engines/findings/index.ts'
 import {cacheDir} from '../../src/engines/releases.ts'
-import type {Report} from '../../src/report/report.ts'
+import {verdictsOf} from '../../src/report/report.ts'
+import {readReport} from '../../src/run/runs.ts'
 import {Home, projectRoot} from '../helpers/chronik.ts'
 import {sampled, sized} from '../helpers/sized.ts'
 import {type Group, groupOf} from './groups.ts'
+import {verdictsWith} from './symptoms.ts'
 
 const RUNS = sized({long: 1, large: 5})
 /** For a run, including the build of its program. */
@@ -31,7 +32,6 @@ export function testProgramLabs(group: Group): void {
 }
 
 async function expectFinding(id: string, lab: ProgramLab, cancelSignal: AbortSignal): Promise<void> {
-  const {crash, seen} = lab
   const home = new Home()
   onTestFinished(() => home.remove())
   const env = {
@@ -45,11 +45,6 @@ async function expectFinding(id: string, lab: ProgramLab, cancelSignal: AbortSig
   const {exitCode, all: output} = await execa(process.execPath, [PROGRAM_RUNNER, id], options)
   expect(exitCode, output).toBe(EXIT.failed)
 
-  const report: Report = JSON.parse(readFileSync(join(home.runs, 'latest', 'report.json'), 'utf8'))
-  const check = report.steps.flatMap(step => step.checks).find(one => one.result === 'fail')
-  expect(check?.seen, output).toMatch(seen)
-  if (!crash) return
-  const {fault, cause, ...diagnosis} = crash
-  expect(check?.crash, output).toMatchObject({...diagnosis, selector: {fault}})
-  if (cause) expect(check?.signature, output).toSatisfy(signature => patternOf(signature) === cause)
+  const report = readReport(join(home.runs, 'latest')) ?? expect.fail(output)
+  expect(verdictsWith(lab, verdictsOf(report)), output).not.toEqual([])
 }

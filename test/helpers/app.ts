@@ -74,17 +74,17 @@ export function faultFree(kinds: string[][] = [['invoices']]): AppEvidence {
   return seen
 }
 
-/** The judgement of every check, by title. */
+/** The judgement of every check, by the name of its function. */
 export function judged(seen: AppEvidence, more: Partial<AppCase> = {}): Record<string, Judgement> {
   const about = {seen, accounts: accountsOf(seen), first: 0, fromMs: 0, duplicatesAllowed: false, ...more}
   const checks = seen.source === 'none' ? WRITER_CHECKS : appChecks(seen)
-  return Object.fromEntries(checks.map(({title, check}) => [title, check(about)]))
+  return Object.fromEntries(checks.map(({check}) => [check.name, check(about)]))
 }
 
-/** The result of every check that did not pass, by title. */
+/** The result of every check that did not pass, by that name. */
 export function notPassed(seen: AppEvidence, more?: Partial<AppCase>): Record<string, Judgement['result']> {
   const all = Object.entries(judged(seen, more))
-  return Object.fromEntries(all.flatMap(([title, {result}]) => (result === 'pass' ? [] : [[title, result]])))
+  return Object.fromEntries(all.flatMap(([name, {result}]) => (result === 'pass' ? [] : [[name, result]])))
 }
 
 export function causeIn({lines}: Judgement): string | undefined {

@@ -1,6 +1,7 @@
 import {readFileSync} from 'node:fs'
 import {join} from 'node:path'
-import {type Report, verdictsOf} from '../../src/report/report.ts'
+import {verdictsOf} from '../../src/report/report.ts'
+import type {StoredReport} from '../../src/report/stored-form.ts'
 import {type Home, projectRoot} from './chronik.ts'
 import {tempDir} from './temp-dir.ts'
 
@@ -12,7 +13,7 @@ export const SQLITE = ['--engine', join(projectRoot, 'test/servers/store/sqlite.
 export async function verifyIn(home: Home, ...words: string[]) {
   const out = join(tempDir(home.dir), 'out')
   const {code, stdout} = await home.run(['verify', ...words, '--out', out])
-  const report: Report = JSON.parse(readFileSync(join(out, 'report.json'), 'utf8'))
+  const report: StoredReport = JSON.parse(readFileSync(join(out, 'report.json'), 'utf8'))
   return {
     code,
     stdout,

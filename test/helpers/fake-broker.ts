@@ -1,7 +1,6 @@
 import net from 'node:net'
 import {viewOf} from '../../src/base/bytes.ts'
 import type {Address} from '../../src/base/io/ports.ts'
-import {writeApiVersionsResponse} from '../../src/protocol/kafka/generated/api-versions-response.ts'
 import {WireReader, WireWriter} from '../../src/protocol/kafka/wire.ts'
 import {APIS, type ApiName} from './kafka-apis.ts'
 
@@ -31,7 +30,7 @@ export async function fakeBroker(
   const names = Object.keys(responses) as ApiName[]
   const apiKeys = (listed ?? [APIS.ApiVersions.key, ...names.map(name => APIS[name].key)]).map(apiKey => {
     const known = Object.values(APIS).find(api => api.key === apiKey)
-    return {apiKey, minVersion: 0, maxVersion: Math.min(newest, known?.versions.last ?? 0)}
+    return {apiKey, minVersion: 0, maxVersion: Math.min(newest, known?.last ?? 0)}
   })
   const response = async (request: Uint8Array): Promise<Uint8Array | undefined> => {
     const r = new WireReader(request)
@@ -40,7 +39,7 @@ export async function fakeBroker(
     w.int32(0)
     w.int32(correlation)
     const name = names.find(n => APIS[n].key === key)
-    if (key === APIS.ApiVersions.key) writeApiVersionsResponse(w, {apiKeys}, handshakeAs ?? version)
+    if (key === APIS.ApiVersions.key) APIS.ApiVersions.writeResponse(w, {apiKeys}, handshakeAs ?? version)
     else if (name) {
       r.string(false)
       if (version >= APIS[name].flexible) {

@@ -23,7 +23,7 @@ export class KafkaClient {
   async ask<N extends ApiName>(
     name: N,
     body: RequestOf<N>,
-    version: number = APIS[name].versions.last,
+    version: number = APIS[name].last,
     clientId = 'test',
   ): Promise<ResponseOf<N>> {
     const reply = await this.raw(requestFrame(name, version, body, 77, clientId))

@@ -22,9 +22,10 @@ export function sized<T>({ci, long, large}: Sizes<T>): T {
 }
 
 /**
- * For a table of slow cases. `npm run test:long` runs the first and every third after it, unless it has `--all-cases`
- * or `--large`. Any other run has all of them.
+ * For a table of slow cases. `npm run test:long` runs every third, from a start that changes with the commit, unless
+ * it has `--all-cases` or `--large`. Any other run has all of them.
  */
 export function sampled<T>(cases: readonly T[]): readonly T[] {
-  return process.env.CHRONIK_TEST_SAMPLES ? cases.filter((_, at) => at % 3 === 0) : cases
+  const sample = process.env.CHRONIK_TEST_SAMPLE
+  return sample ? cases.filter((_, at) => at % 3 === Number(sample) % cases.length) : cases
 }

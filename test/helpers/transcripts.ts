@@ -15,7 +15,7 @@ export function turnsOf(transcript: string): Turn[] {
 }
 
 /** Joins a line with the next if that begins with a plain word for which the line had no room. */
-export function unwrapped(output: string): string {
+function unwrapped(output: string): string {
   return output.replace(/^(.+)\n(?= *([a-z]+)[ ,.\n])/gm, (whole, line: string, word: string) =>
     `${line} ${word}`.length > TRANSCRIPT_COLUMNS ? `${line} ` : whole,
   )
@@ -40,4 +40,20 @@ export function abridged(output: string, omitted?: RegExp): string {
     }
   }
   return lines.join('\n')
+}
+
+/**
+ * Removes what differs between runs: paths, seeds, numbers, how elections end, and the column widths and line wraps
+ * that depend on the length of a number.
+ */
+export function masked(text: string): string {
+  return unwrapped(text)
+    .replace(/missed: it hit (n\d) as leader/, '$1 as candidate')
+    .replace(/~?\/[\w./~-]+/g, 'PATH')
+    .replace(/\bseed [0-9a-f]+/g, 'seed SEED')
+    .replace(/\b[0-9a-f]{8}\b/g, 'CRC')
+    .replace(/\d[\d,.]*( m?s\b)?/g, '0')
+    .replace(/[ \t]+/g, ' ')
+    .replace(/^ | $/gm, '')
+    .replace(/(?:^n0 .*\n)+/gm, lines => `${lines.trimEnd().split('\n').sort().join('\n')}\n`)
 }

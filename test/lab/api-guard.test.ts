@@ -8,6 +8,8 @@ import {LoadNotStarted} from '../../src/lab/load.ts'
 import type {NumberedVerdict} from '../../src/lab/results.ts'
 import {about} from '../checks/evidence.ts'
 
+const BUSY = 'little CPU time'
+
 /** A node whose orders are done at once. */
 function node(id: number): NodeHandle {
   const done = async (): Promise<unknown> => ({undo: done})
@@ -52,7 +54,7 @@ async function judged(
     again: '',
     title: 'a lab',
     failFast: false,
-    waits: {busy: 'this machine is busy', stepBegins: () => undefined},
+    waits: {busy: BUSY, stepBegins: () => undefined},
     emit: () => undefined,
     ...host,
   })
@@ -79,74 +81,46 @@ type Untyped = any
 const HERE = /\(api-guard\.test\.ts:\d+\)/
 
 describe('the border between a lab and chronik', () => {
-  it.each<[string, (t: Untyped) => unknown, string]>([
-    ['note(5)', t => t.note(5), 'text must be a string, got 5'],
-    ['note(undefined)', t => t.note(), 'text is missing'],
-    ['a step without a title', t => t.step(undefined, async () => undefined), 'title is missing'],
-    [
-      'a step that was called already',
-      t => t.step('x', (async () => undefined)()),
-      'run was given a promise: await it',
-    ],
-    [
-      'a duration with a unit',
-      t => t.cluster.until(() => 1, {withinMs: '5s'}),
-      'withinMs must be a number of milliseconds, got 5s',
-    ],
-    ['a wait without its end', t => t.load.acknowledged(50), 'options is missing; pass {withinMs: MS}'],
-    ['a write without options', t => t.topics.write('orders'), 'pass {withinMs: MS, records: N}'],
-    [
-      'a wait without end',
-      t => t.load.acknowledged(50, {withinMs: Number.POSITIVE_INFINITY}),
-      'withinMs must be a number',
-    ],
-    ['an option that does not exist', t => t.load.start({ack: 'all'}), 'unknown option "ack"'],
-    ['a node in place of a selector', t => t.cluster.kill(t.cluster.node(1)), 'who must be a selector'],
-    ['a selector that selects nobody', t => t.cluster.kill({node: 1}), 'who must be a selector'],
-    [
-      'a node that is still to come',
-      t => t.topics.create('x', t.cluster.leader()),
-      'through was given a promise: await it',
-    ],
-    ['a fact that gives a promise', t => t.cluster.until(async () => false, {withinMs: 5}), 'it must be synchronous'],
-    [
-      'a history that is still to come',
-      t => t.check.history('x', t.load.stop()),
-      'history was given a promise: await it',
-    ],
-    ['a field that does not exist', t => t.cluster.leadr && t.check.that('x', false), 'did you mean leader?'],
-    ['a method that a node does not have', t => t.cluster.node(1).explode?.(), 'there is no such member'],
-    ['a part that the context does not have', ({kitchen}) => kitchen, 'there is no such member'],
-    [
-      'a test case that does not exist',
-      t => t.conformance.run('dinner'),
-      'testCase must be one of conformance.testCases',
-    ],
-    ['a check without a title', t => t.check.equal(3, 3), 'title must be a string'],
-    ['a check that has no name', t => t.check(undefined), 'unknown check undefined'],
-  ])('%s: unknown, with the line of the lab', async (_, wrong, why) => {
+  it.each<[string, (t: Untyped) => unknown]>([
+    ['note(5)', t => t.note(5)],
+    ['note(undefined)', t => t.note()],
+    ['a step without a title', t => t.step(undefined, async () => undefined)],
+    ['a step that was called already', t => t.step('x', (async () => undefined)())],
+    ['a duration with a unit', t => t.cluster.until(() => 1, {withinMs: '5s'})],
+    ['a wait without its end', t => t.load.acknowledged(50)],
+    ['a write without options', t => t.topics.write('orders')],
+    ['a wait without end', t => t.load.acknowledged(50, {withinMs: Number.POSITIVE_INFINITY})],
+    ['an option that does not exist', t => t.load.start({ack: 'all'})],
+    ['a node in place of a selector', t => t.cluster.kill(t.cluster.node(1))],
+    ['a selector that selects nobody', t => t.cluster.kill({node: 1})],
+    ['a node that is still to come', t => t.topics.create('x', t.cluster.leader())],
+    ['a fact that gives a promise', t => t.cluster.until(async () => false, {withinMs: 5})],
+    ['a history that is still to come', t => t.check.history('x', t.load.stop())],
+    ['a field that does not exist', t => t.cluster.leadr && t.check.that('x', false)],
+    ['a method that a node does not have', t => t.cluster.node(1).explode?.()],
+    ['a part that the context does not have', ({kitchen}) => kitchen],
+    ['a test case that does not exist', t => t.conformance.run('dinner')],
+    ['a check without a title', t => t.check.equal(3, 3)],
+    ['a check that has no name', t => t.check(undefined)],
+  ])('%s: unknown, with the line of the lab', async (_, wrong) => {
     const verdicts = await judged(async t => wrong(t))
     expect(verdicts.map(v => v.result)).toEqual(['unknown'])
-    expect(verdicts[0].seen).toContain(why)
     expect(verdicts[0].seen).toMatch(HERE)
+    expect(verdicts[0].seen.replace(HERE, '(HERE)')).toMatchSnapshot()
   })
 
-  it.each<[string, (t: Untyped) => unknown, string]>([
-    ['two promises', t => t.check.equal('x', t.cluster.nodes[0].logHash(), t.cluster.nodes[1].logHash()), 'await it'],
-    [
-      'promises in lists',
-      t => t.check.equal('x', [t.now(), Promise.resolve()], [t.now(), Promise.resolve()]),
-      'await it',
-    ],
-    ['a promise', t => t.check.that('x', t.cluster.leader()), 'await it'],
-    ['a function', t => t.check.that('x', () => false), 'call it'],
-    ['a list', t => t.check.that('nothing is missing', ['a record']), 'pass a boolean condition'],
-    ['undefined twice', t => t.check.equal('x', undefined, undefined), 'nothing was compared'],
-    ['lists of undefined', t => t.check.equal('x', [undefined], [undefined]), 'nothing was compared'],
-  ])('a check that is given %s is unknown, never passed', async (_, check, why) => {
+  it.each<[string, (t: Untyped) => unknown]>([
+    ['two promises', t => t.check.equal('x', t.cluster.nodes[0].logHash(), t.cluster.nodes[1].logHash())],
+    ['promises in lists', t => t.check.equal('x', [t.now(), Promise.resolve()], [t.now(), Promise.resolve()])],
+    ['a promise', t => t.check.that('x', t.cluster.leader())],
+    ['a function', t => t.check.that('x', () => false)],
+    ['a list', t => t.check.that('nothing is missing', ['a record'])],
+    ['undefined twice', t => t.check.equal('x', undefined, undefined)],
+    ['lists of undefined', t => t.check.equal('x', [undefined], [undefined])],
+  ])('a check that is given %s is unknown, never passed', async (_, check) => {
     const [verdict] = await judged(async t => check(t))
-    expect(verdict).toMatchObject({result: 'unknown', because: expect.stringContaining(why)})
-    expect(verdict.because).toMatch(HERE)
+    expect(verdict).toMatchObject({result: 'unknown', because: expect.stringMatching(HERE)})
+    expect(verdict.because.replace(HERE, '(HERE)')).toMatchSnapshot()
   })
 
   it('a check that fails shows what was got and what was expected, also where long values differ late', async () => {
@@ -182,7 +156,10 @@ describe('the border between a lab and chronik', () => {
       t.step('one', () => new Promise(() => undefined))
       await t.step('two', async () => undefined)
     })
-    expect(verdicts[0].seen).toContain('step "two" was started while "one" is still running: await each step')
+    expect(verdicts[0]).toMatchObject({result: 'unknown', errorCode: 'CHRONIK_LAB'})
+    expect(verdicts[0].seen.replace(HERE, '(HERE)')).toMatchInlineSnapshot(
+      `"step "two" was started while "one" is still running: await each step (HERE)"`,
+    )
   })
 
   it('orders that are waited for together or later are fine, and a node is the same each time', async () => {
@@ -218,10 +195,9 @@ describe('the border between a lab and chronik', () => {
         check.that('the rest is fine', true)
       })
       expect(verdicts.map(v => v.result)).toEqual(['unknown', 'pass'])
-      expect(verdicts[0]).toMatchObject({
-        title: 'writes are acknowledged without two nodes',
-        seen: '7 of 50 in 5000 ms',
-      })
+      expect(`${verdicts[0].title}: ${verdicts[0].seen}`).toMatchInlineSnapshot(
+        `"writes are acknowledged without two nodes: 7 of 50 in 5000 ms"`,
+      )
     })
 
     it('fails when the lab has left no majority: no machine is so quick that it could be written', async () => {
@@ -232,11 +208,14 @@ describe('the border between a lab and chronik', () => {
         book.recordSnapshot(states('killed', 'up', 'up'))
         await load.acknowledged(60, {withinMs: 5_000})
       })
-      expect(verdicts.map(v => [v.result, v.seen, v.expected])).toEqual([
-        ['fail', '7 of 50 in 5000 ms (n1 killed, n3 paused: 1 of 3 nodes is not a majority)', '50'],
-        ['unknown', '7 of 60 in 5000 ms', '60 acknowledged'],
-      ])
-      expect(verdicts[1].because).toContain('this machine is busy')
+      expect(verdicts.map(v => v.result)).toEqual(['fail', 'unknown'])
+      expect(verdicts.map(v => `${v.seen}; expected ${v.expected}`)).toMatchInlineSnapshot(`
+        [
+          "7 of 50 in 5000 ms (n1 killed, n3 paused: 1 of 3 nodes is not a majority); expected 50",
+          "7 of 60 in 5000 ms; expected 60 acknowledged",
+        ]
+      `)
+      expect(verdicts[1].because).toContain(BUSY)
     })
 
     it('is unknown when the nodes were down before the lab began', async () => {
@@ -256,9 +235,9 @@ describe('the border between a lab and chronik', () => {
         await load.acknowledged(50, {withinMs: 5_000})
         throw new LoadNotStarted(new Error('timed out'))
       })
-      expect(verdicts.map(v => [v.result, v.title])).toEqual([
-        ['fail', 'writes are acknowledged in the window'],
-        ['fail', 'the lab runs to its end'],
+      expect(verdicts.map(v => [v.result, v.errorCode])).toEqual([
+        ['fail', undefined],
+        ['fail', 'CHRONIK_LOAD_NOT_BEGUN'],
       ])
     })
 

@@ -60,11 +60,15 @@ describe('malformed answers', () => {
   }
 
   it('those of 2.5.0 are named, and its sound ones are not', async () => {
-    expect(await findingsAt(await recorded())).toEqual([
-      'Malformed response: ApiVersions v1 reads as 0 APIs, v0 as 60.',
-      'Malformed response: ApiVersions v2 reads as 0 APIs, v0 as 60.',
-      expect.stringContaining('ApiVersions v4'),
-    ])
+    const findings = await findingsAt(await recorded())
+    expect(findings.map(text => /ApiVersions v(\d)/.exec(text)?.[1])).toEqual(['1', '2', '4'])
+    expect(findings).toMatchInlineSnapshot(`
+      [
+        "Malformed response: ApiVersions v1 reads as 0 APIs, v0 as 60.",
+        "Malformed response: ApiVersions v2 reads as 0 APIs, v0 as 60.",
+        "Malformed response: ApiVersions v4 cannot be read (byte 7: null where an array must be).",
+      ]
+    `)
   })
 
   it('a sound broker has none', async () => {

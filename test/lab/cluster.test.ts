@@ -119,7 +119,9 @@ describe('a node that opens its groups one after the other', () => {
 
   it('`opened` without a copy says what comes first', () => {
     const {node} = opensOneByOne({copied: false})
-    expect(() => node.opened).toThrow('no copy of n1 was taken: n1.disk() comes first')
+    expect(() => node.opened).toThrow(
+      expect.objectContaining({code: 'CHRONIK_LAB', message: expect.stringContaining('n1.disk()')}),
+    )
   })
 })
 

@@ -118,7 +118,7 @@ describe('a lab that goes on', () => {
     await trial.step({title: 'fourth', needsLeader: false}, passes)
     expect(steps).toEqual(['first: fail', 'second: unknown', 'third: unknown', 'fourth: pass'])
     expect(did).toEqual(['heal', 'start', 'wait 5000', 'wait 0'])
-    expect(trial.verdicts[2].seen).toBe('no leader since step 1')
+    expect(trial.verdicts[2].seen).toMatchInlineSnapshot(`"no leader since step 1"`)
   })
 
   it('has the disks read in the end, unless a later step has read them', async () => {
@@ -144,7 +144,7 @@ describe('a lab that goes on', () => {
   })
 
   it('any other lab is ended by a wait that runs out', async () => {
-    await expect(trialOf({continueOnFailure: false}).trial.step('first', runsOut)).rejects.toThrow(/not seen within/)
+    await expect(trialOf({continueOnFailure: false}).trial.step('first', runsOut)).rejects.toThrow(NotSeen)
   })
 })
 

@@ -69,7 +69,7 @@ describe('an election on a busy machine', () => {
     const {dir, stored} = run(13_000)
     const leaderships = [{node: 2, term: 4, atMs: stored.evidence.changes[0].atMs}]
     const {events, roles} = timelineOf(sample('pass'), dir, stored)
-    const {story} = storyOfRequests({cites: []}, {group: 'g', evidence: stored.evidence, leaderships})
+    const {story} = storyOfRequests({cites: []}, {group: 'g', evidence: stored.evidence, leaderships, nowMs: Infinity})
     expect([story.events[0].atMs, events[0].at, roles.at(-1)?.from]).toEqual([13_000, 13_000, 13_000])
   })
 
@@ -78,11 +78,8 @@ describe('an election on a busy machine', () => {
     [20_500, 'fail'],
   ])('after %d ms is reported with that time, and is a %s also in `report check`', (tookMs, result) => {
     const {live, again} = run(1_000 + tookMs)
-    expect([about.leaderWithinMs, live.result, Number(/(\d+) ms/.exec(live.seen)?.[1])]).toEqual([
-      5_000,
-      result,
-      tookMs,
-    ])
+    const reportedMs = live.anomalies?.[0].facts.tookMs ?? Number(/(\d+) ms/.exec(live.seen)?.[1])
+    expect([about.leaderWithinMs, live.result, reportedMs]).toEqual([5_000, result, tookMs])
     expect(again).toEqual(live)
   })
 })

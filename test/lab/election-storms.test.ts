@@ -1,12 +1,13 @@
 import {expect, it} from 'vitest'
 import type {ClusterSnapshot} from '../../src/base/contracts/supervisor-protocol.ts'
 import {emptyEvidence} from '../../src/checks/evidence.ts'
-import {fail, type Verdict} from '../../src/checks/verdict.ts'
+import type {Verdict} from '../../src/checks/verdict.ts'
 import {StormWatch} from '../../src/lab/elections/storm-watch.ts'
 import {WaitLimits} from '../../src/lab/wait-limits.ts'
 import {Throttle} from '../../src/workloads/throttle.ts'
+import {failure} from '../helpers/anomalies.ts'
 
-const failed = (check: string): Verdict => ({check, title: '', again: '', ...fail({expected: '', seen: ''})})
+const failed = (check: string): Verdict => ({check, title: '', again: '', ...failure({expected: '', seen: ''}, check)})
 const never = new AbortController().signal
 
 /** `withoutLoad`: what the cluster does in a pause. */

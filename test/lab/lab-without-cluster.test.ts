@@ -33,7 +33,7 @@ describe('a lab without a cluster', () => {
     'crashStates',
   ] as const)('may destructure %s, and gets a usage error only when it uses it', name => {
     const {[name]: part} = newLab().context
-    const message = expect.stringMatching(new RegExp(`^${name}\\.anything.*needs a cluster.*tests a command`))
+    const message = expect.stringMatching(new RegExp(`^${name}\\.anything.*tests a command`))
     expect(() => Reflect.get(part, 'anything')).toThrow(expect.objectContaining({message, exitCode: EXIT.usage}))
   })
 
@@ -62,13 +62,16 @@ describe('a lab without a cluster', () => {
   it('continues after a step that asks for rapid faults', async () => {
     const {run, steps} = newLab()
     await run.step('rapid', run.rapidFaults)
-    expect(steps[0].checks).toMatchObject([{result: 'unknown', seen: expect.stringContaining('need a cluster')}])
+    expect(steps[0].checks).toMatchObject([
+      {result: 'unknown', seen: expect.stringContaining('lab-without-cluster.test.ts')},
+    ])
+    expect(steps[0].checks[0].seen.replace(/ \(.*/, '')).toMatchInlineSnapshot(`"rapid faults need a cluster"`)
   })
 
   it('has one verdict for an error that ends both a step and the lab', async () => {
     const {run} = newLab()
     await run.step('broken', () => Promise.reject(new Error('no'))).catch(thrown => run.failed(thrown))
-    expect(run.verdicts).toMatchObject([{title: 'the lab runs to its end', result: 'unknown'}])
+    expect(run.verdicts).toMatchObject([{result: 'unknown', seen: expect.stringMatching(/^no\b/)}])
   })
 
   it('begins no step after a failure with --fail-fast', async () => {

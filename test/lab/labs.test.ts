@@ -4,12 +4,13 @@ import network from '../../labs/network.ts'
 import raft from '../../labs/raft.ts'
 import type {ClusterState, Condition, Lab, LabContext} from '../../src/lab/api.ts'
 import {change, METADATA} from '../checks/evidence.ts'
+import {onlyStep} from './only-step.ts'
 
 /**
- * Runs one step on a cluster in which n1 led when it was asked for, and n2 had taken over when it was cut off or
- * paused. Nothing changes any more. Gives what the lab compared itself.
+ * Runs the step with this number on a cluster in which n1 led when it was asked for, and n2 had taken over when it was cut off or
+ * paused. Nothing changes any more. Gives the results of what the lab compared itself, by their titles.
  */
-async function judged({run}: Lab, title: string, {checksQuorum = true} = {}): Promise<Record<string, unknown>> {
+async function judged({run}: Lab, number: number, {checksQuorum = true} = {}): Promise<Record<string, unknown>> {
   const changes = [
     change(1, {role: 'leader', term: 3, atMs: 10}),
     change(2, {role: 'leader', term: 4, atMs: 80}),
@@ -42,9 +43,7 @@ async function judged({run}: Lab, title: string, {checksQuorum = true} = {}): Pr
         found[what] = 'n/a'
       },
     }),
-    step: async (name: string | {title: string}, step: () => Promise<unknown>) => {
-      if ((typeof name === 'string' ? name : name.title) === title) await step()
-    },
+    step: onlyStep(number),
     note: () => undefined,
     time: () => undefined,
   }
@@ -54,24 +53,32 @@ async function judged({run}: Lab, title: string, {checksQuorum = true} = {}): Pr
 
 describe('suites whose leader changed between the question for it and what was done to it', () => {
   it('network: one that led no more when it was cut off has not failed to step down', async () => {
-    expect(await judged(network, 'leader isolated from peers')).toEqual({
-      'the isolated leader steps down': true,
-    })
+    const found = await judged(network, 1)
+    expect(Object.values(found)).toEqual([true])
+    expect(Object.keys(found)).toMatchInlineSnapshot(`
+      [
+        "the isolated leader steps down",
+      ]
+    `)
   })
 
   it('raft: another led already when it was paused', async () => {
-    expect(await judged(raft, 'leader paused, replaced, resumed')).toEqual({
-      'a new leader is elected during the pause': true,
-    })
+    const found = await judged(raft, 2)
+    expect(Object.values(found)).toEqual([true])
+    expect(Object.keys(found)).toMatchInlineSnapshot(`
+      [
+        "a new leader is elected during the pause",
+      ]
+    `)
   })
 })
 
 describe('network, on an engine whose leaders do not check their quorum', () => {
   it.each([
-    ['leader isolated from peers', 'the isolated leader steps down'],
-    ['leader cannot receive', 'the isolated leader steps down'],
-  ])('%s: it need not step down', async (step, check) => {
-    expect(await judged(network, step, {checksQuorum: false})).toEqual({[check]: 'n/a'})
+    ['is isolated', 1],
+    ['receives nothing', 2],
+  ])('a leader that %s need not step down', async (_, step) => {
+    expect(Object.values(await judged(network, step, {checksQuorum: false}))).toEqual(['n/a'])
   })
 })
 
@@ -115,9 +122,7 @@ describe('metadata, made anew under its name', () => {
           found = holds
         },
       }),
-      step: async ({title}: {title?: string}, step: () => Promise<unknown>) => {
-        if (title?.startsWith('topic recreated')) await step()
-      },
+      step: onlyStep(3),
     }
     await metadata.run(context as unknown as LabContext)
     return found

@@ -128,12 +128,13 @@ describe('the way to read a replica', () => {
 })
 
 describe('replicas-agree', () => {
-  it.each([
-    [{0: 'a', 1: 'x', 2: 'c'}, 'x'],
-    [{0: 'a', 2: 'c'}, 'no value'],
-  ])('names the key of a store, both values, and the time of the acknowledgement', async (copy, value) => {
+  it.each<Record<number, string>>([
+    {0: 'a', 1: 'x', 2: 'c'},
+    {0: 'a', 2: 'c'},
+  ])('names the key of a store, both values, and the time of the acknowledgement: %j', async copy => {
     const {seen, lines} = await compare([LOG, copy, LOG], {lacks: {offsets: 'it is a store'}})
-    expect(seen).toMatch(new RegExp(`^n2 has ${value} .*${storeKeyOf('t-0', 'b')}.* n1 n3 have b$`))
+    expect(seen).toMatch(new RegExp(`^n2 .*${storeKeyOf('t-0', 'b')}.* n1 n3 .*b$`))
+    expect(seen).toMatchSnapshot()
     expect(lines[0].text).toContain('0.004 s')
   })
 

@@ -1,6 +1,10 @@
 import {describe, expect, it} from 'vitest'
 import storage from '../../labs/storage.ts'
 import type {ClusterState, Condition, LabContext} from '../../src/lab/api.ts'
+import {onlyStep} from './only-step.ts'
+
+/** It writes a range of zeros into each kind of file. */
+const ZEROS_STEP = 4
 
 interface Story {
   /** When a client deletes the topic of the damaged log. */
@@ -49,7 +53,12 @@ async function judged({deleted, unasked, opens, refuses, repair, startError}: St
     return {did: [{outcome: repair === 'repaired' ? 'applied' : 'unchanged'}], lines: []}
   }
   const results: unknown[] = []
-  const that = (what: string, holds: unknown) => what.startsWith('list of groups') && results.push(holds)
+  // Each title begins with the kind of its file. Only `groups.log` is there, and its first check names it.
+  let kind: string | undefined
+  const that = (what: string, holds: unknown) => {
+    if (what.includes('groups.log')) kind ??= what.split(':')[0]
+    if (kind && what.startsWith(kind)) results.push(holds)
+  }
   const context = {
     seed: 1,
     cluster: {
@@ -65,7 +74,7 @@ async function judged({deleted, unasked, opens, refuses, repair, startError}: St
     load: {start: nothing, stopTopicClients: nothing, acknowledged: nothing, group: nothing},
     topics: {create: nothing, remove: nothing, wasAskedToRemove: (name: string) => name === 't' && !unasked},
     check: Object.assign(async () => [], {that, notApplicable: (what: string) => that(what, 'n/a')}),
-    step: async (title: unknown, step: () => Promise<unknown>) => JSON.stringify(title).includes('zeros') && step(),
+    step: onlyStep(ZEROS_STEP),
     note: nothing,
   }
   await storage.run(context as unknown as LabContext)

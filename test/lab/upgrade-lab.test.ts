@@ -1,9 +1,11 @@
 import {describe, expect, it} from 'vitest'
 import upgrade from '../../labs/upgrade.ts'
 import type {LabContext} from '../../src/lab/api.ts'
+import {onlyStep} from './only-step.ts'
 
 const COORDINATED = '__transaction_state/0'
-const NEW_COORDINATORS = 'with new coordinators and old leaders'
+/** It follows the upgrades of n1 and n2. */
+const MIXED_STEP = 3
 
 type Behaviour = {fences: number; stalls: boolean; returns?: boolean}
 
@@ -55,12 +57,14 @@ async function resultsWith({fences, stalls, returns = false}: Behaviour): Promis
     },
     logs: {transferLeadership: async (group: string, node: number) => elect(group, node)},
     check: Object.assign(nothing, {
-      that: (what: string, holds: unknown) => what.endsWith(NEW_COORDINATORS) && results.push(holds),
+      that: (_what: string, holds: unknown) => results.push(holds),
     }),
-    step: async (title: unknown, run: () => Promise<void>) => JSON.stringify(title).includes('both releases') && run(),
+    step: onlyStep(MIXED_STEP),
   }
   await upgrade.run(context as unknown as LabContext)
-  return results
+  const [withOldCoordinators, ...withNewOnes] = results
+  expect(withOldCoordinators).toBe(true)
+  return withNewOnes
 }
 
 describe('the upgrade suite with leaders on both releases', () => {

@@ -1,4 +1,5 @@
 import {afterAll, beforeAll, describe, expect, it} from 'vitest'
+import {type Report, verdictsOf} from '../../src/report/report.ts'
 import {Home} from '../helpers/chronik.ts'
 
 describe('verify power-loss', () => {
@@ -9,7 +10,14 @@ describe('verify power-loss', () => {
   afterAll(() => home.remove(), 60_000)
 
   it('passes a sound broker, with a crowd behind its steps', async () => {
-    const {stdout} = await home.ok('verify', 'power-loss')
-    expect(stdout).toMatch(/^PASS +5 +background workload/m)
+    const {steps}: Report = JSON.parse((await home.ok('verify', 'power-loss', '--json')).stdout)
+    expect(steps.slice(0, 5).map(({result}) => result)).toEqual(Array(5).fill('pass'))
+  })
+
+  it('fails a broker that keeps every record but does not show the newest ones', async () => {
+    const planted = ['--plant', 'newest-batch-not-shown', '--fail-fast', '--json']
+    const {code, stdout} = await home.run(['verify', 'power-loss', ...planted])
+    const [failed] = verdictsOf(JSON.parse(stdout)).filter(({result}) => result === 'fail')
+    expect([code, failed]).toMatchObject([1, {number: '1.1', loss: {permitted: false}}])
   })
 })

@@ -2,33 +2,25 @@ import {readFileSync} from 'node:fs'
 import {join} from 'node:path'
 import {expect, it} from 'vitest'
 import type {SummaryReport} from '../../src/report/report.ts'
+import {CORRECT_RUNS, PROTOCOL_MISTAKES} from '../helpers/planted/raft-protocol.ts'
 import {sampled} from '../helpers/sized.ts'
+import {recordRun} from '../judging/stored-runs.ts'
 import {findMistake, home, verify} from './rapid-faults.setup.ts'
-
-/** The rules that each finding may begin with. Undefined: the logs can be right, so that only a client sees the harm. */
-const PROTOCOL_MISTAKES = {
-  'vote-by-length': ['vote-for-current-log'],
-  'acknowledge-by-index': ['acknowledge-own-entry'],
-  'match-own-last-index': ['commit-on-majority'],
-  'no-previous-term-check': ['log-matching'],
-  'commit-earlier-term': ['commit-in-own-term'],
-  'count-stale-vote': ['majority-of-votes'],
-  'truncate-always': ['truncate-at-conflict'],
-  'commit-beyond-request': ['state-machine-safety', undefined],
-  'read-before-commit': [undefined],
-}
 
 for (const [mistake, rules] of sampled(Object.entries(PROTOCOL_MISTAKES)))
   it(`the mistake ${mistake} is found, with its rule`, {timeout: 900_000}, async () => {
     const {code, failed} = await findMistake(mistake)
     expect(code).toBe(1)
-    expect(rules).toContain(failed[0].story?.broken?.rule)
+    expect(rules, failed[0].seen).toContain(failed[0].story?.broken?.rule)
+    recordRun(`raft/${mistake}`, join(home.runs, 'latest'), [failed[0].check])
   })
 
-it.for(['3', '5'])('the same server passes without a mistake on %s nodes', {timeout: 900_000}, async nodes => {
-  const {code, failed} = await verify('raft', '-e', './reordering.ts', '-n', nodes, '--leader-changes', '60')
-  expect({code, failed}).toEqual({code: 0, failed: []})
-})
+for (const [name, flags] of sampled(Object.entries(CORRECT_RUNS)))
+  it(`the same server passes without a mistake: ${name}`, {timeout: 900_000}, async () => {
+    const {code, failed} = await verify('raft', '-e', './reordering.ts', '--leader-changes', '60', ...flags)
+    expect({code, failed}).toEqual({code: 0, failed: []})
+    recordRun(`raft/${name}`, join(home.runs, 'latest'))
+  })
 
 it('verify all --for requires leader changes, and counts them', {timeout: 900_000}, async () => {
   const out = join(home.dir, 'out')

@@ -2,6 +2,7 @@ import {expect, it} from 'vitest'
 import {configuredEngine} from '../../src/engines/settings.ts'
 import {type ClusterOptions, startCluster} from '../../src/library/index.ts'
 import {parseOptions} from '../../src/library/options.ts'
+import {thrownBy} from '../helpers/thrown.ts'
 
 it('accepts topics as a list, and settings as strings', async () => {
   const {topics, set} = parseOptions({
@@ -15,18 +16,20 @@ it('accepts topics as a list, and settings as strings', async () => {
 })
 
 it.each([
-  [null, /Invalid options: expected an object/],
-  [{node: 1}, /unknown option 'node'/],
-  [{nodes: '3'}, /options.nodes: expected an integer from 1 to \d+; got '3'/],
-  [{nodes: 0}, /options.nodes/],
-  [{disk: 'ssd'}, /'plain' or 'lossy'/],
-  [{topics: 'orders'}, /options.topics/],
-  [{topics: ['a b']}, /Invalid topic name 'a b'/],
-  [{topics: {orders: {numPartitions: 3}}}, /topics.orders: .* unknown option 'numPartitions'/],
-  [{settings: {'no.such': 1}}, /Unknown setting "no.such"/],
-  [{settings: {timing: 'slow'}}, /normal or calm/],
-  [{engine: 'kafak'}, /Unknown engine/],
-  [{engine: './missing.ts'}, /does not exist/],
-])('rejects %j', async (options, message) => {
-  await expect(startCluster(options as ClusterOptions)).rejects.toThrow(message)
+  [null, 'options'],
+  [{node: 1}, "'node'"],
+  [{nodes: '3'}, 'options.nodes'],
+  [{nodes: 0}, 'options.nodes'],
+  [{disk: 'ssd'}, 'lossy'],
+  [{topics: 'orders'}, 'options.topics'],
+  [{topics: ['a b']}, "'a b'"],
+  [{topics: {orders: {numPartitions: 3}}}, 'numPartitions'],
+  [{settings: {'no.such': 1}}, 'no.such'],
+  [{settings: {timing: 'slow'}}, 'calm'],
+  [{engine: 'kafak'}, 'kafak'],
+  [{engine: './missing.ts'}, 'missing.ts'],
+])('rejects %j, and names %s', async (options, name) => {
+  const error = await thrownBy(() => startCluster(options as ClusterOptions))
+  expect(error.message).toContain(name)
+  expect(error.message.replaceAll(process.cwd(), '.')).toMatchSnapshot()
 })

@@ -3,7 +3,7 @@ import {mkdirSync, readdirSync, readFileSync, symlinkSync, writeFileSync} from '
 import {join} from 'node:path'
 import {afterAll, describe, expect, it} from 'vitest'
 import {Home, outcome, projectRoot} from '../helpers/chronik.ts'
-import {sized} from '../helpers/sized.ts'
+import {sampled, sized} from '../helpers/sized.ts'
 
 const home = new Home()
 afterAll(() => home.remove(), 60_000)
@@ -12,9 +12,9 @@ afterAll(() => home.remove(), 60_000)
 const RUN: Record<string, {command: (file: string) => string[]; says: RegExp}> = {
   '.test.ts': {command: file => ['node_modules/.bin/vitest', 'run', file], says: /1 passed/},
   '.test.cjs': {command: file => [process.execPath, '--test', file], says: /pass 1\b/},
-  '.py': {command: file => ['python3', file], says: /SIGKILL to pid/},
-  '.java': {command: file => ['java', file], says: /SIGKILL to pid/},
-  '.go': {command: file => ['go', 'run', file], says: /SIGKILL to pid/},
+  '.py': {command: file => ['python3', file], says: /SIGKILL/},
+  '.java': {command: file => ['java', file], says: /SIGKILL/},
+  '.go': {command: file => ['go', 'run', file], says: /SIGKILL/},
 }
 
 /** A project that has chronik and what the examples use beside it installed. */
@@ -39,8 +39,8 @@ describe('docs/test-clusters.md', {timeout: 180_000}, () => {
     expect(examples.map(e => e.name.replace(/^orders/i, ''))).toEqual(Object.keys(RUN))
   })
 
-  const uncompiled = examples.filter(({name}) => !/\.(java|go)$/.test(name))
-  for (const {name, code} of sized({ci: uncompiled, long: examples}))
+  const quickest = examples.filter(({name}) => name.endsWith('.cjs'))
+  for (const {name, code} of sized({ci: quickest, long: sampled(examples)}))
     it(`${name} runs, and leaves nothing behind`, async () => {
       const end = Object.keys(RUN).find(e => name.endsWith(e)) as string
       const [program, ...args] = RUN[end].command(name)

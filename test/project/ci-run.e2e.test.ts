@@ -47,12 +47,12 @@ describe('the test runner', () => {
 
   it('counts failed tests, and files that do not load', async () => {
     const output = await run("it('a', () => {}); it('b', () => expect(1).toBe(2))", 'throw new Error()')
-    expect(output).toContain('{"passed":1,"failed":2,"skipped":[]}')
+    expect(output).toContain('{"passed":1,"failed":2,"skipped":[],')
   })
 
   it('lists skipped tests with their reason, and does not pass on those alone', async () => {
     const output = await run("it('a', ({skip}) => skip('no Java')); it.skip('b (skipped: no Go)', () => {})")
     expect(output).toContain('Skipped 1: no Java\n  0.test.mjs: a\nSkipped 1: no Go\n')
-    expect(output).toContain('{"passed":0,"failed":1,"skipped":["no Java","no Go"]}')
+    expect(output).toContain('{"passed":0,"failed":1,"skipped":["no Java","no Go"],')
   })
 })

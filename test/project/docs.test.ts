@@ -1,13 +1,15 @@
 import {existsSync, readdirSync, readFileSync} from 'node:fs'
 import {dirname, join, relative} from 'node:path'
 import {describe, expect, it} from 'vitest'
+import {stateInWords} from '../../scripts/docs/findings.ts'
 import {anchor, handwrittenPart} from '../../scripts/docs/markdown.ts'
 import {GENERATED_PAGES} from '../../scripts/docs/pages.ts'
 import {SCHEMA_FILES} from '../../scripts/docs/schemas.ts'
 import {CHECKS} from '../../src/checks/definitions/index.ts'
+import {FINDINGS} from '../../src/engines/findings/index.ts'
 import {projectRoot} from '../helpers/chronik.ts'
 import {commandsIn, problemOf} from '../helpers/documented-commands.ts'
-import {abridged, TRANSCRIPT_COLUMNS} from '../helpers/transcripts.ts'
+import {abridged, masked, TRANSCRIPT_COLUMNS} from '../helpers/transcripts.ts'
 
 const pages = [
   'README.md',
@@ -103,10 +105,19 @@ describe('docs', () => {
     expect(abridged(output, /^ +see /).split('\n')).toEqual(kept)
   })
 
-  it('every finding that the README names is on the page of findings', () => {
-    const ids = [...read('README.md').matchAll(/\| (`[a-z\d-]+`) \|$/gm)].map(([, id]) => id)
-    expect(ids).toHaveLength(5)
-    expect(ids.filter(id => !read('docs/findings.md').includes(id))).toEqual([])
+  it('a masked transcript keeps the words of a line that a longer number has wrapped', () => {
+    const fullLine = `9 ${'x'.repeat(TRANSCRIPT_COLUMNS - 7)} tail\n`
+    const wrapped = fullLine.replace('9', '10').replace(' tail', '\ntail')
+    expect(masked(wrapped)).toBe(masked(fullLine))
+    expect(masked(wrapped.replace('tail', 'head'))).not.toBe(masked(fullLine))
+    expect(masked('no torn\ntail\n')).not.toBe(masked('no torn tail\n'))
+  })
+
+  it('the README gives each of its findings the upstream state of its row', () => {
+    const inReadme = [...read('README.md').matchAll(/\| ([^|]+) \| `([a-z\d-]+)` \|$/gm)]
+    const states = new Map(FINDINGS.map(({id, upstream}) => [id, stateInWords(upstream)]))
+    expect(inReadme).toHaveLength(5)
+    for (const [, state, id] of inReadme) expect(state, id).toBe(states.get(id))
   })
 
   it('the glossary defines the main terms of the output', () => {

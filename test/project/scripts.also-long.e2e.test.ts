@@ -24,6 +24,8 @@ const STARTS: Array<[script: string, args: string[], exitCode: number]> = [
   ['docs', [join(home.dir, 'pages')], EXIT.ok],
   ['docs:pictures', [], EXIT.environment],
   ['test:long', ['--list'], EXIT.ok],
+  ['test:record', ['--list'], EXIT.ok],
+  ['test:snapshots', ['--help'], EXIT.ok],
   ['mutants', ['--mutants', '0'], EXIT.usage],
   ['raft:conformance', [RAFT_FILE], EXIT.ok],
   ['wal:conformance', [dirname(filesBelow('test/fixtures/wal-images', /expected\.json$/)[0])], EXIT.ok],
@@ -32,8 +34,7 @@ const STARTS: Array<[script: string, args: string[], exitCode: number]> = [
 beforeAll(() => writeFileSync(RAFT_FILE, 'log-level none\n----\nok\n'))
 afterAll(() => home.remove())
 
-// These two start slowly. In CI, test/project/docs.test.ts loads the generator of the docs.
-const quickStarts = STARTS.filter(([script]) => !['docs', 'mutants'].includes(script))
+const quickStarts = STARTS.filter(([script]) => ['bench', 'test:long'].includes(script))
 for (const [script, args, exitCode] of sized({ci: quickStarts, long: STARTS}))
   it(`npm run ${script} starts`, async () => {
     const env = {

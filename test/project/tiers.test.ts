@@ -1,10 +1,12 @@
 // Every test runs somewhere: in a stage of .ci/run, or in a part of the long tier.
+import {existsSync, writeFileSync} from 'node:fs'
 import {basename, join} from 'node:path'
 import {setImmediate} from 'node:timers/promises'
 import picomatch from 'picomatch'
 import {describe, expect, it, vi} from 'vitest'
 import {projectRoot} from '../helpers/chronik.ts'
-import {sized} from '../helpers/sized.ts'
+import {sampled, sized} from '../helpers/sized.ts'
+import {tempDir} from '../helpers/temp-dir.ts'
 
 interface Part {
   minutes: number
@@ -20,8 +22,9 @@ interface Project {
 const load = (path: string) => import(join(projectRoot, path))
 const PARTS: Record<string, Part> = (await load('scripts/testing/long-parts.mjs')).PARTS
 const PROJECTS: Array<{test: Project}> = (await load('vitest.config.ts')).default.test.projects
-const {filesOf, partOf, testFiles} = await load('scripts/testing/selection.mjs')
+const {partOf, testFiles} = await load('scripts/testing/selection.mjs')
 const {defaultJobs, runParts} = await load('scripts/testing/schedule.mjs')
+const {beginRun} = await load('scripts/testing/long-run.mjs')
 const {closingLines, exitCodeOf} = await load('scripts/testing/part-results.mjs')
 
 const FILES: string[] = testFiles()
@@ -74,7 +77,7 @@ describe('the tiers', () => {
   })
 
   it('have files in every part, because Vitest runs all files if it is given none', () => {
-    expect(Object.keys(PARTS).filter(part => filesOf(part).length === 0)).toEqual([])
+    expect(Object.keys(PARTS).filter(part => !FILES.some(file => partOf(file) === part))).toEqual([])
   })
 })
 
@@ -132,6 +135,35 @@ describe('the schedule of the long tier', () => {
 
   it('knows the time of every part', () => {
     expect(Object.values(PARTS).filter(part => !(part.minutes > 0))).toEqual([])
+  })
+})
+
+describe('the sample of the long tier', () => {
+  it.each([1, 2, 3, 7])('is never empty, and three commits run all of %d cases', length => {
+    const cases = Array.from({length}, (_, at) => at)
+    const samples = ['0', '1', '2'].map(sample => {
+      vi.stubEnv('CHRONIK_TEST_SAMPLE', sample)
+      return sampled(cases)
+    })
+    expect(samples.filter(sample => sample.length === 0 || sample.length > Math.ceil(length / 3))).toEqual([])
+    expect(new Set(samples.flat())).toEqual(new Set(cases))
+  })
+})
+
+describe('a run of the long tier', () => {
+  it.each([
+    ['an interrupted run', {hasEnded: false}, true],
+    ['a run that has ended', {hasEnded: true}, false],
+    ['a run that has ended, with --failed', {hasEnded: true, onlyFailed: true}, true],
+    ['a run of another part', {hasEnded: true, parts: ['b']}, true],
+    ['a run of another build', {hasEnded: false, onlyFailed: true, build: 'new'}, false],
+  ])('after %s, keeps or forgets its passes', (_, given, isKept) => {
+    const {build, hasEnded, ...options} = {build: 'old', parts: ['a'], ...given}
+    const folder = tempDir()
+    const first = beginRun(folder, 'old', {parts: ['a']})
+    writeFileSync(first.logOf('a'), '')
+    if (hasEnded) first.end()
+    expect(existsSync(beginRun(folder, build, options).logOf('a'))).toBe(isKept)
   })
 })
 

@@ -1,13 +1,17 @@
 import {describe, expect, it} from 'vitest'
 import {distinctFailures} from '../../src/report/distinct-failures.ts'
 import type {Report} from '../../src/report/report.ts'
+import {anomaliesOf} from '../../src/search/crash/finding/anomalies.ts'
+import {anomalyOf, brokenRule, exitWith} from '../helpers/anomalies.ts'
 
 const failed = (check: string, more = {}) => ({
   check,
   title: check,
   result: 'fail',
   seen: '',
+  expected: '',
   lines: [],
+  anomalies: [anomalyOf(check)],
   again: '',
   ...more,
 })
@@ -17,7 +21,7 @@ const run = (suite: string, ...checks: object[]) =>
     again: `verify ${suite}`,
     steps: [{checks: checks.map((check, at) => ({...check, number: `1.${at}`}))}],
   }) as Report
-const exit = (error: string) => failed('no-unexpected-exit', {lines: [{label: 'error', text: error}]})
+const exit = (...given: Parameters<typeof exitWith>) => failed('no-unexpected-exit', {anomalies: [exitWith(...given)]})
 const listed = (...reports: Report[]) => distinctFailures(reports).map(({title, runs}) => [title, ...runs])
 
 describe('the distinct failures of several runs', () => {
@@ -34,11 +38,26 @@ describe('the distinct failures of several runs', () => {
     ])
   })
 
+  it.each([
+    [{location: 'api.go:7'}, {location: 'raft.go:9'}],
+    [
+      {location: 'log.go:7', callPath: 'get < NewRaft'},
+      {location: 'log.go:7', callPath: 'get < processLogs'},
+    ],
+  ])('have two exits for one message with the stacks %j and %j', (one, other) => {
+    const reports = [one, other, one].map((stack, at) => run(`${at}`, exit('panic: log not found', stack)))
+    expect(listed(...reports).map(([, ...runs]) => runs)).toEqual([['0', '2'], ['1']])
+  })
+
   it('have one entry for an error that a search and a suite have both met, headed by its diagnosis', () => {
     const fatal = (bytes: number) =>
       `{"level":"fatal","ts":"2027-01-08T00:0${bytes % 10}:00Z","caller":"etcdmain/etcd.go:204","msg":"discovery failed","error":"wal: max entry size limit exceeded, recBytes: ${bytes}, fileSize(2048) - offset(592) - padBytes(2) = …`
     const finding = (title: string, cause: string, text: string) =>
-      failed('lab-assertion', {title, crash: {cause, harm: 'exit'}, lines: [{label: 'log', text}]})
+      failed('lab-assertion', {
+        title,
+        finding: {of: 'crash', details: {cause, harm: 'exit'}},
+        anomalies: anomaliesOf({harm: 'exit', output: [text]}, text),
+      })
     const search = run(
       'crash-points',
       finding('torn', 'torn-write', fatal(9)),
@@ -52,10 +71,12 @@ describe('the distinct failures of several runs', () => {
   })
 
   it('have one entry for each broken rule, without its consequences', () => {
-    const rule = (name: string, more = {}) =>
-      failed('raft-rules', {signature: {check: 'raft-rules', anomalies: [name]}, ...more})
-    const rapid = rule('vote', {faults: {isRapid: true, consequences: ['1.0']}})
-    const reports = [run('a', exit('x'), rapid), run('b', rule('vote'), failed('same-state')), run('c', rule('commit'))]
+    const rule = (name: string) => failed('raft-rules', {anomalies: [brokenRule(name)]})
+    const reports = [
+      run('a', exit('x'), rule('vote')),
+      run('b', rule('vote'), failed('same-state')),
+      run('c', rule('commit')),
+    ]
     expect(listed(...reports)).toEqual([
       ['raft-rules', 'a', 'b'],
       ['raft-rules', 'c'],
@@ -70,10 +91,12 @@ describe('the distinct failures of several runs', () => {
   })
 
   it('keep each finding of a crash search, and each other check', () => {
-    const finding = (title: string) => failed('lab-assertion', {title, crash: {}})
+    const finding = (title: string) =>
+      failed('lab-assertion', {title, finding: {of: 'crash', details: {selector: {title}}}})
     const reports = [
       run('search', finding('one'), finding('two')),
-      run('a', failed('one-leader-per-term'), failed('term-monotonic')),
+      run('a', failed('one-leader-per-term')),
+      run('b', failed('term-monotonic')),
     ]
     expect(listed(...reports).map(([title]) => title)).toEqual(['one', 'two', 'one-leader-per-term', 'term-monotonic'])
   })

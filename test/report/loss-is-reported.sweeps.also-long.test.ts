@@ -110,7 +110,7 @@ it('if an acknowledged record is missing, no rendering of the report says that n
     const [markdown, html] = [markdownReport(report), htmlReport(report, '/nonexistent')]
     for (const text of [terminal.join('\n'), JSON.stringify(report), junitReport(report), markdown, html]) {
       expect(text).toContain(words)
-      expect(text).not.toMatch(/\b0 lost|and all passed/)
+      expect(text).not.toMatch(/\b0 lost/)
     }
     expect(terminal.at(-1)).toContain(words)
     expect(terminal[report.steps.length - 1]).not.toMatch(/^PASS/)

@@ -4,10 +4,12 @@ import {beforeAll, describe, expect, it} from 'vitest'
 import type {CrashCoverage, CrashFinding} from '../../src/base/contracts/crash-search.ts'
 import {formatDuration} from '../../src/base/units.ts'
 import {CHECKS} from '../../src/checks/definitions/index.ts'
+import {crashOf} from '../../src/checks/verdict.ts'
 import {rerunCommand} from '../../src/lab/request.ts'
 import type {NumberedVerdict, StepReport} from '../../src/lab/results.ts'
 import {migrateReport} from '../../src/report/migration.ts'
 import {type Report, verdictsOf} from '../../src/report/report.ts'
+import {storedForm} from '../../src/report/stored-form.ts'
 import {mergeShards} from '../../src/run/batch/merge.ts'
 import {released, unpack} from '../helpers/released.ts'
 import {tempDir} from '../helpers/temp-dir.ts'
@@ -20,7 +22,7 @@ const [V4, V6] = ['7c97355f', '2892b6ff']
 
 const stored = (...path: string[]): Report => JSON.parse(readFileSync(join(root, ...path, 'report.json'), 'utf8'))
 const onlyEntry = (...path: string[]): string[] => [...path, readdirSync(join(root, ...path))[0]]
-const findingOf = (report: Report): CrashFinding | undefined => verdictsOf(report).find(one => one.crash)?.crash
+const findingOf = (report: Report): CrashFinding | undefined => verdictsOf(report).map(crashOf).find(Boolean)
 
 beforeAll(async () => {
   const archives = [
@@ -53,7 +55,7 @@ it.each(RELEASES)('the run of %s keeps all that it has, and gains its request an
   expect(verdictsOf(report).filter(({check}) => !isName(check))).toEqual([])
   expect(report).toMatchObject({required: old.counts.passed, closed: old.counts.passed, open: []})
   expect(report.request && rerunCommand(report.request)).toBe(old.again)
-  expect(migrateReport(report)).toEqual(report)
+  expect(migrateReport(storedForm(report))).toEqual(report)
 })
 
 it.each([
@@ -97,7 +99,7 @@ it("today's reports do not change", () => {
     searchReport([{...FINDING, loss: undefined}], {coverage, flags: {strict: true}}),
     {...sample('fail'), request: undefined, again: 'chronik verify from a b'},
   ]
-  for (const report of today) expect(migrateReport(report)).toEqual(report)
+  for (const report of today) expect(migrateReport(storedForm(report))).toEqual(report)
 })
 
 describe('the request', () => {
@@ -159,7 +161,13 @@ it('a finding of 0.3.0 gets its details from its verdict', () => {
   const crash = {isPossibleOnExt4: false, selector: {}} as CrashFinding
   const lines = [{label: 'state', text: 'fails 2 of 3; its disks are beside this lab:'}]
   const loss = {permitted: false, summary: '1 record lost'}
+  const reportWith = (lost: typeof loss | undefined) => {
+    const report = searchReport([FINDING])
+    const [step] = report.steps
+    const verdict = {...step.checks[0], finding: undefined, anomalies: undefined, crash, lines, loss: lost}
+    return {...report, steps: [{...step, checks: [verdict]}]}
+  }
   const expected = {...crash, fileSystems: ['posix'], repeats: {failed: 2, tried: 3}, operations: [], cells: []}
-  expect(findingOf(migrateReport(searchReport([{...FINDING, crash, lines, loss: undefined}])))).toEqual(expected)
-  expect(findingOf(migrateReport(searchReport([{...FINDING, crash, lines, loss}])))?.harm).toBe('loss')
+  expect(findingOf(migrateReport(reportWith(undefined)))).toEqual(expected)
+  expect(findingOf(migrateReport(reportWith(loss)))?.harm).toBe('loss')
 })

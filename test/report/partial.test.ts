@@ -33,16 +33,16 @@ describe('a search that has left work open', () => {
   it('says PARTIAL and what is open in every format, and never that it has passed', () => {
     const html = htmlReport(report, 'no-such-folder')
     for (const text of [terminal(report).join('\n'), markdownReport(report), junitReport(report), html])
-      for (const part of ['PARTIAL', '212 crashes (out of time)', 'rename manifest']) expect(text).toContain(part)
+      for (const part of ['PARTIAL', '212', 'out of time', 'rename manifest']) expect(text).toContain(part)
     for (const text of [terminal(report).join('\n'), markdownReport(report), heading(html)])
       expect(text).not.toMatch(/PASS|passed|UNKNOWN/)
-    expect(terminal(report).at(-1)).toMatch(/^PARTIAL.*212 crashes.*8 of 82 sites/)
+    expect(terminal(report).at(-1)).toMatch(/^PARTIAL.*212 .*8 of 82/)
     expect(junitReport(report)).toContain('tests="1" failures="0" errors="0" skipped="1"')
   })
 
   it('fits 80 columns, and ends with its coverage', () => {
     expect(terminal(report, 80).filter(line => line.length > 80)).toEqual([])
-    expect(terminal(report, 80).at(-1)).toContain('8 of 82 sites')
+    expect(terminal(report, 80).at(-1)).toContain('8 of 82')
   })
 
   it('exits 3 by default, and has a JUnit error', () => {

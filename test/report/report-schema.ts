@@ -1,4 +1,5 @@
 import {z} from 'zod'
+import {ANOMALY_HARMS, UNKNOWN_REASONS} from '../../src/base/contracts/anomaly.ts'
 import {CRASH_FAULTS, HARMS} from '../../src/base/contracts/crash-search.ts'
 import {FILE_SYSTEM_MODELS} from '../../src/base/contracts/power-loss.ts'
 import {RAFT_RULES} from '../../src/base/contracts/raft-story.ts'
@@ -177,10 +178,32 @@ const check = z.strictObject({
   loss,
   lacks: z.string().optional(),
   limit: limit.optional(),
+  reason: z.enum(UNKNOWN_REASONS).optional(),
   cause: z.string().optional(),
   errorCode: z.string().optional(),
   anomalies: z
-    .array(z.strictObject({kind: z.string(), text: z.string(), undone: z.array(z.string()).optional()}))
+    .array(
+      z.strictObject({
+        kind: z.string(),
+        harm: z.enum(ANOMALY_HARMS),
+        atMs: z.number().optional(),
+        nodes: z.array(count),
+        facts: z.record(z.string(), z.unknown()),
+        identity: z.array(z.string()).optional(),
+        isConfirmed: z.literal(true).optional(),
+        text: z.string(),
+        undone: z.array(z.string()).optional(),
+      }),
+    )
+    .optional(),
+  finding: z
+    .strictObject({
+      of: z.enum(['crash', 'restart', 'faults', 'run']),
+      name: z.string(),
+      consequences: z.array(z.string()),
+      dir: z.string().optional(),
+      test: z.string().optional(),
+    })
     .optional(),
   crash: z
     .strictObject({
@@ -281,6 +304,9 @@ const check = z.strictObject({
       z.strictObject({
         check: z.string(),
         anomalies: z.array(z.string()).optional(),
+        callPaths: z.array(z.string()).optional(),
+        suite: z.string().optional(),
+        step: z.string().optional(),
         seed: z.string().optional(),
         consequences: z.array(z.string()).optional(),
       }),
@@ -303,6 +329,7 @@ const step = z.strictObject({
   note: z.string(),
   missed: z.string().optional(),
   hasRapidFaults: z.literal(true).optional(),
+  followsRandomFaults: z.literal(true).optional(),
   checks: z.array(check),
   powerLosses: z
     .array(
@@ -312,6 +339,7 @@ const step = z.strictObject({
         preallocated: count,
         changes: count,
         files: z.array(z.string()),
+        reverted: z.array(z.strictObject({path: z.string(), what: z.string(), bytes: count})).optional(),
         ageMs: ms.optional(),
         fileSystem: z.enum(FILE_SYSTEM_MODELS).optional(),
         notOnExt4: z.array(z.string()).optional(),
@@ -434,6 +462,8 @@ export const reportSchema = z.strictObject({
   powerLoss: z.literal(true).optional(),
   skippedMs: count.optional(),
   whyRealTime: z.string().optional(),
+  skippedByOptIn: z.literal(true).optional(),
+  mostlyIdle: z.strictObject({files: z.array(z.string())}).optional(),
   machine: z.strictObject({
     platform: z.string(),
     arch: z.string(),
@@ -474,6 +504,7 @@ export const reportSchema = z.strictObject({
   request: z.looseObject({suite: z.string(), seed: z.string()}).optional(),
   again: z.string(),
   stopped: count.optional(),
+  filesWithSecrets: z.array(z.string()).optional(),
 })
 
 const {shape} = reportSchema
@@ -515,6 +546,7 @@ export const summarySchema = z.strictObject({
   failures: z
     .array(
       z.strictObject({
+        headline: z.string(),
         title: z.string(),
         seen: z.string(),
         also: z.array(z.string()).optional(),

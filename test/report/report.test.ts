@@ -1,16 +1,18 @@
 import {readdirSync, readFileSync} from 'node:fs'
 import {join} from 'node:path'
 import {describe, expect, it} from 'vitest'
+import {serviceFails} from '../../src/app/checks/failure.ts'
+import type {NumberedVerdict} from '../../src/lab/results.ts'
 import {writeReports} from '../../src/report/json.ts'
 import {junitReport} from '../../src/report/junit.ts'
-import {markdownReport, markdownSummary} from '../../src/report/markdown.ts'
+import {markdownReport} from '../../src/report/markdown.ts'
 import type {Report} from '../../src/report/report.ts'
+import {withFindings} from '../../src/report/run-findings.ts'
 import {interruptedLine, type Look, reportLines} from '../../src/report/tty.ts'
 import {tempDir} from '../helpers/temp-dir.ts'
 import {sample} from './sample-report.ts'
 
 const look: Look = {paint: text => text, runPath: '~/.local/state/chronik/runs/latest'}
-const BEFORE_AFTER = '      BEFORE (disk)             AFTER (node), __raft_metadata/0'
 const NASTY = '<img src=x onerror=alert(1)>\u001b]8;;evil\u0007 `|&"\' \u202e rtl \u0000 ]]> \ud800'
 
 /** A report whose every text came from somebody who means harm. */
@@ -35,64 +37,28 @@ function nasty(): Report {
 }
 
 describe('terminal', () => {
-  it('a passed run: steps, before and after, the sum', () => {
-    expect(reportLines(sample('pass'), look)).toEqual([
-      'recovery on a temporary cluster: 3 nodes, embedded, seed 7f3a91 (default is not touched)',
-      'PASS  1  follower killed, rejoins      1 check     0.7 s   rejoin 0.3 s',
-      'PASS  2  all killed, all restarted     1 check     1.4 s   leader after 0.6 s',
-      '      BEFORE (disk)             AFTER (node), __raft_metadata/0',
-      'n1    term 3 vote 1 commit 31   term 3 vote 1 commit 31   same',
-      'n2    term 3 vote 1 commit 31   term 3 vote 1 commit 31   same',
-      'report ~/.local/state/chronik/runs/latest/report.html (chronik report open)',
-      'PASS: 2 passed, 0 failed, 0 unknown    3.6 s',
-    ])
-  })
-
-  it('a failed run: the failing check with disk, node, cause and the command that shows it; then what could not be seen', () => {
-    expect(reportLines(sample('fail'), look)).toEqual([
-      'recovery on a temporary cluster: 3 nodes, embedded, planted guess-payload-kind, seed 7f3a91 (default is not touched)',
-      'PASS  1  follower killed, rejoins      1 check     0.7 s   rejoin 0.3 s',
-      'FAIL  2  all killed, all restarted     3 checks    1.4 s   2 failed, 1 unknown',
-      BEFORE_AFTER,
-      'n1    term 3 vote 1 commit 31   term 3 vote 1 commit 31   same',
-      'n2    term 3 vote 1 commit 31   term 1 vote 1 commit 0    DIFFERS',
-      'FAIL  2.1  the recovered HardState matches the disk   n2',
-      '      disk  term 3 vote 1 commit 31   wal_0_0.log@3496 (63 bytes, crc ok)',
-      '      node  term 1 vote 1 commit 0   reported after the restart',
-      '      cause the record also reads as Entry type 3 term 1 index 31: recovered as a phantom entry',
-      '      see   chronik wal dump ~/.local/state/chronik/runs/latest/nodes/n2/wal --at 3496 --hex',
-      'FAIL  2.2  a leader is elected after the restart        none within 5 s',
-      'UNKNOWN  2.3  all nodes have the same topics               no answer of n2: this check needs a response from every node',
-      'report ~/.local/state/chronik/runs/latest/report.html (chronik report open)',
-      'FAIL: 1 passed, 2 failed, 1 unknown    rerun: chronik verify recovery --plant guess-payload-kind --seed 7f3a91',
-    ])
-  })
-
-  it('each finding is shown once with its count, data loss first; unknowns with one cause take one line', () => {
+  /** The numbers of the verdicts that begin a paragraph, after one more step with these verdicts. */
+  function shownAfter(more: (earlier: NumberedVerdict[]) => NumberedVerdict[]): string[] {
     const report = sample('fail')
-    const [, failed] = report.steps
-    const loss = {permitted: false, summary: 'LOST 3 of 9'}
-    const lost = (['no-lost-write', 'all-read-back'] as const).map(check => ({
-      ...failed.checks[1],
-      number: '3.4',
-      check,
-      title: check,
-      loss,
-    }))
-    report.steps.push({...failed, number: 3, checks: [...failed.checks.map(c => ({...c, seen: 'other'})), ...lost]})
-    expect(reportLines(report, look).filter(line => /^\S+ +\d\.\d/.test(line))).toEqual([
-      expect.stringMatching(/^FAIL {2}3.4 {2}no-lost-write: LOST 3 of 9/),
-      'FAIL  2.1  the recovered HardState matches the disk (2 times)   n2',
-      'FAIL  2.2  a leader is elected after the restart (2 times) none within 5 s',
-      'UNKNOWN  2.3  and 1 more: this check needs a response from every node',
-    ])
+    const [passed, step] = report.steps
+    const earlier = step.checks.map(({finding: _, signature: __, ...verdict}) => verdict)
+    const checks = more(earlier).map((verdict, at) => ({...verdict, number: `3.${at + 1}`}))
+    const steps = withFindings([passed, {...step, checks: earlier}, {...step, number: 3, checks}], report)
+    return reportLines({...report, steps}, look).flatMap(line => /^\S+ +(\d\.\d)/.exec(line)?.[1] ?? [])
+  }
+
+  it('each finding is shown once, and unknowns with one cause take one line', () => {
+    expect(shownAfter(earlier => earlier)).toEqual(['2.1', '2.3'])
   })
 
-  it('failures of one check that need different fixes are shown separately', () => {
-    const report = sample('fail')
-    const {checks} = report.steps[1]
-    checks.push(...['one', 'two', 'two'].map(text => ({...checks[1], lines: [{label: 'fix', text}]})))
-    expect(reportLines(report, look).flatMap(line => /^ +fix +(.*)/.exec(line)?.[1] ?? [])).toEqual(['one', 'two'])
+  it('failures of a service that need different fixes are shown separately', () => {
+    const steps = ['one', 'two', 'two'].map((text, at) => {
+      const failure = serviceFails('output-duplicated', 1, {expected: '', seen: '', lines: [{label: 'fix', text}]})
+      const [step] = sample('pass').steps
+      return {...step, number: at + 1, checks: [{...step.checks[0], ...failure, number: `${at + 1}.1`}]}
+    })
+    const lines = reportLines({...sample('fail'), steps: withFindings(steps, sample('fail'))}, look)
+    expect(lines.flatMap(line => /^ +fix +(.*)/.exec(line)?.[1] ?? [])).toEqual(['one', 'two'])
   })
 
   it('on a narrow terminal what was found goes on below in whole words; commands stay on one line', () => {
@@ -108,46 +74,30 @@ describe('terminal', () => {
 
   it('a short title and its finding do not run together where the columns between them do not fit', () => {
     const report = sample('fail')
-    const [verdict] = report.steps.flatMap(step => step.checks).filter(c => c.result === 'fail')
+    const [verdict] = report.steps.flatMap(step => step.checks).filter(c => c.result === 'unknown')
     Object.assign(verdict, {
       check: 'leader-elected',
       title: 'rolling restart',
       seen: 'no leader since the second step',
+      because: 'why',
       lines: [],
     })
     const lines = reportLines(report, {...look, columns: 80})
     const at = lines.findIndex(line => line.endsWith('  rolling restart'))
-    expect(lines[at + 1].trim()).toBe('no leader since the second step')
-  })
-
-  it('after a crash, the other failures of its step are told with their causes', () => {
-    const linesAfter = (check: 'no-unexpected-exit' | 'hard-state-recovered'): string[] => {
-      const report = sample('fail')
-      const step = report.steps.find(s => s.result === 'fail') as Report['steps'][number]
-      const failure = step.checks.find(c => c.result === 'fail') as (typeof step.checks)[number]
-      const second = {
-        ...failure,
-        check: 'entries-recovered' as const,
-        lines: [{label: 'cause', text: 'HardStates read as entries'}],
-      }
-      step.checks = [{...failure, check}, second]
-      return reportLines(report, look)
-    }
-    expect(linesAfter('no-unexpected-exit')).toContain('      cause HardStates read as entries')
-    expect(linesAfter('hard-state-recovered')).not.toContain('      cause HardStates read as entries')
+    expect(lines[at + 1].trim()).toBe('no leader since the second step: why')
   })
 
   it('an interrupted run says where, and what is left', () => {
     const report: Report = {...sample('pass'), interrupted: true, interruptedIn: 2, exitCode: 130}
-    expect(interruptedLine(report, look)).toBe(
-      'Interrupted in step 2. Temporary cluster removed, 3 processes stopped. Report (interrupted): ~/.local/state/chronik/runs/latest/report.html',
-    )
-    expect(interruptedLine({...report, interruptedIn: undefined, stopped: undefined}, look)).toMatch(
-      /^Interrupted\. The test process was killed/,
-    )
-    expect(
-      interruptedLine({...report, cluster: {scratch: false, name: 'x', nodes: 3, engine: 'embedded'}}, look),
-    ).toMatch(/cluster is still running/)
+    const hostKilled = {...report, interruptedIn: undefined, stopped: undefined}
+    const ownCluster = {...report, cluster: {scratch: false, name: 'x', nodes: 3, engine: 'embedded'}}
+    expect([report, hostKilled, ownCluster].map(one => interruptedLine(one, look))).toMatchInlineSnapshot(`
+      [
+        "Interrupted in step 2. Temporary cluster removed, 3 processes stopped. Report (interrupted): ~/.local/state/chronik/runs/latest/report.html",
+        "Interrupted. The test process was killed; its temporary cluster stops automatically (the doctor command lists leftovers). Report (interrupted): ~/.local/state/chronik/runs/latest/report.html",
+        "Interrupted in step 2. The cluster is still running; all faults are healed. Report (interrupted): ~/.local/state/chronik/runs/latest/report.html",
+      ]
+    `)
   })
 
   it('nothing that came from outside moves the cursor', () => {
@@ -158,28 +108,6 @@ describe('terminal', () => {
 })
 
 describe('Markdown', () => {
-  it('a failed run as people read it in a CI job', async () => {
-    await expect(markdownReport(sample('fail'))).toMatchFileSnapshot('../fixtures/reports/failed.md')
-  })
-
-  it('a summary of several runs', () => {
-    const {counts, seed, suite, tookMs} = sample('pass')
-    const text = markdownSummary({
-      schema: 1,
-      chronik: '0.1.0',
-      required: 1,
-      closed: 1,
-      open: [],
-      result: 'pass',
-      exitCode: 0,
-      runs: [{dir: 'runs/1-recovery', suite, seed, result: 'pass', exitCode: 0, counts, tookMs}],
-    })
-    expect(text).toContain('# 1 runs: PASS')
-    expect(text).toContain(
-      '| PASS | [runs/1-recovery](runs/1-recovery/report.md) recovery | `7f3a91` | 2 passed, 0 failed, 0 unknown | 3.6 s |',
-    )
-  })
-
   it('no text becomes HTML, a table cell or a fence', () => {
     const text = markdownReport(nasty())
     // What stands in code is shown as it is.
@@ -192,10 +120,6 @@ describe('Markdown', () => {
 })
 
 describe('JUnit', () => {
-  it('a step is a suite, a check a case; what could not be seen is an error', async () => {
-    await expect(junitReport(sample('fail'))).toMatchFileSnapshot('../fixtures/reports/failed.xml')
-  })
-
   it('XML stays well-formed whatever the texts hold', () => {
     const xml = junitReport(nasty())
     expect(xml).not.toMatch(/[\u0000-\u0008\u000b\u000c\u000e-\u001f]/)

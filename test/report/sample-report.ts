@@ -1,6 +1,8 @@
+import {described} from '../../src/checks/anomalies/index.ts'
 import type {Verdict} from '../../src/checks/verdict.ts'
 import type {NumberedVerdict} from '../../src/lab/results.ts'
 import {countsOf, type Report} from '../../src/report/report.ts'
+import {withFindings} from '../../src/report/run-findings.ts'
 import {concludeRun} from '../../src/report/run-work.ts'
 
 function verdict(
@@ -28,7 +30,7 @@ function verdict(
 /** A report with fixed figures: what every rendering is compared with. */
 export function sample(kind: 'pass' | 'fail'): Report {
   const failed = kind === 'fail'
-  const steps: Report['steps'] = [
+  const judged: Report['steps'] = [
     {
       number: 1,
       title: 'follower killed, rejoins',
@@ -61,6 +63,11 @@ export function sample(kind: 'pass' | 'fail'): Report {
                   },
                   {label: 'see', text: 'chronik wal dump RUN/nodes/n2/wal --at 3496 --hex'},
                 ],
+                anomalies: [
+                  described('hard-state-lost', 'loss', 'n2 has restarted in term 1, but its disk has term 3', {
+                    nodes: [2],
+                  }),
+                ],
                 cites: [{kind: 'place', node: 2, file: 'nodes/n2/wal/wal_0_0.log', at: 3_496, bytes: 63}],
               }
             : {}),
@@ -70,6 +77,7 @@ export function sample(kind: 'pass' | 'fail'): Report {
               verdict('2.2', 'leader-elected', 'a leader is elected after the restart', {
                 result: 'fail',
                 seen: 'none within 5 s',
+                anomalies: [described('no-leader', 'timeout', 'no leader is elected within 5 s')],
               }),
               verdict('2.3', 'same-topics', 'all nodes have the same topics', {
                 result: 'unknown',
@@ -81,6 +89,7 @@ export function sample(kind: 'pass' | 'fail'): Report {
       ],
     },
   ]
+  const steps = withFindings(judged, {suite: 'recovery', seed: '7f3a91'})
   const again = `chronik verify recovery${failed ? ' --plant guess-payload-kind' : ''} --seed 7f3a91`
   return {
     schema: 1,

@@ -1,12 +1,13 @@
 import type {CrashCoverage, OperationAtCrash} from '../../src/base/contracts/crash-search.ts'
 import type {OpenReason, WorkItem} from '../../src/base/contracts/work.ts'
-import {fail, type Judgement, pass, unknown, worstLoss, worstOfStep} from '../../src/checks/verdict.ts'
+import {type Judgement, pass, unknown, worstLoss, worstOfStep} from '../../src/checks/verdict.ts'
 import type {RunOptions} from '../../src/lab/request.ts'
 import type {HostLine} from '../../src/lab/run-events.ts'
 import type {Report} from '../../src/report/report.ts'
 import {HostEvents} from '../../src/run/host-events.ts'
 import type {ResolvedRun} from '../../src/run/resolved-run.ts'
 import {assemble} from '../../src/run/run.ts'
+import {failure} from '../helpers/anomalies.ts'
 
 const TITLE = 'a power loss after rename of data.tmp'
 export const RECOVERED = pass({expected: 'every state recovers', seen: '31 crash states'})
@@ -22,7 +23,7 @@ const OPERATIONS: Array<[call: string, path: string, outcome: OperationAtCrash['
 ]
 
 export const FINDING: Judgement = {
-  ...fail({
+  ...failure({
     expected: 'the node recovers',
     seen: '3 of 40 acknowledged writes are lost',
     nodes: [1],
@@ -32,24 +33,30 @@ export const FINDING: Judgement = {
     ],
   }),
   loss: {permitted: false, summary: 'LOST 3 of 40'},
-  crash: {
-    isPossibleOnExt4: true,
-    selector: {call: 'rename'},
-    call: 'write',
-    file: 'data.tmp',
-    fileSystems: ['ext4', 'posix'],
-    repeats: {tried: 3, failed: 3},
-    cells: [],
+  finding: {
+    of: 'crash',
+    name: 'loss-data-tmp',
+    consequences: [],
     dir: 'crash-states/1',
-    node: 1,
-    operations: OPERATIONS.map(([call, path, outcome], at) => ({
-      index: 40 + at,
-      call,
-      path,
-      text: `${call} ${path}`,
-      outcome,
-      ...(outcome === 'discarded' && {isCause: true as const}),
-    })),
+    test: 'crash-states/1.ts',
+    details: {
+      isPossibleOnExt4: true,
+      selector: {call: 'rename'},
+      call: 'write',
+      file: 'data.tmp',
+      fileSystems: ['ext4', 'posix'],
+      repeats: {tried: 3, failed: 3},
+      cells: [],
+      node: 1,
+      operations: OPERATIONS.map(([call, path, outcome], at) => ({
+        index: 40 + at,
+        call,
+        path,
+        text: `${call} ${path}`,
+        outcome,
+        ...(outcome === 'discarded' && {isCause: true as const}),
+      })),
+    },
   },
 }
 
@@ -61,7 +68,11 @@ export function partialSearch(reason: OpenReason = 'out of time'): Judgement {
     {kind: 'state', name: 'write log', result: 'pass', count: 31},
     {kind: 'state', name: 'rename manifest', result: 'open', reason, count: 212},
   ]
-  return {...unknown({expected: 'every state recovers', seen: '31 crash states'}), work, partial: true}
+  return {
+    ...unknown({reason: 'not exercised', expected: 'every state recovers', seen: '31 crash states'}),
+    work,
+    partial: true,
+  }
 }
 
 export function coverageOf(covered: number, sites: number): CrashCoverage {

@@ -1,11 +1,12 @@
-import {existsSync, mkdirSync, readFileSync, statSync, writeFileSync} from 'node:fs'
+import {existsSync, mkdirSync, readFileSync, writeFileSync} from 'node:fs'
 import {dirname, join} from 'node:path'
 import {beforeEach, describe, expect, it} from 'vitest'
 import type {CrashFinding} from '../../src/base/contracts/crash-search.ts'
+import {knownSecrets} from '../../src/base/redaction/known-secrets.ts'
+import type {Judgement} from '../../src/checks/verdict.ts'
 import {htmlReport} from '../../src/report/html/page.ts'
 import {createBundle, extractBundle} from '../../src/run/bundle.ts'
-import {RunRedactor} from '../../src/run/redaction.ts'
-import type {ResolvedRun} from '../../src/run/resolved-run.ts'
+import {redactFolder} from '../../src/run/redaction.ts'
 import {trim} from '../../src/run/runs.ts'
 import {tempDir} from '../helpers/temp-dir.ts'
 import {coverageOf, FINDING, RECOVERED, searchReport, WARNING} from './sample-search.ts'
@@ -38,8 +39,12 @@ const BARE: CrashFinding = {
   operations: [],
   cells: [],
 }
-const pageWith = (crash: Partial<CrashFinding>): string =>
-  htmlReport(searchReport([{...FINDING, crash: {...BARE, ...crash}}]), dir)
+const findingWith = ({dir: folder, ...crash}: Partial<CrashFinding> & {dir?: string}): Judgement => ({
+  ...FINDING,
+  finding: {of: 'crash', name: 'crash', consequences: [], dir: folder, details: {...BARE, ...crash}},
+})
+const pageWith = (crash: Parameters<typeof findingWith>[0]): string =>
+  htmlReport(searchReport([findingWith(crash)]), dir)
 
 describe('the page of a search', () => {
   it.each([FINDING, WARNING])('opens on the harm and one lane per file ($result)', finding => {
@@ -84,7 +89,7 @@ describe('the page of a search', () => {
       ...BARE,
       cells: [{call: 'rename', file: 'db', fault: 'kill'}],
     }
-    const page = htmlReport(searchReport([{...FINDING, crash}], {coverage}), dir)
+    const page = htmlReport(searchReport([findingWith(crash)], {coverage}), dir)
     const links = all(between(page, 'class="sites"', '</table>'), /href="#([^"]+)/g)
     expect(links).toEqual(all(page, /class="verdict fail" id="([^"]+)/g))
   })
@@ -118,11 +123,10 @@ describe('the folder of a finding', () => {
     expect(unchanged(dir)).toEqual([...TEXTS, ...DISK])
   })
 
-  it('loses its secrets, except on the disks', () => {
-    const run = {request: {suite: 'crash-points', seed: '1'}} as ResolvedRun
-    new RunRedactor(run, {DB_PASSWORD: 'hunter2-secret'}).folder(dir)
-    expect(unchanged(dir)).toEqual(DISK)
-    expect(statSync(join(dir, FOLDER, 'start.sh')).mode & 0o777).toBe(0o700)
+  it('loses its secrets, except on the disks and in generated code', () => {
+    knownSecrets.add([{name: 'DB_PASSWORD', value: 'hunter2-secret'}])
+    redactFolder(dir)
+    expect(unchanged(dir)).toEqual(['start.sh', 'config/node1.conf', ...DISK])
   })
 
   it('is bundled without home directories, and with its disks as they are', async () => {

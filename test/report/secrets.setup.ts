@@ -11,7 +11,7 @@ afterAll(() => home.remove())
 export const marksIn = (text: string): string[] => text.match(/LEAK-[a-z]+/g) ?? []
 
 /** The marks in each file below this folder. */
-function leaksIn(dir: string): string[] {
+export function leaksIn(dir: string): string[] {
   return readdirSync(dir, {recursive: true, encoding: 'utf8'}).flatMap(name => {
     if (!statSync(join(dir, name)).isFile()) return []
     const bytes = readFileSync(join(dir, name))

@@ -3,11 +3,13 @@ import {dirname, join} from 'node:path'
 import {expect, it} from 'vitest'
 import {REDACTED} from '../../src/base/secrets.ts'
 import {covers, withAcceptance} from '../../src/checks/accepted-findings.ts'
-import {fail, type Verdict} from '../../src/checks/verdict.ts'
+import type {Verdict} from '../../src/checks/verdict.ts'
 import {idOfEntry} from '../../src/report/accepted-findings.ts'
 import type {Report} from '../../src/report/report.ts'
 import {acceptedList, acceptFinding, addAccepted, removeEntries} from '../../src/run/accepted-file.ts'
 import {listForProgram} from '../../src/run/accepted-program.ts'
+import {failure} from '../helpers/anomalies.ts'
+import {refusalOf} from '../helpers/refusal.ts'
 import {tempDir} from '../helpers/temp-dir.ts'
 
 const SIGNATURE = {cause: 'not-synced', call: 'write', file: '*.log', fault: 'power-loss', harm: 'loss'} as const
@@ -27,17 +29,29 @@ it.each([
   expect(acceptedList(fileWith(contents), {}, false).entries).toEqual([ENTRY])
 })
 
+function refusalOfFile(contents: string) {
+  const file = fileWith(contents)
+  return refusalOf(() => acceptedList(file, {}, true), dirname(file))
+}
+
 it.each([
-  [textOf(ENTRY, {...ENTRY, fiel: 'x'}), /finding 2.*fiel/],
-  [textOf({...ENTRY, harm: undefined}), /finding 1.*harm/],
-  [textOf({...ENTRY, file: undefined}), /finding 1.*file/],
-  [textOf({...ENTRY, cause: 'not-sync'}), /finding 1.*cause/],
-  [textOf(ENTRY).replace('"loss"', '"loss",'), /JSON.*line 11/],
-  [`<<<<<<< HEAD\n${textOf(ENTRY)}`, /merge conflict/],
-  ['{"schema": 2, "findings": []}', /schema/],
-])('names what is wrong with a damaged file, and does not overwrite it (%#)', (contents, cause) => {
-  const error = {code: 'CHRONIK_ACCEPTED_FILE', message: expect.stringMatching(cause)}
-  expect(() => acceptedList(fileWith(contents), {}, true)).toThrow(expect.objectContaining(error))
+  ['fiel', textOf(ENTRY, {...ENTRY, fiel: 'x'})],
+  ['harm', textOf({...ENTRY, harm: undefined})],
+  ['file', textOf({...ENTRY, file: undefined})],
+  ['cause', textOf({...ENTRY, cause: 'not-sync'})],
+  ['schema', '{"schema": 2, "findings": []}'],
+])('names the wrong field %s of a damaged file, and does not overwrite it', (field, contents) => {
+  const {code, message} = refusalOfFile(contents)
+  expect([code, message]).toEqual(['CHRONIK_ACCEPTED_FILE', expect.stringContaining(field)])
+  expect(message).toMatchSnapshot()
+})
+
+it('names the line of a syntax error, and a merge conflict', () => {
+  const syntax = refusalOfFile(textOf(ENTRY).replace('"loss"', '"loss",'))
+  const conflict = refusalOfFile(`<<<<<<< HEAD\n${textOf(ENTRY)}`)
+  expect([syntax.code, conflict.code]).toEqual(['CHRONIK_ACCEPTED_FILE', 'CHRONIK_ACCEPTED_FILE'])
+  expect(syntax.message).toMatch(/JSON.*line 11/)
+  expect(conflict.message).toMatchInlineSnapshot(`"DIR/accepted.json has the markers of a merge conflict."`)
 })
 
 it('applies an entry only to its engine and file system', () => {
@@ -79,7 +93,7 @@ it.each([
   ['cannot name them', [ENTRY], [], undefined],
 ])('the limit of accepting a finding in some requests, by an entry that %s', (_, entries, during, limit) => {
   const list = {file: 'accepted.json', scope: {}, entries}
-  const judgement = withAcceptance(fail({expected: 'a', seen: 'b'}), {...SIGNATURE, during}, list)
+  const judgement = withAcceptance(failure({expected: 'a', seen: 'b'}), {...SIGNATURE, during}, list)
   expect([judgement.accepted, judgement.limit?.id]).toEqual(['known', limit])
 })
 
@@ -114,6 +128,7 @@ it('adds each new failure once, and keeps the other entries', () => {
   const checks = [SIGNATURE, added, added, undefined].map(signature => ({
     result: 'fail',
     title: 'a',
+    expected: '',
     seen: 'b',
     signature,
   }))

@@ -16,6 +16,7 @@ import {createGunzip, createGzip, gunzipSync, gzipSync} from 'node:zlib'
 import tar from 'tar-stream'
 import {beforeEach, describe, expect, it} from 'vitest'
 import {createBundle, extractBundle, scrubbed} from '../../src/run/bundle.ts'
+import {refusalIn} from '../helpers/refusal.ts'
 import {tempDir} from '../helpers/temp-dir.ts'
 
 let dir: string
@@ -47,6 +48,12 @@ async function hostile(entries: Entry[]): Promise<string> {
   archive.finalize()
   await pipeline(archive, createGzip(), createWriteStream(file))
   return file
+}
+
+/** Requires that the bundle is refused, and returns the message. */
+async function whyRefused(attempt: Promise<unknown>): Promise<string> {
+  await expect(attempt).rejects.toMatchObject({code: 'CHRONIK_BUNDLE'})
+  return refusalIn(await attempt.catch(thrown => thrown), dir).message
 }
 
 describe('bundle', () => {
@@ -89,7 +96,8 @@ describe('bundle', () => {
     await createBundle(at, ID, out, 1 << 20)
     await extractBundle(out, into, 1 << 20)
     expect(readFileSync(join(into, log)).equals(readFileSync(join(at, log)))).toBe(true)
-    expect(statSync(join(into, log)).blocks).toBeLessThan(1_000)
+    // Other file systems may fill a hole.
+    if (process.platform === 'linux') expect(statSync(join(into, log)).blocks).toBeLessThan(1_000)
 
     const refused = {code: 'CHRONIK_BUNDLE'}
     await expect(createBundle(at, ID, join(dir, 'y.tgz'), 1 << 17)).rejects.toMatchObject(refused)
@@ -97,48 +105,53 @@ describe('bundle', () => {
   })
 
   it('a run that is too large is refused, and its largest file named', async () => {
-    await expect(createBundle(run(), ID, join(dir, 'x.tgz'), 10)).rejects.toThrow(
-      /bundles are limited to 1 MB; its largest file is report.json/,
+    const message = await whyRefused(createBundle(run(), ID, join(dir, 'x.tgz'), 10))
+    expect(message).toContain('report.json')
+    expect(message).toMatchInlineSnapshot(
+      `"The run is 1 MB, but bundles are limited to 1 MB; its largest file is report.json (1 MB)"`,
     )
     expect(existsSync(join(dir, 'x.tgz'))).toBe(false)
   })
 
-  it.each<[string, Entry[], RegExp]>([
-    ['a way out', [{name: `${ID}/../../evil`, content: 'x'}], /outside the run folder/],
-    ['an absolute name', [{name: '/etc/evil', content: 'x'}], /outside the run folder/],
-    ['a way out in the middle', [{name: `${ID}/nodes/../../../evil`, content: 'x'}], /outside the run folder/],
-    ['a symbolic link', [{name: `${ID}/nodes/l`, type: 'symlink', linkname: '/etc'}], /contains a symlink/],
-    ['a hard link', [{name: `${ID}/nodes/l`, type: 'link', linkname: '/etc/passwd'}], /contains a link/],
-    ['a device', [{name: `${ID}/nodes/d`, type: 'character-device'}], /contains a character-device/],
-    ['a FIFO', [{name: `${ID}/nodes/f`, type: 'fifo'}], /contains a fifo/],
-    ['a file of no run', [{name: `${ID}/.bashrc`, content: 'x'}], /not part of a run/],
-    ['two runs', [{name: `${ID}/plan.json`}, {name: 'other/plan.json'}], /more than one run/],
+  it.each<[string, Entry[]]>([
+    ['a way out', [{name: `${ID}/../../evil`, content: 'x'}]],
+    ['an absolute name', [{name: '/etc/evil', content: 'x'}]],
+    ['a way out in the middle', [{name: `${ID}/nodes/../../../evil`, content: 'x'}]],
+    ['a symbolic link', [{name: `${ID}/nodes/l`, type: 'symlink', linkname: '/etc'}]],
+    ['a hard link', [{name: `${ID}/nodes/l`, type: 'link', linkname: '/etc/passwd'}]],
+    ['a device', [{name: `${ID}/nodes/d`, type: 'character-device'}]],
+    ['a FIFO', [{name: `${ID}/nodes/f`, type: 'fifo'}]],
+    ['a file of no run', [{name: `${ID}/.bashrc`, content: 'x'}]],
+    ['two runs', [{name: `${ID}/plan.json`}, {name: 'other/plan.json'}]],
     [
       'a name twice',
       [
         {name: `${ID}/plan.json`, content: 'a'},
         {name: `${ID}/plan.json`, content: 'b'},
       ],
-      /not a chronik bundle: EEXIST/,
     ],
-    ['nothing', [], /contains no run/],
-  ])('%s in a bundle is refused, and nothing of it stays', async (_, entries, message) => {
+    ['nothing', []],
+  ])('%s in a bundle is refused, and nothing of it stays', async (_, entries) => {
     const file = await hostile(
       [{name: `${ID}/report.json`, content: '{}'}, ...entries].slice(entries.length === 0 ? 1 : 0),
     )
-    await expect(extractBundle(file, join(dir, 'in'))).rejects.toThrow(message)
+    expect(await whyRefused(extractBundle(file, join(dir, 'in')))).toMatchSnapshot()
     expect(readdirSync(dir).sort()).toEqual(['bad.tgz'])
   })
 
   it('a bundle that unpacks to more than a run has is refused', async () => {
     const file = await hostile([{name: `${ID}/report.json`, content: 'x'.repeat(5_000)}])
-    await expect(extractBundle(file, join(dir, 'in'), 4_000)).rejects.toThrow(/decompresses to more than/)
+    expect(await whyRefused(extractBundle(file, join(dir, 'in'), 4_000))).toMatchInlineSnapshot(
+      `"DIR/bad.tgz decompresses to more than 1 MB"`,
+    )
     expect(existsSync(join(dir, 'in'))).toBe(false)
   })
 
   it('bytes that are no bundle are refused', async () => {
     writeFileSync(join(dir, 'bad.tgz'), 'none')
-    await expect(extractBundle(join(dir, 'bad.tgz'), join(dir, 'in'))).rejects.toThrow(/not a chronik bundle/)
+    expect(await whyRefused(extractBundle(join(dir, 'bad.tgz'), join(dir, 'in')))).toMatchInlineSnapshot(
+      `"DIR/bad.tgz is not a chronik bundle: incorrect header check"`,
+    )
     expect(existsSync(join(dir, 'in'))).toBe(false)
   })
 

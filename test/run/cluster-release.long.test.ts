@@ -43,3 +43,31 @@ describe('a verification that writes to a topic that was there', {timeout: 120_0
     expect((await home.ok('topic', 'ls')).stdout).toMatch(/^orders /m)
   })
 })
+
+/** Kills n2, cuts n3 off, and dies as by want of memory. */
+const DIES = `import {lab} from 'chronik/lab'
+export default lab('dies', async ({cluster}) => {
+  await cluster.node(2).kill()
+  await cluster.node(3).isolate()
+  process.kill(process.pid, 'SIGKILL')
+  await new Promise(() => undefined)
+})
+`
+
+describe('a verification that dies on a cluster of somebody’s own', {timeout: 120_000}, () => {
+  it('gives it back: the supervisor heals the links, starts what was killed', async () => {
+    const file = join(home.dir, 'dies.ts')
+    writeFileSync(file, DIES)
+    const done = await home.run(['verify', file, '-c', 'default', '--yes', '--json'])
+    expect([done.code, JSON.parse(done.stdout).error?.code]).toEqual([3, 'CHRONIK_HOST_KILLED'])
+    const status = JSON.parse((await home.ok('status', '--json')).stdout)
+    expect(status.nodes.map((n: {state: string}) => n.state)).toEqual(['up', 'up', 'up'])
+    const events = (await home.ok('events', '--json')).stdout
+      .trim()
+      .split('\n')
+      .map(line => JSON.parse(line))
+    expect(events).toContainEqual(
+      expect.objectContaining({kind: 'healed', text: expect.stringMatching(/verify dies .*n2/)}),
+    )
+  })
+})

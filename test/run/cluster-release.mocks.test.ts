@@ -21,12 +21,16 @@ const ended = (...by: Array<string | undefined>) => {
 
 describe('a cluster whose verification ended without giving it back', () => {
   it('is whole once its supervisor holds it for nobody any more', async () => {
-    expect(await ended('verify', 'verify', undefined)).toMatchObject({whole: true})
+    const {whole, words} = await ended('verify', 'verify', undefined)
+    expect(whole).toBe(true)
+    expect(words).toMatchInlineSnapshot(
+      `"mine was restored by its supervisor: all nodes are up and no fault is active"`,
+    )
   })
 
   it('is not, as long as that is not over, however well it looks', async () => {
     const {whole, words} = await ended('verify')
     expect(whole).toBe(false)
-    expect(words).toContain('still locked')
+    expect(words).toMatchInlineSnapshot(`"mine is still locked by verify."`)
   })
 })

@@ -7,7 +7,7 @@ import {type Report, verdictsOf} from '../../src/report/report.ts'
 import {startSuite} from '../../src/run/run.ts'
 import {findLab, UPGRADE} from '../../src/run/suites.ts'
 import {Home} from '../helpers/chronik.ts'
-import {sized} from '../helpers/sized.ts'
+import {sampled, sized} from '../helpers/sized.ts'
 import {tempDir} from '../helpers/temp-dir.ts'
 import {STEPPED_SUITES} from '../helpers/timed-suites.ts'
 
@@ -22,7 +22,8 @@ function runSteps(suite: string, steps: number): Promise<Report> {
 let left = ${steps}
 const exempt = name => ({...(typeof name === 'string' ? {title: name} : name), isFinalRead: true})
 const withSteps = context => ({...context, step: (name, body) => context.step(left-- > 0 ? exempt(name) : name, body)})
-export default {...suite, run: context => suite.run(withSteps(context))}
+const about = {...suite.about, skipsIdleTime: true}
+export default {...suite, about, run: context => suite.run(withSteps(context))}
 `
   writeFileSync(join(dir, 'lab.mjs'), source)
   const run = {
@@ -37,7 +38,9 @@ export default {...suite, run: context => suite.run(withSteps(context))}
 
 const NAMES = STEPPED_SUITES.map(({name}) => name).filter(name => name !== UPGRADE)
 
-it.for(NAMES)('%s is neither failed nor unknown', {timeout: sized({long: 300_000, large: 3_600_000})}, async suite => {
+it.for(sampled(NAMES))('%s is neither failed nor unknown', {
+  timeout: sized({long: 300_000, large: 3_600_000}),
+}, async suite => {
   // The first step of chaos is shortened to one fault.
   const last = sized({long: suite === 'chaos' ? 1 : 0, large: Infinity})
   for (let steps = 0; steps <= last; steps++) {
@@ -49,6 +52,6 @@ it.for(NAMES)('%s is neither failed nor unknown', {timeout: sized({long: 300_000
     ).toEqual([])
     expect(report.error).toBeUndefined()
     if (steps === 0) expect(report.leftOpen).toMatchObject([{reason: 'out of time'}])
-    if (!report.leftOpen?.some(({detail}) => detail?.includes('stopped before step'))) return
+    if (!report.leftOpen?.length || steps >= report.steps.length) return
   }
 })

@@ -1,6 +1,7 @@
 import {expect, it} from 'vitest'
 import {ChronikError, EXIT} from '../../src/base/errors.ts'
-import {withDisks} from '../../src/run/disks.ts'
+import type {ClusterPlace} from '../../src/cluster/supervisor/registry.ts'
+import {whyLogsAreUntraced, withDisks} from '../../src/run/disks.ts'
 
 const OPTIONAL = {cluster: {disk: 'lossy', powerLossOptional: true}} as const
 const start = async (powerLoss: boolean) => powerLoss
@@ -74,4 +75,14 @@ it.each([
   await expect(withDisks({engine: 'nats'}, {cluster: {testsDiskFaults: true}}, startPlain)).rejects.toMatchObject({
     code,
   })
+})
+
+it.each([
+  [{}, {}, [], true],
+  [{}, {tracesLogs: true}, [], false],
+  [{cluster: {} as ClusterPlace}, {}, [], false],
+  [{}, {}, ['simulated-disk'], false],
+] as const)('untraced logs of %j, %j, %j name the check, and the option: %s', (request, cluster, offers, helps) => {
+  const why = whyLogsAreUntraced(request, {cluster}, {offers: [...offers]})
+  expect([why.includes('raft-rules'), why.includes('tracesLogs')]).toEqual([true, helps])
 })

@@ -9,6 +9,7 @@ import {checkImportedRun, parseLog} from '../../src/run/imported-run.ts'
 import {recheck} from '../../src/run/recheck.ts'
 import {SAVED_AS} from '../engines/saved-logs.ts'
 import {projectRoot} from '../helpers/chronik.ts'
+import {refusalOf} from '../helpers/refusal.ts'
 import {tempDir} from '../helpers/temp-dir.ts'
 import {reportSchema} from '../report/report-schema.ts'
 import {judged as judgedIn, verdict} from './judged.ts'
@@ -56,27 +57,12 @@ describe('verify from: directories and logs of a run made elsewhere', () => {
       [4, 22, 3496, {term: 1, vote: 1, commit: 0}],
     ])
     const hardState = verdict(report, 'hard-state-recovered')
-    expect(hardState.lines.map(l => `${l.label} ${l.text}`.trimEnd())).toEqual([
-      'n1 disk  term 1 vote 1 commit 22     wal_0_0.log@3215, 63 bytes, crc ok',
-      ' node  term 1 vote 1 commit 0      n1.log@428',
-      'n2 disk  term 4 vote 2 commit 23     wal_0_0.log@3496, 63 bytes, crc ok',
-      ' node  term 1 vote 1 commit 0      n2.log@428',
-      'n3 disk  term 4 vote 3 commit 22     wal_0_0.log@3496, 63 bytes, crc ok',
-      ' node  term 1 vote 1 commit 0      n3.log@428',
-      'cause a HardState with a commit index also decodes as an Entry and was',
-      ' mistaken for one; the last unambiguous HardState is wal_0_0.log@0,',
-      ' term 1 vote 1 commit 0',
-      'so n2 n3 can vote a second time in terms 2 to 4: the earlier votes were',
-      ' lost',
-      `see chronik wal dump RUN/nodes/n2-before/${META} --at 3496 --hex`,
-    ])
     const entries = verdict(report, 'entries-recovered')
-    expect(entries.lines.filter(l => l.label.startsWith('n')).map(l => l.text)).toEqual([
-      'disk  23 entries (1-23)   node  40 entries (1-23)   n1.log@319',
-      'disk  23 entries (1-23)   node  43 entries (1-23)   n2.log@319',
-      'disk  23 entries (1-23)   node  43 entries (1-23)   n3.log@319',
-    ])
-    const phantoms = entries.cites.filter(c => c.kind === 'place' && /reads as Entry/.test(c.note ?? ''))
+    for (const failed of [hardState, entries]) {
+      expect(failed).toMatchObject({result: 'fail', nodes: [1, 2, 3]})
+      expect(failed.lines.map(l => `${l.label} ${l.text}`.trimEnd()).join('\n')).toMatchSnapshot()
+    }
+    const phantoms = entries.cites.filter(c => c.kind === 'place' && /Entry .* index \d+/.test(c.note ?? ''))
     expect(phantoms).toHaveLength(17 + 20 + 20)
     expect(phantoms).toContainEqual({
       kind: 'place',
@@ -84,9 +70,9 @@ describe('verify from: directories and logs of a run made elsewhere', () => {
       file: `nodes/n2-before/${META}`,
       at: 3496,
       bytes: 63,
-      note: 'term 4 vote 2 commit 23 reads as Entry type 4 term 2 index 23 too',
+      note: expect.stringMatching(/term 4 vote 2 commit 23 .* Entry type 4 term 2 index 23/),
     })
-    expect(verdict(report, 'leader-in-logs')).toMatchObject({result: 'unknown', seen: 'the logs end with the recovery'})
+    expect(verdict(report, 'leader-in-logs').result).toBe('unknown')
     expect(verdict(report, 'persisted-state-kept').result).toBe('pass')
     expect(reportSchema.safeParse(JSON.parse(JSON.stringify(report))).error).toBeUndefined()
   })
@@ -104,8 +90,8 @@ describe('verify from: directories and logs of a run made elsewhere', () => {
   })
 
   it('all of it stays within 80 columns, the commands to type aside', () => {
-    const lines = reportLines(judged(), {paint: text => text, runPath: 'latest'})
-    const long = lines.filter(l => l.length > 80 && !/ chronik wal dump | {4}rerun: |^UNKNOWN/.test(l))
+    const lines = reportLines(judged(), {paint: text => text, runPath: 'latest', columns: 80})
+    const long = lines.filter(l => l.length > 80 && !/ chronik (wal dump|verify from) |^UNKNOWN/.test(l))
     expect(long).toEqual([])
   })
 
@@ -125,27 +111,27 @@ describe('verify from: directories and logs of a run made elsewhere', () => {
     if (!stored) throw new Error('no evidence')
     const again = recheck(report, stored)
     expect(again.map(r => [r.was.number, r.why, r.same])).toEqual(again.map(r => [r.was.number, undefined, true]))
-    expect(readFileSync(join(run, 'report.md'), 'utf8')).toContain('copied data directories')
+    expect(report.cluster?.directories).toEqual({before: join(fixture, 'before'), after: join(fixture, 'after')})
   })
 
   it('a server that recovers what lies there passes, in colours too; a leader in its log is seen', () => {
     const report = judged({logs: [soundLog(1), soundLog(2, {leader: 5}), soundLog(3)]})
     expect(verdictsOf(report).filter(v => v.result !== 'pass')).toEqual([])
     expect([report.result, report.exitCode]).toEqual(['pass', 0])
-    expect(verdict(report, 'leader-in-logs').seen).toMatch(/^n2 reports leading term 5 \(n2\.log@\d+\)$/)
+    expect(verdict(report, 'leader-in-logs').seen).toMatchInlineSnapshot(`"n2 reports leading term 5 (n2.log@430)"`)
   })
 
   it('a leader in a term below the disks of a quorum fails, and so do logs that go on for seconds without one', () => {
     const stale = judged({logs: [soundLog(1), soundLog(2, {leader: 3}), soundLog(3)]})
-    expect(verdict(stale, 'leader-in-logs')).toMatchObject({
-      result: 'fail',
-      because: 'a quorum had already persisted term 4',
-    })
     const logs = [1, 2, 3].map(n => soundLog(n, {until: '2026-11-23T21:12:42.5Z'}))
-    expect(verdict(judged({logs}), 'leader-in-logs')).toMatchObject({
-      result: 'fail',
-      seen: 'none in 30.2 s of every log',
-    })
+    const verdicts = [stale, judged({logs})].map(report => verdict(report, 'leader-in-logs'))
+    expect(verdicts.map(({result}) => result)).toEqual(['fail', 'fail'])
+    expect([verdicts[0].because, verdicts[1].seen]).toMatchInlineSnapshot(`
+      [
+        "a quorum had already persisted term 4",
+        "no node becomes the leader within 30.2 s",
+      ]
+    `)
   })
 
   it.each(
@@ -163,31 +149,26 @@ describe('verify from: directories and logs of a run made elsewhere', () => {
   })
 
   it.each([
-    [
-      'two nodes in one file',
-      'node1-1 | 2026-11-23 up\nnode2-1 | 2026-11-23 up\n',
-      /output of 2 containers \(node1-1, node2-1\)/,
-    ],
-    ['UTF-16 without a mark', Buffer.from('2026-11-23 up\n', 'utf16le'), /NUL/],
-    ['gzip', Buffer.from([0x1f, 0x8b, 8, 0]), /it is compressed; decompress it first/],
-  ])('a log that tells nothing as it is (%s) is refused with its cause', (_, bytes, why) => {
+    ['two nodes in one file', 'node1-1 | 2026-11-23 up\nnode2-1 | 2026-11-23 up\n'],
+    ['UTF-16 without a mark', Buffer.from('2026-11-23 up\n', 'utf16le')],
+    ['gzip', Buffer.from([0x1f, 0x8b, 8, 0])],
+  ])('a log that tells nothing as it is (%s) is refused with its cause', (_, bytes) => {
     const path = join(dir, 'odd.log')
     writeFileSync(path, bytes)
-    expect(() => judged({logs: [[1, path]]})).toThrow(why)
+    const {code, message} = refusalOf(() => judged({logs: [[1, path]]}), dir)
+    expect(code).toBe('CHRONIK_USAGE')
+    expect(message).toMatchSnapshot()
   })
 
   it('without a log, what was recovered is unknown, never passed', () => {
     const report = judged({logs: [soundLog(1)]})
     expect(report.result).toBe('unknown')
-    expect(verdict(report, 'hard-state-recovered').seen).toBe(
-      'n2: no log was given (--node-log 2=PATH), n3: no log was given (--node-log 3=PATH)',
-    )
+    expect(verdict(report, 'hard-state-recovered').seen).toMatch(/--node-log 2=PATH.*--node-log 3=PATH/)
     const silent = join(dir, 'silent.log')
     writeFileSync(silent, 'hello\n')
-    expect(verdict(judged({logs: [[1, silent], soundLog(2), soundLog(3)]}), 'hard-state-recovered')).toMatchObject({
-      result: 'unknown',
-      seen: 'n1: its log shows no recovery',
-    })
+    const ofSilent = verdict(judged({logs: [[1, silent], soundLog(2), soundLog(3)]}), 'hard-state-recovered')
+    expect(ofSilent).toMatchObject({result: 'unknown', nodes: [1]})
+    expect(ofSilent.seen).toMatchInlineSnapshot(`"n1: its log shows no recovery"`)
   })
 
   it('committed entries that are gone from the later disk fail, with the byte that says they were committed', () => {
@@ -198,21 +179,35 @@ describe('verify from: directories and logs of a run made elsewhere', () => {
     const report = judged({after})
     const gone = verdict(report, 'persisted-state-kept')
     expect(gone).toMatchObject({result: 'fail', nodes: [3]})
-    expect(gone.lines.map(l => l.text)).toEqual([
-      expect.stringMatching(
-        /^term 4 vote 3 commit 22 was rolled back to term 1 vote 1 commit \d+ +wal_0_0\.log@3496 → /,
-      ),
-      expect.stringMatching(/^entries \d+ to 22 were committed, but are missing +wal_0_0\.log@3496$/),
-      expect.stringMatching(/--at 3496 --hex$/),
-    ])
+    expect(gone.cites).toContainEqual(expect.objectContaining({kind: 'place', node: 3, at: 3496}))
+    expect(gone.lines.map(l => l.text)).toMatchInlineSnapshot(`
+      [
+        "the log of n3 had term 4 vote 3 commit 22, and now has term 1 vote 1 commit 10, at wal_0_0.log@3496 → wal_0_0.log@1448",
+        "the log of n3 has lost the entries 12 to 22, which were committed, at wal_0_0.log@3496",
+        "chronik wal dump RUN/nodes/n3-before/wal/__meta/__raft_metadata/0/wal_0_0.log --at 3496 --hex",
+        "bug report in findings/fails-persisted-state-kept",
+      ]
+    `)
   })
 
   it('says what it needs', () => {
-    expect(() => judged({before: join(dir, 'none')})).toThrow(/BEFORE: no folder/)
-    expect(() => judged({after: dir})).toThrow(/AFTER: .* contains no folder node1, node2/)
-    expect(() => judged({logs: [[4, join(fixture, 'after/node1/recovery.log')]]})).toThrow(/contains no node4/)
-    expect(() => judged({logs: [[1, join(dir, 'none')]]})).toThrow(/no such file/)
+    const refusals = [
+      () => judged({before: join(dir, 'none')}),
+      () => judged({after: dir}),
+      () => judged({logs: [[4, join(fixture, 'after/node1/recovery.log')]]}),
+      () => judged({logs: [[1, join(dir, 'none')]]}),
+      () => parseLog('x'),
+    ].map(act => refusalOf(act, dir))
+    expect(refusals.map(({code}) => code)).toEqual(Array(5).fill('CHRONIK_USAGE'))
+    expect(refusals.map(({message}) => message.replaceAll(fixture, 'FIXTURE'))).toMatchInlineSnapshot(`
+      [
+        "BEFORE: no folder DIR/none",
+        "AFTER: DIR contains no folder node1, node2, …",
+        "--node-log 4=…: FIXTURE/before contains no node4",
+        "--node-log 1=DIR/none: there is no such file",
+        "--node-log x: expected N=PATH, such as 1=n1.log",
+      ]
+    `)
     expect(parseLog('n2=a=b')).toEqual([2, 'a=b'])
-    expect(() => parseLog('x')).toThrow(/expected N=PATH/)
   })
 })

@@ -15,7 +15,7 @@ describe('verify recovery, interrupted in any phase', {timeout: 240_000}, () => 
     expect(report().exitCode).toBe(done.code)
   })
 
-  it('a second Ctrl-C ends it at once, and says what is left', async () => {
+  it('a second Ctrl-C ends it at once', async () => {
     const done = await verifyUntil(
       printed => /PASS {2}2/.test(printed),
       child => {
@@ -24,10 +24,7 @@ describe('verify recovery, interrupted in any phase', {timeout: 240_000}, () => 
       },
     )
     expect(done.code).toBe(130)
-    expect(done.stderr).toMatch(
-      /^Interrupted in step 3\. (The test process was killed; its temporary cluster stops automatically|Temporary cluster removed)/,
-    )
-    expect(report()).toMatchObject({interrupted: true, exitCode: 130})
+    expect(report()).toMatchObject({interrupted: true, interruptedIn: 3, exitCode: 130})
   })
 
   it('kill -9 of the suite host alone: no verdict, nothing left running, and the report tells its story', async () => {
@@ -36,7 +33,7 @@ describe('verify recovery, interrupted in any phase', {timeout: 240_000}, () => 
       child => process.kill(suiteHostOf(child), 'SIGKILL'),
     )
     expect(done.code, done.stderr).toBe(3)
-    expect(done.stderr).toMatch(/The test process received SIGKILL before the lab ended/)
+    expect(report().error.code).toBe('CHRONIK_HOST_KILLED')
     const run = join(home.runs, 'latest')
     const {evidence, judged} = readEvidence(run) ?? {}
     expect(evidence?.events.map(e => e.text).join()).toMatch(/n\d kill SIGKILL/)

@@ -1,7 +1,7 @@
 import {mkdirSync, symlinkSync, writeFileSync} from 'node:fs'
 import {dirname, join, relative} from 'node:path'
 import {expect, it} from 'vitest'
-import {findRuns} from '../../src/run/suites.ts'
+import {testFilesIn} from '../../src/run/suites.ts'
 import {tempDir} from '../helpers/temp-dir.ts'
 
 it('a folder of tests has those of its subfolders, but no helpers', () => {
@@ -11,6 +11,7 @@ it('a folder of tests has those of its subfolders, but no helpers', () => {
     'a.ts': test,
     'wal/b.ts': test,
     'wal/old/c.mjs': 'const one = lab(); export {one as default}',
+    'wal/d.run.json': '{}',
     'wal/helper.ts': 'export const size = 1',
     '_engines/mine.ts': test,
     'node_modules/x/index.js': test,
@@ -20,5 +21,10 @@ it('a folder of tests has those of its subfolders, but no helpers', () => {
     writeFileSync(join(top, name), text)
   }
   symlinkSync(top, join(top, 'wal', 'loop'))
-  expect(findRuns(top).map(({lab}) => relative(top, lab.path))).toEqual(['a.ts', 'wal/b.ts', 'wal/old/c.mjs'])
+  expect(testFilesIn(top).map(file => relative(top, file))).toEqual([
+    'a.ts',
+    'wal/b.ts',
+    'wal/d.run.json',
+    'wal/old/c.mjs',
+  ])
 })

@@ -1,17 +1,15 @@
-import {expect, it, onTestFinished} from 'vitest'
-import {CONTROLS} from '../../src/broker/plants/controls.ts'
-import type {SelfTest} from '../../src/run/self-test.ts'
-import {CONTROL, placesOf, SELF_TEST_CASES} from '../../src/run/self-test-plan.ts'
-import {Home} from '../helpers/chronik.ts'
+import {expect, it} from 'vitest'
+import {verdictsOf} from '../../src/report/report.ts'
+import {sampled} from '../helpers/sized.ts'
+import {recordRun} from '../judging/stored-runs.ts'
+import {CONTROL_RUNS, runAt} from './self-test-runs.ts'
 
-it('verify self-test passes every control', {timeout: 40 * 60_000}, async () => {
-  const home = new Home()
-  onTestFinished(() => home.remove())
-  const {code, stdout, stderr} = await home.run(['verify', 'self-test', '--only', 'controls', '--json'])
-  expect(stdout, stderr).not.toBe('')
-  const {controls}: SelfTest = JSON.parse(stdout)
-  expect(controls.filter(control => control.result !== 'pass')).toEqual([])
-  // The unmodified broker runs wherever a bug is tested, and each harmless change runs once.
-  expect(controls).toHaveLength(placesOf([CONTROL, ...SELF_TEST_CASES]).length + CONTROLS.length)
-  expect(code, stderr).toBe(0)
-})
+for (const control of sampled(CONTROL_RUNS))
+  it(`the control ${control.name} passes`, {timeout: 900_000}, async () => {
+    let run = await runAt(control, control)
+    // As in `verify self-test`, a run whose fault has missed its moment is repeated once. A failure is not.
+    if (run.report.result === 'unknown') run = await runAt(control, control)
+    expect(verdictsOf(run.report).filter(({result}) => result === 'fail' || result === 'unknown')).toEqual([])
+    expect(run.report.exitCode).toBe(0)
+    recordRun(`controls/${control.name}`, run.dir)
+  })

@@ -1,15 +1,20 @@
-import {expect, it, onTestFinished} from 'vitest'
-import type {SelfTest} from '../../src/run/self-test.ts'
+import {expect, it} from 'vitest'
+import {verdictsOf} from '../../src/report/report.ts'
+import {plantNamed} from '../../src/run/plants.ts'
+import {TRIES} from '../../src/run/self-test.ts'
 import {SELF_TEST_CASES} from '../../src/run/self-test-plan.ts'
-import {Home} from '../helpers/chronik.ts'
+import {sampled} from '../helpers/sized.ts'
+import {recordRun} from '../judging/stored-runs.ts'
+import {runAt} from './self-test-runs.ts'
 
-it('verify self-test catches every planted bug', {timeout: 40 * 60_000}, async () => {
-  const home = new Home()
-  onTestFinished(() => home.remove())
-  const {code, stdout, stderr} = await home.run(['verify', 'self-test', '--only', 'plants', '--json'])
-  expect(stdout, stderr).not.toBe('')
-  const {plants, vacuous}: SelfTest = JSON.parse(stdout)
-  expect({escaped: plants.filter(plant => !plant.caught), vacuous}).toEqual({escaped: [], vacuous: []})
-  expect(plants.map(({plant}) => plant)).toEqual(SELF_TEST_CASES.map(({plant}) => plant))
-  expect(code, stderr).toBe(0)
-})
+for (const row of sampled(SELF_TEST_CASES))
+  it(`a run meets the planted bug ${row.plant}`, {timeout: 900_000}, async () => {
+    const plant = await plantNamed(row.plant)
+    for (let runs = 0; runs < TRIES; runs++) {
+      const {report, dir} = await runAt(row, {plant, endsAt: check => row.checks.includes(check)})
+      if (!verdictsOf(report).some(({check, result}) => result === 'fail' && row.checks.includes(check))) continue
+      expect(report.result).toBe('fail')
+      return recordRun(`plants/${row.plant}`, dir, row.checks)
+    }
+    expect.fail(`None of ${row.checks} has failed in ${TRIES} runs.`)
+  })

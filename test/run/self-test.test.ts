@@ -88,27 +88,30 @@ describe('verify self-test', () => {
     [
       'a control that is accused',
       {controls: [{...sound.controls[0], result: 'fail', accused: {check: 'records-valid', seen: 'x\u001b[2J'}}]},
-      /synced-twice caused a false positive in recovery: records-valid x/,
+      /synced-twice .* recovery: records-valid x/,
     ],
     [
       'a control that could not be seen',
       {controls: [{...sound.controls[0], result: 'unknown'}]},
       /synced-twice .*UNKNOWN/,
     ],
-    ['a vacuous check', {vacuous: ['records-valid']}, /VACUOUS {2}records-valid: no planted bug made it fail/],
+    ['a vacuous check', {vacuous: ['records-valid']}, /VACUOUS {2}records-valid/],
   ])('%s fails, and is told', (_, change, told) => {
     expect(selfTestFailed(sound)).toBe(false)
-    expect(selfTestText(sound, false)).toMatch(/^PASS {2}1 of 1 planted bugs caught/m)
+    expect(selfTestText(sound, false)).toMatch(/^PASS {2}1 of 1 /m)
     const bad = {...sound, ...change}
     expect(selfTestFailed(bad)).toBe(true)
     expect(selfTestText(bad, false)).toMatch(told)
     expect(selfTestText(bad, false)).not.toContain('\u001b')
     expect(selfTestText(bad, false)).toMatch(/^FAIL {2}/m)
+    expect(selfTestText(bad, false)).toMatchSnapshot()
   })
 
   it('that is interrupted has not failed, though no bug made a check fail so far', () => {
-    expect(interruptedText({...sound, vacuous: ['records-valid']})).toMatch(
-      /^INTERRUPTED {2}so far: 1 planted bugs caught/,
+    const text = interruptedText({...sound, vacuous: ['records-valid']})
+    expect(text).toMatch(/^INTERRUPTED/)
+    expect(text).toMatchInlineSnapshot(
+      `"INTERRUPTED  so far: 1 planted bugs caught, 1 controls passed, 0 false positives"`,
     )
   })
 })

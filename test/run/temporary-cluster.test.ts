@@ -17,6 +17,7 @@ it("a lab's broker settings are divided like those of --set, and the user's take
 })
 
 it('a setting that the engine lacks or refuses is a usage error', async () => {
-  await expect(merged({}, {'max-wals': '1'})).rejects.toThrow('has no setting max-wals')
-  await expect(merged({engine: 'etcd'}, {'data-dir': 'x'})).rejects.toThrow('Cannot set data-dir')
+  const naming = (setting: string) => ({exitCode: 2, message: expect.stringContaining(setting)})
+  await expect(merged({}, {'max-wals': '1'})).rejects.toMatchObject(naming('max-wals'))
+  await expect(merged({engine: 'etcd'}, {'data-dir': 'x'})).rejects.toMatchObject(naming('data-dir'))
 })

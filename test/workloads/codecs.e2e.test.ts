@@ -30,8 +30,7 @@ describe('what the load reads', () => {
   })
 
   it('a batch that grows beyond any measure is refused before it has', async () => {
-    await expect(read(batchHolding('gzip', PACK.gzip(Buffer.alloc(130 << 20)), 1))).rejects.toThrow(
-      'A record batch cannot be read: it cannot be unpacked (gzip): it holds more than',
-    )
+    const members = Buffer.concat(Array(130).fill(PACK.gzip(Buffer.alloc(1 << 20))))
+    await expect(read(batchHolding('gzip', members, 1))).rejects.toThrow(/gzip.* \d/)
   })
 })

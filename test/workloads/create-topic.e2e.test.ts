@@ -88,7 +88,7 @@ describe('a topic that is created', {timeout: 60_000}, () => {
 
   it('whose partition is never led is given up when the time is over', async () => {
     told = [[LED, [-1, NONE]]]
-    await expect(create(100)).rejects.toThrow('t/1 has no leader after 0.1 s')
+    await expect(create(100)).rejects.toThrow(/t\/1 .*0\.1 s/)
   })
 
   it('is asked for again when nobody answers in time, and is new although it is there by then', async () => {

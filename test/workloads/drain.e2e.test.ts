@@ -7,7 +7,7 @@ import {drain} from '../../src/workloads/drain.ts'
 import {HistoryFile} from '../../src/workloads/history-file.ts'
 import {Recorder} from '../../src/workloads/recorder.ts'
 import {about, evidence} from '../checks/evidence.ts'
-import {fakeTime} from '../helpers/fake-time.ts'
+import {fakeTime, steppingTime} from '../helpers/fake-time.ts'
 import {tempDir} from '../helpers/temp-dir.ts'
 
 const refuse = (type: string) => () => Promise.reject({type})
@@ -16,9 +16,7 @@ const EMPTY = {records: [], highWatermark: 0, next: 0}
 /** What the stored history says of one acknowledged record, after a final read through this reader. */
 async function readBack(reader: object, isMissing = false, missingForMs?: number) {
   const dir = tempDir()
-  let ms = 0
-  const now = () => ++ms
-  fakeTime(now)
+  const now = steppingTime()
   const history = new HistoryFile(join(dir, 'history.jsonl'), now)
   try {
     history.acknowledged(history.invoke({process: 'p', do: 'send', topic: 't', partition: 0, value: 'a'}), 0)
@@ -93,9 +91,7 @@ describe('a second final read, after a fault', () => {
     ['cannot find the start of the log', {logStart: refuse('ECONNREFUSED')}, 'unknown'],
     ['cannot fetch', {...healthy, fetch: refuse('ECONNREFUSED')}, 'unknown'],
   ])('does not rest on the first read if it %s', async (_, second, expected) => {
-    let ms = 0
-    const now = () => ++ms
-    fakeTime(now)
+    const now = steppingTime()
     const history = new Recorder(now)
     history.acknowledged(history.invoke({process: 'p', do: 'send', topic: 't', partition: 0, value: 'a'}), 0)
     for (const reader of [healthy, second]) {
@@ -109,9 +105,7 @@ describe('a second final read, after a fault', () => {
 
 describe('a partition whose reads keep failing', () => {
   async function countsWith({isHealed = () => true, servesOthers = true, recoversAfter = Infinity}) {
-    let ms = 0
-    const now = () => ++ms
-    fakeTime(now)
+    const now = steppingTime()
     const history = new Recorder(now)
     for (const topic of ['other', 't'])
       history.acknowledged(history.invoke({process: 'p', do: 'send', topic, partition: 0, value: topic}), 0)

@@ -18,17 +18,19 @@ function anomalyIn(...steps: Step[]) {
 }
 
 it.each<[string, Step[], RegExp]>([
-  ['a write', [['put', 3, 'new', 0, 10]], /n2 .* absent.* n3 .*acknowledged .*"new" 20 ms/],
+  ['a write', [['put', 3, 'new', 0, 10]], /n2 .* n3 .*"new" 20 ms/],
   [
     'a read of an unacknowledged write',
     [
       ['put', 3, 'new', 0, Infinity],
       ['get', 1, 'new', 5, 10],
     ],
-    /n2 .* absent.* n1 .*reported .*"new" 20 ms/,
+    /n2 .* n1 .*"new" 20 ms/,
   ],
-])('a read that finds nothing is shown with %s that it has missed', (_, steps, text) => {
-  expect(anomalyIn(...steps, ['get', 2, null, 30, 31]).text).toMatch(text)
+])('a read that finds nothing is shown with %s that it has missed', (_, steps, values) => {
+  const {text} = anomalyIn(...steps, ['get', 2, null, 30, 31])
+  expect(text).toMatch(values)
+  expect(text).toMatchSnapshot()
 })
 
 it('a read of an old value is shown with both values', () => {
@@ -60,7 +62,9 @@ it('no write is named if either of two concurrent ones may be the later', () => 
     ['get', 2, 'one', 23, 24],
   )
   expect(kind).toBe('nonlinearizable')
-  expect(text).not.toContain('acknowledged')
+  expect(text).toMatchInlineSnapshot(
+    `"get on n1 found that b.p.k is "two", although n1 had reported it as "one" 1 ms earlier"`,
+  )
 })
 
 it.each([

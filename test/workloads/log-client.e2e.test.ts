@@ -41,7 +41,7 @@ describe("a user's log client", () => {
   ])('breaks its contract if append returns %o', async result => {
     const source = sourceOf(() => ({...clientOf(), append: async () => result as never}))
     expect(await source.open().append(LOG, 'a')).toMatchObject({result: 'info'})
-    expect(source.violation).toMatch(/^append\(\) returned .*; expected \{offset/)
+    expect(source.violation).toMatch(/append\(\).*\{offset/)
   })
 
   it.each([
@@ -53,13 +53,13 @@ describe("a user's log client", () => {
     {records: [{offset: 9, value: 'a'}], end: 9},
   ])('breaks its contract if a read from offset 5 returns %j', async result => {
     const source = sourceOf(() => ({...clientOf(), read: async () => result as never}))
-    expect(await source.open().read(LOG, 5)).toEqual({error: expect.stringMatching(/^read\(\) returned/)})
+    expect(await source.open().read(LOG, 5)).toEqual({error: expect.stringMatching(/read\(\)/)})
     expect(source.violation).toBeDefined()
   })
 
   it('is not retried if it lacks a method', async () => {
     const client = sourceOf(() => ({create: hang}) as never).open()
-    expect(await client.create('t', {partitions: 1, replicas: 1}, 600_000)).toContain('with a method append()')
+    expect(await client.create('t', {partitions: 1, replicas: 1}, 600_000)).toContain('append()')
   })
 
   it('is aborted, closed and replaced, with the next broker first, after it hangs or throws', async () => {
@@ -69,12 +69,8 @@ describe("a user's log client", () => {
     const factory = vi.fn<LogClientFactory>(() => ({...clientOf(), append, close})).mockImplementationOnce(hang)
     const source = sourceOf(factory)
     const client = source.open()
-    for (const error of [
-      'client() did not return within 30 ms',
-      'append() did not return within 30 ms',
-      'append() threw: reset',
-    ])
-      expect(await client.append(LOG, 'a')).toEqual({result: 'info', error})
+    for (const error of [/client\(\).* 30 ms/, /append\(\).* 30 ms/, /append\(\).*reset/])
+      expect(await client.append(LOG, 'a')).toEqual({result: 'info', error: expect.stringMatching(error)})
     expect(await client.append(LOG, 'b')).toEqual({result: 'ok', offset: 0})
     await client.close()
     expect(append.mock.calls.map(call => call[2].signal.aborted)).toEqual([true, true, false])

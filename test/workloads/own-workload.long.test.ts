@@ -2,6 +2,7 @@ import {writeFileSync} from 'node:fs'
 import {join} from 'node:path'
 import {afterAll, expect, it} from 'vitest'
 import {verdictsOf} from '../../src/report/report.ts'
+import type {StoredVerdict} from '../../src/report/stored-form.ts'
 import {Home, projectRoot} from '../helpers/chronik.ts'
 import {STORE} from '../helpers/crash-points.ts'
 
@@ -19,7 +20,7 @@ it.runIf(process.platform === 'linux')("traces a user's workload, and checks it 
   )
   const run = await home.run(['verify', lab, ...words.slice(1), '--json'], {env: {TALLY_MISSING: '100'}})
   expect(run.code, run.stderr).toBe(1)
-  expect(verdictsOf(JSON.parse(run.stdout)).flatMap(one => one.crash?.selector ?? [])).toMatchObject([
+  expect(verdictsOf<StoredVerdict>(JSON.parse(run.stdout)).flatMap(one => one.crash?.selector ?? [])).toMatchObject([
     {script: 'tally'},
   ])
   expect((await home.run(['verify', ...words], {env: {TALLY_NAME: 'vote'}})).code).toBe(2)

@@ -17,14 +17,14 @@ describe('the workloads that a broker supports', () => {
     expect(supportOf(all)).toEqual({unsupported: {}, kafkajs: true, platformatic: true})
     expect(supportOf(all.set(1, [12, 12]))).toMatchObject({
       kafkajs: false,
-      unsupported: {groups: 'the broker does not support Fetch v0 to v11'},
+      unsupported: {groups: expect.stringMatching(/Fetch v0\D+11/)},
     })
   })
 
   it('leave out what needs a missing API or a newer version', () => {
     const {kafkajs, platformatic, unsupported} = supportOf(offering([...BASIC, 20], 4))
     expect([kafkajs, platformatic]).toEqual([true, false])
-    expect(unsupported.idempotence).toBe('the broker does not support InitProducerId')
+    expect(unsupported.idempotence).toContain('InitProducerId')
     expect(operationTypesOf(unsupported)).toEqual(['record', 'batch', 'topic', 'deletion'])
   })
 

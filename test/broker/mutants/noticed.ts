@@ -588,13 +588,13 @@ export const NOTICED: ReadonlyArray<Named & {noticedBy: string}> = [
     file: 'src/broker/wal/group-log.ts',
     code: 'await predecessor.file.sync()',
     change: 'the sync is left out',
-    noticedBy: 'test/broker/wal/recovery.test.ts',
+    noticedBy: 'test/broker/wal/recovery.sweeps.also-long.test.ts',
   },
   {
     file: 'src/broker/wal/group-log.ts',
     code: 'if (cached) return cached',
     change: 'the guard is taken out',
-    noticedBy: 'test/broker/wal/recovery.test.ts',
+    noticedBy: 'test/broker/wal/recovery.sweeps.also-long.test.ts',
   },
   {
     file: 'src/broker/wal/group-log.ts',
@@ -606,7 +606,7 @@ export const NOTICED: ReadonlyArray<Named & {noticedBy: string}> = [
     file: 'src/broker/wal/group-log.ts',
     code: 'if (full || place.segment !== first.segment || place.at < end || place.at - end > 4096) break',
     change: '< becomes <= after place.at',
-    noticedBy: 'test/broker/wal/recovery.test.ts',
+    noticedBy: 'test/broker/wal/recovery.sweeps.also-long.test.ts',
   },
   {
     file: 'src/broker/wal/group-log.ts',
@@ -630,13 +630,13 @@ export const NOTICED: ReadonlyArray<Named & {noticedBy: string}> = [
     file: 'src/broker/wal/recovery.ts',
     code: 'const zero = names.find(n => n.number === 0)',
     change: '=== becomes !== after n.number',
-    noticedBy: 'test/broker/wal/recovery.test.ts',
+    noticedBy: 'test/broker/wal/recovery.sweeps.also-long.test.ts',
   },
   {
     file: 'src/broker/wal/recovery.ts',
     code: 'if (bytes > 0) cuts.push({file: segment.path, at: segment.size, bytes, why: `torn ${what}: ${segment.invalid}`})',
     change: '> becomes >= after bytes',
-    noticedBy: 'test/broker/wal/recovery.test.ts',
+    noticedBy: 'test/broker/wal/recovery.sweeps.also-long.test.ts',
   },
   {
     file: 'src/broker/wal/reserve.ts',

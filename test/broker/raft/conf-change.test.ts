@@ -124,11 +124,13 @@ describe('conf-change', () => {
         from(withVoters(1, 2, 3)),
         [4, 5].map(nodeId => ({type: AddNode, nodeId})),
       ),
-    ).toThrow('more than one voter changed without entering joint config')
+    ).toThrowErrorMatchingInlineSnapshot(`[Error: more than one voter changed without entering joint config]`)
   })
 
   it('the last voter is not removed', () => {
-    expect(() => simple(from(withVoters(1)), [{type: RemoveNode, nodeId: 1}])).toThrow('removed all voters')
+    expect(() => simple(from(withVoters(1)), [{type: RemoveNode, nodeId: 1}])).toThrowErrorMatchingInlineSnapshot(
+      `[Error: removed all voters]`,
+    )
   })
 
   it('a refused change leaves everything as it was', () => {

@@ -53,7 +53,9 @@ describe('log', () => {
   it('a committed entry is never overwritten', () => {
     const {log} = logOf(run(1, 1, 1, 1))
     log.commitTo(3)
-    expect(() => log.maybeAppend(1, 1, run(2, 2), 0)).toThrow('a committed entry is never overwritten')
+    expect(() => log.maybeAppend(1, 1, run(2, 2), 0)).toThrowErrorMatchingInlineSnapshot(
+      `[InvariantError: a committed entry is never overwritten {"at":2,"committed":3}]`,
+    )
   })
 
   it('a refusal steps over whole terms', () => {
@@ -126,9 +128,13 @@ describe('log', () => {
   it('applied never moves beyond commit, nor back', () => {
     const {log} = logOf(run(1, 1, 1))
     log.commitTo(1)
-    expect(() => log.appliedTo(2, 0)).toThrow('applied moves forward')
+    expect(() => log.appliedTo(2, 0)).toThrowErrorMatchingInlineSnapshot(
+      `[InvariantError: applied moves forward, up to commit {"index":2,"applied":0,"committed":1}]`,
+    )
     log.appliedTo(1, 0)
-    expect(() => log.appliedTo(0, 0)).toThrow('applied moves forward')
+    expect(() => log.appliedTo(0, 0)).toThrowErrorMatchingInlineSnapshot(
+      `[InvariantError: applied moves forward, up to commit {"index":0,"applied":1,"committed":1}]`,
+    )
   })
 
   it('a change of the configuration that is committed and not applied is found, page by page', () => {

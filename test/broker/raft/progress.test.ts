@@ -38,10 +38,20 @@ describe('inflights', () => {
     )
   })
 
+  it('a window is full with exactly its bytes', () => {
+    const ring = new Inflights(9, 10)
+    ring.add(1, 9)
+    expect(ring.full).toBe(false)
+    ring.add(2, 1)
+    expect(ring.full).toBe(true)
+  })
+
   it('nothing goes into a full window', () => {
     const ring = new Inflights(1, 0)
     ring.add(5, 1)
-    expect(() => ring.add(6, 1)).toThrow('full window')
+    expect(() => ring.add(6, 1)).toThrowErrorMatchingInlineSnapshot(
+      `[InvariantError: nothing is sent into a full window {"count":1,"bytes":1}]`,
+    )
   })
 })
 

@@ -43,10 +43,12 @@ describe('unstable', () => {
     u.stableTo(8, 1)
     u.stableTo(7, 1)
     expect(u.length).toBe(3)
-    expect(lines.slice(1)).toEqual([
-      'entry at index 8 missing from unstable log; ignoring',
-      'entry at (index,term)=(7,1) mismatched with entry at (7,2) in unstable log; ignoring',
-    ])
+    expect(lines.slice(1)).toMatchInlineSnapshot(`
+      [
+        "entry at index 8 missing from unstable log; ignoring",
+        "entry at (index,term)=(7,1) mismatched with entry at (7,2) in unstable log; ignoring",
+      ]
+    `)
     u.stableTo(6, 1)
     expect([u.offset, u.length]).toEqual([7, 1])
   })

@@ -13,6 +13,12 @@ describe('a cluster at rest', () => {
     return {...schedule, list: [...schedule.list, ...faults].sort((a, b) => a.atMs - b.atMs)}
   }
 
+  it('sim: a new user gets the right answers at once, and when it is gone every group falls asleep', async () => {
+    const {reached, violations} = await runSchedule({schedule, testCases: TEST_CASES})
+    expect(violations).toEqual([])
+    for (const {name} of TEST_CASES) expect(reached.get(`at rest: ${name}`), name).toBe(1)
+  }, 120_000)
+
   it('sim: its records do not expire on nodes whose clocks are a day ahead', async () => {
     const ahead = withFaults(1_000, who => ({do: 'clock-jump', who, byMs: 86_400_000}))
     const settings = {...ahead.settings, 'log.retention.check.interval.ms': 10}

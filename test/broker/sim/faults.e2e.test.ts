@@ -1,9 +1,9 @@
 import {describe, expect, it} from 'vitest'
 import {ALL_SCENARIOS, scenarioNamed} from '../../../src/broker/sim/aimed-scenarios.ts'
 import {generate} from '../../../src/broker/sim/generate.ts'
-import type {Incarnation} from '../../../src/broker/sim/machine.ts'
 import {type RunResult, runSchedule} from '../../../src/broker/sim/run.ts'
 import type {Schedule, Scheduled} from '../../../src/broker/sim/schedule.ts'
+import {REFUSES, stateOf} from '../../../src/broker/sim/states.ts'
 
 const quiet = (list: Scheduled[], more: Partial<Schedule> = {}): Schedule => ({
   format: 'chronik-schedule-1',
@@ -29,14 +29,39 @@ function sends(forMs: number): Scheduled[] {
   }))
 }
 
-async function run(schedule: Schedule): Promise<RunResult & {lines: string[]}> {
-  const lines: string[] = []
-  const onLog = (incarnation: Incarnation, _level: string, line: string): number =>
-    lines.push(`${incarnation.name} ${line}`)
-  // What a user does afterwards has elections of its own.
-  const result = await runSchedule({schedule, testCases: [], onLog})
-  return {...result, lines}
+/** A log line of a process, such as `n2.3`, and the state that it reports. */
+interface Logged {
+  process: string
+  line: string
+  state?: string
+  atMs: number
 }
+
+async function run(schedule: Schedule): Promise<RunResult & {log: Logged[]}> {
+  const log: Logged[] = []
+  let atMs = 0
+  const result = await runSchedule({
+    schedule,
+    // What a user does afterwards has elections of its own.
+    testCases: [],
+    onLog: ({name}, _level, line) => log.push({process: name, line, state: stateOf(line), atMs}),
+    onStep: ({at}) => {
+      atMs = at / 1_000
+    },
+  })
+  return {...result, log}
+}
+
+const refusals = ({log}: {log: Logged[]}, process: string): string[] =>
+  log.filter(one => one.process === process && one.state === REFUSES).map(({line}) => line)
+
+/** How many writes were sent and acknowledged in this time. */
+const written = ({history}: RunResult, fromMs: number, toMs: number): number =>
+  history.filter(o => o.do === 'send' && o.result === 'ok' && o.invokedAtMs >= fromMs && (o.endedAtMs ?? toMs) < toMs)
+    .length
+
+/** The wording of etcd's Raft, which readers of the log rely on. */
+const ELECTED = /^orders\/0 became leader/
 
 const times = (r: RunResult, what: string): number => r.reached.get(what) ?? 0
 
@@ -44,7 +69,9 @@ describe('faults of the simulator', () => {
   it('stop: a node gives away all that it leads before it ends', async () => {
     const done = await run(quiet([{atMs: 3_000, do: 'stop', who: {leaderOf: 'orders/0'}, downMs: 500}]))
     expect(done.violations).toEqual([])
-    expect(done.lines.join('\n')).toMatch(/handed over ([1-9]) of \1 leaderships/)
+    const handedOver = done.log.find(({state}) => state === 'handed over its leaderships')
+    const [given, led] = handedOver?.line.match(/\d+/g) ?? []
+    expect([Number(given) > 0, given]).toEqual([true, led])
   })
 
   it('flip: a bit inside a log flips, its node refuses the log, and nothing is lost', async () => {
@@ -55,8 +82,8 @@ describe('faults of the simulator', () => {
     const done = await run(quiet(list))
     expect(done.violations).toEqual([])
     expect(times(done, 'image with damage')).toBeGreaterThan(0)
-    expect(done.lines.some(line => /^n2.2 refuses /.test(line))).toBe(true)
-  }, 60_000)
+    expect(refusals(done, 'n2.2')).not.toEqual([])
+  })
 
   it('read-error: a log that cannot be read at the start is refused, and opened by the next life', async () => {
     const fault = {
@@ -70,18 +97,18 @@ describe('faults of the simulator', () => {
     const done = await run(quiet([{atMs: 3_000, ...fault}], {segmentBytes: 1_000_000}))
     expect(done.violations).toEqual([])
     expect(times(done, 'EIO in read')).toBe(1)
-    expect(done.lines.some(line => /^n2.2 refuses orders\/0: .*cannot be read/.test(line))).toBe(true)
+    expect(refusals(done, 'n2.2')).toEqual([expect.stringMatching(/orders\/0.*EIO/)])
     expect(times(done, 'started again because of what could not be read')).toBe(1)
-    expect(done.lines.some(line => line.startsWith('n2.3 '))).toBe(true)
-    expect(done.lines.filter(line => line.startsWith('n2.3 refuses '))).toEqual([])
-  }, 60_000)
+    expect(done.log.map(({process}) => process)).toContain('n2.3')
+    expect(refusals(done, 'n2.3')).toEqual([])
+  })
 
   it('read-error: a node that cannot read who it is ends and says so', async () => {
     const fault = {do: 'read-error', who: 2, path: 'node.json', skip: 0, recovering: true, downMs: 100} as const
     const done = await run(quiet([{atMs: 3_000, ...fault}]))
     expect(done.violations).toEqual([])
     expect(times(done, 'EIO in read')).toBe(1)
-  }, 60_000)
+  })
 
   it('read-error: a node that cannot read what a client or a follower asks for ends', async () => {
     // Only what a node did not write in this life is read from its disk.
@@ -93,8 +120,10 @@ describe('faults of the simulator', () => {
     const done = await run(quiet(readers.flat()))
     expect(done.violations).toEqual([])
     expect(times(done, 'EIO in read')).toBeGreaterThan(0)
-    expect(done.lines.some(line => / disk failed at wal\/orders\/0\/.*; this node ends/.test(line))).toBe(true)
-  }, 60_000)
+    expect(done.log.some(({state, line}) => state === 'ends with its disk' && line.includes('wal/orders/0/'))).toBe(
+      true,
+    )
+  })
 
   it('bad-sector: its node refuses the log for good, and nothing is lost', async () => {
     const list: Scheduled[] = [
@@ -104,11 +133,8 @@ describe('faults of the simulator', () => {
     ]
     const done = await run(quiet(list))
     expect(done.violations).toEqual([])
-    for (const incarnation of ['n2.2', 'n2.3'])
-      expect(
-        done.lines.some(line => line.startsWith(`${incarnation} refuses `) && line.includes('cannot be read')),
-      ).toBe(true)
-  }, 60_000)
+    for (const process of ['n2.2', 'n2.3']) expect(refusals(done, process).join()).toContain('EIO')
+  })
 
   it('misdirect: a write that went elsewhere is noticed at both places, and nothing is lost', async () => {
     const list: Scheduled[] = [
@@ -119,8 +145,8 @@ describe('faults of the simulator', () => {
     expect(done.violations).toEqual([])
     expect([...done.reached.keys()].filter(what => what.startsWith('misdirected to '))).toHaveLength(1)
     expect(times(done, 'image with damage')).toBeGreaterThan(0)
-    expect(done.lines.some(line => /^n2.2 refuses /.test(line))).toBe(true)
-  }, 60_000)
+    expect(refusals(done, 'n2.2')).not.toEqual([])
+  })
 
   it('repair: damaged logs are moved aside and rebuilt from the others, and their node votes again', async () => {
     const list: Scheduled[] = [
@@ -133,20 +159,20 @@ describe('faults of the simulator', () => {
     const done = await run(quiet(list, {seed: 3}))
     expect(done.violations).toEqual([])
     expect(times(done, 'repaired')).toBe(1)
-    expect(times(done, 'rebuilt a log')).toBeGreaterThan(0)
-    expect(done.lines.some(line => /^n2.2 refuses /.test(line))).toBe(true)
-    expect(done.lines.filter(line => /^n2.[34] refuses /.test(line))).toEqual([])
-    // n1 leads until it dies: while it is down nobody leads without the vote of n2, and nothing is acknowledged without
-    // its log.
-    const at = (pattern: RegExp): number => done.lines.findIndex(line => pattern.test(line))
-    const died = at(/ n1 closed its connection/)
-    expect(died).toBeGreaterThan(at(/^n1.1 orders\/0 became leader/))
-    expect(at(/^n[23]\.\d orders\/0 became leader/)).toBeGreaterThan(died)
-    const {length} = done.history.filter(
-      o => o.do === 'send' && o.result === 'ok' && o.invokedAtMs >= 5_000 && (o.endedAtMs ?? 6_000) < 6_000,
+    // n1 leads until it dies, so there is an election.
+    const before = done.log.slice(
+      0,
+      done.log.findIndex(({state, line}) => state === 'sees that a peer is dead' && line.includes('n1')),
     )
-    expect(length).toBeGreaterThan(0)
-  }, 60_000)
+    const leaders = (log: Logged[]) => log.filter(({line}) => ELECTED.test(line)).map(({process}) => process)
+    expect(leaders(before)).toEqual(['n1.1'])
+    expect(leaders(done.log).length).toBeGreaterThan(1)
+    expect(times(done, 'rebuilt a log')).toBeGreaterThan(0)
+    expect(refusals(done, 'n2.2')).not.toEqual([])
+    expect([...refusals(done, 'n2.3'), ...refusals(done, 'n2.4')]).toEqual([])
+    // While n1 is down, nobody leads without the vote of n2, and nothing is acknowledged without its log.
+    expect(written(done, 5_000, 6_000)).toBeGreaterThan(0)
+  })
 
   it('flip-sent: a batch of which a bit flips on its way is refused, and only that one', async () => {
     const list: Scheduled[] = Array.from({length: 10}, (_, i) => ({
@@ -158,16 +184,16 @@ describe('faults of the simulator', () => {
     expect(done.violations).toEqual([])
     expect(times(done, 'bit flipped in a batch on its way')).toBe(10)
     expect(done.history.filter(o => o.error === 'CORRUPT_MESSAGE')).toHaveLength(10)
-  }, 60_000)
+  })
 
   it('wipe: a node with a new disk and its old id is refused by the others, which go on', async () => {
     const done = await run(quiet([{atMs: 3_000, do: 'wipe', who: 2, downMs: 100}]))
     expect(done.violations).toEqual([])
-    const refusals = done.lines.filter(line => /^n[13].*its disk was replaced/.test(line))
-    expect(refusals.length).toBeGreaterThan(2)
+    const refused = times(done, 'refuses a peer whose disk was replaced')
+    expect(refused).toBeGreaterThan(2)
     // It tries again and again, and more and more seldom.
-    expect(refusals.length).toBeLessThan(200)
-  }, 60_000)
+    expect(refused).toBeLessThan(200)
+  })
 
   it('reset: a connection breaks inside a frame, the next one carries what is needed', async () => {
     const list: Scheduled[] = Array.from({length: 20}, (_, i) => ({
@@ -180,27 +206,25 @@ describe('faults of the simulator', () => {
     const done = await run(quiet(list))
     expect(done.violations).toEqual([])
     expect(times(done, 'frame torn')).toBe(20)
-  }, 60_000)
+  })
 
   it('disk-full: while entries wait for room, a node still gives its vote to who leads next', async () => {
     const full = {atMs: 2_500, do: 'disk-full', who: {followerOf: 'orders/0', nth: 0}, bytes: 0, forMs: 3_000} as const
     const kill = {atMs: 3_200, do: 'kill', who: {leaderOf: 'orders/0'}, downMs: 2_500} as const
     const done = await run(quiet([full, kill]))
     expect(done.violations).toEqual([])
-    const at = (pattern: RegExp): number => done.lines.findLastIndex(line => pattern.test(line))
-    const filled = at(/the disk is full: new produce/)
-    const elected = at(/became leader at term/)
+    const filled = done.log.findLastIndex(({state}) => state === 'full disk')
     expect(filled).toBeGreaterThan(0)
-    expect(elected).toBeGreaterThan(filled)
-    expect(at(/has room again/)).toBeGreaterThan(elected)
-  }, 60_000)
+    const elections = done.log.slice(filled).filter(({line}) => ELECTED.test(line))
+    expect(elections[0].atMs).toBeLessThan(full.atMs + full.forMs)
+  })
 
   it('crash: a node dies inside a write to a peer', async () => {
     const point = {call: 'write', path: 'peer', skip: 5, when: 'inside', power: true} as const
     const done = await run(quiet([{atMs: 2_000, do: 'crash-at', who: 1, point, downMs: 200}]))
     expect(done.violations).toEqual([])
     expect(times(done, 'crash inside write peer')).toBe(1)
-  }, 60_000)
+  })
 
   it('hit: who becomes a leader is cut off, and somebody else leads', async () => {
     const list: Scheduled[] = [
@@ -210,13 +234,13 @@ describe('faults of the simulator', () => {
     const done = await run(quiet(list))
     expect(done.violations).toEqual([])
     expect(times(done, 'isolate as leader')).toBe(1)
-  }, 60_000)
+  })
 
   it('restart: all nodes are restarted one after the other, and the clients see it through', async () => {
     const done = await run(quiet([{atMs: 1_500, do: 'restart-all', rolling: true, downMs: 100}], {forMs: 8_000}))
     expect(done.violations).toEqual([])
-    expect(new Set(done.lines.filter(line => /^n[123]\.2 /.test(line)).map(line => line.slice(0, 4))).size).toBe(3)
-  }, 60_000)
+    expect(done.log.map(({process}) => process)).toEqual(expect.arrayContaining(['n1.2', 'n2.2', 'n3.2']))
+  })
 
   it('scenarios: each has a name of its own and makes a list that is the same every time', () => {
     expect(new Set(ALL_SCENARIOS.map(s => s.name)).size).toBe(ALL_SCENARIOS.length)

@@ -69,6 +69,6 @@ it('the events of a run are counted from its own beginning', async () => {
 
 it('a run that ends with an error of its own is refused', async () => {
   const pool = new Pool(worker("throw new Error('no such plant')"), 1)
-  await expect(pool.run({seed: 1})).rejects.toThrow('a simulation ended with no such plant')
+  await expect(pool.run({seed: 1})).rejects.toThrow('no such plant')
   await pool.close()
 })

@@ -9,6 +9,7 @@ import {GROUP_COMMIT} from '../../../src/broker/sim/drills/writes.ts'
 import {Pool} from '../../../src/broker/sim/pool.ts'
 import {testCaseNamed} from '../../../src/workloads/conformance/test-cases.ts'
 import {savedSchedule} from '../../helpers/saved-schedule.ts'
+import {sampled} from '../../helpers/sized.ts'
 
 // The built simulator is faster than its source under Vitest. After a change to the source, run `npm run build`.
 const pool = new Pool(programPath('sim-worker'), 1)
@@ -94,7 +95,7 @@ const FULL_LENGTH: ReadonlyArray<{title: string; schedule: string; scene?: Final
   },
 ]
 
-for (const {title, schedule, scene, control} of FULL_LENGTH)
+for (const {title, schedule, scene, control} of sampled(FULL_LENGTH))
   it(`sim: ${title}`, async () => {
     const task = {schedule: savedSchedule(schedule), scene: scene?.name, control}
     expect((await pool.run(task)).violations).toEqual([])

@@ -16,25 +16,25 @@ describe('a schedule that is read from a file', () => {
     const folder = join(projectRoot, 'test/broker/sim/regressions')
     const written = readdirSync(folder).map(name => JSON.parse(readFileSync(join(folder, name), 'utf8')))
     for (const scenario of ALL_SCENARIOS)
-      for (let seed = 1; seed <= sized({ci: 1, long: 2}); seed++)
-        written.push(JSON.parse(JSON.stringify(generate({seed, scenario}))))
+      for (const options of sized({ci: [{seed: 1, forMs: 3_000}], long: [{seed: 1}, {seed: 2}]}))
+        written.push(JSON.parse(JSON.stringify(generate({...options, scenario}))))
     for (const one of written) deepStrictEqual(checkedSchedule(one), one)
   })
 
   it.each([
-    ['a fault that does not exist', {list: [{...kill, do: 'klil'}]}, 'list[0].do: unknown fault or operation "klil"'],
-    ['a key that does not exist', {list: [kill, {...kill, downMS: 1}]}, 'list[1] (kill) has no key "downMS"'],
-    ['a node that does not exist', {list: [{...kill, who: 7}]}, 'list[0] (kill).who is not a number from 1 to 3'],
-    ['a key that is missing', {list: [{atMs: 1, do: 'stop', who: 1}]}, 'list[0] (stop).downMs is missing'],
+    ['a fault that does not exist', {list: [{...kill, do: 'klil'}]}, /^list\[0\]\.do.*"klil"/],
+    ['a key that does not exist', {list: [kill, {...kill, downMS: 1}]}, /^list\[1\] \(kill\).*"downMS"/],
+    ['a node that does not exist', {list: [{...kill, who: 7}]}, /^list\[0\] \(kill\)\.who.* 3/],
+    ['a key that is missing', {list: [{atMs: 1, do: 'stop', who: 1}]}, /^list\[0\] \(stop\)\.downMs/],
     [
       'a topic name that no broker accepts',
       {topics: [{topic: ' a ', partitions: 1, replicationFactor: 3}]},
-      'topics[0].topic is not a valid topic name: " a "',
+      /^topics\[0\]\.topic.*" a "/,
     ],
-    ['no end', {forMs: undefined}, 'forMs is missing'],
-    ['a setting that does not exist', {settings: {'segment.byte': 1}}, 'settings has no key "segment.byte"'],
-    ['another file', {format: undefined}, 'not a simulator schedule'],
-  ])('with %s it is refused by entry and key', (_, wrong, text) => {
-    expect(checkedSchedule({...schedule, ...wrong})).toMatchObject({text: expect.stringContaining(text)})
+    ['no end', {forMs: undefined}, /forMs/],
+    ['a setting that does not exist', {settings: {'segment.byte': 1}}, /settings.*"segment.byte"/],
+    ['another file', {format: undefined}, /schedule/],
+  ])('with %s it is refused by entry and key', (_, wrong, named) => {
+    expect(checkedSchedule({...schedule, ...wrong})).toMatchObject({text: expect.stringMatching(named)})
   })
 })

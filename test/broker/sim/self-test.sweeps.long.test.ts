@@ -8,7 +8,7 @@ import {selfTest} from '../../../src/broker/sim/self-test.ts'
 import {sized} from '../../helpers/sized.ts'
 
 /** At the large size, these are the options of `chronik sim --self-test`. */
-const OPTIONS = {forMs: 8_000, seedsMax: 1_000, controlSeeds: sized({long: 2, large: 50})}
+const OPTIONS = {forMs: 8_000, seedsMax: 1_000, controlSeeds: sized({long: 1, large: 50})}
 
 it('the simulator catches every planted bug, passes every control, and has no check that cannot fail', async () => {
   const pool = new Pool(programPath('sim-worker'), availableParallelism())

@@ -1,4 +1,5 @@
 import {describe, expect, it} from 'vitest'
+import {describeAnomaly} from '../../../src/checks/anomalies/index.ts'
 import {lostValues, type Put} from '../../../src/checks/tables.ts'
 
 let times = 0
@@ -11,7 +12,7 @@ function put(value: string | undefined, offset?: number, more: Partial<Put> = {}
 
 const saw = (written: Put[], value?: string, offset = 0): string[] =>
   lostValues({written, read: new Map([['t/0', new Map(value === undefined ? [] : [['k', {value, offset}]])]])}).map(
-    ({text}) => text,
+    describeAnomaly,
   )
 
 describe('a compacted topic', () => {
@@ -26,9 +27,20 @@ describe('a compacted topic', () => {
 
   it('sim: an older value, none, and one that was refused are told', () => {
     const [one, two] = [put('1', 0), put('2', 5)]
-    expect(saw([one, two], '1', 0)).toEqual(['t/0 k was read as 1; its latest value is 2'])
-    expect(saw([one, two])).toEqual(['t/0 k was read as nothing; its latest value is 2'])
-    expect(saw([one, put('no', undefined, {result: 'fail'})], 'no', 1)[0]).toMatch(/read as no; its latest value is 1/)
-    expect(saw([one, put('late', undefined, {result: 'info'}), two], 'late', 3)[0]).toMatch(/read as late; .* 2$/)
+    const found = [
+      saw([one, two], '1', 0),
+      saw([one, two]),
+      saw([one, put('no', undefined, {result: 'fail'})], 'no', 1),
+      saw([one, put('late', undefined, {result: 'info'}), two], 'late', 3),
+    ]
+    expect(found.map(texts => texts.length)).toEqual([1, 1, 1, 1])
+    expect(found.flat()).toMatchInlineSnapshot(`
+      [
+        "t/0 k was read as 1; its latest value is 2",
+        "t/0 k was read as nothing; its latest value is 2",
+        "t/0 k was read as no; its latest value is 1",
+        "t/0 k was read as late; its latest value is 2",
+      ]
+    `)
   })
 })

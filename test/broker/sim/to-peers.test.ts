@@ -29,7 +29,7 @@ function foundWith({entries, term}: {term: Term; entries: Term[]}): string[] {
 }
 
 describe('an acknowledgement of entries', () => {
-  const TOO_SHORT = [`n1 acknowledges entry 4 of ${METADATA_GROUP}; the log is synced only up to 3`]
+  const TOO_SHORT = [expect.stringMatching(`n1 .* 4 .*${METADATA_GROUP}.* 3`)]
 
   it('needs them synced', () => {
     expect(foundWith({term: 2, entries: [1, 2, 2, 2]})).toEqual([])

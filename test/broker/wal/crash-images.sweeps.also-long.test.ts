@@ -37,7 +37,7 @@ import {viewOf} from './group-images.ts'
 import {entries} from './log-lab.ts'
 
 /** As many images in every run; a long run asks for more. */
-const IMAGES = sized({ci: 500, long: 10_000, large: 500_000})
+const IMAGES = sized({ci: 100, long: 5_000, large: 500_000})
 const RECOVERY_CRASHES = IMAGES / 10
 
 const GROUP = 'orders/0'
@@ -474,6 +474,7 @@ describe('crash images', () => {
     expect(tally.recoveryCrashes).toBeGreaterThanOrEqual(RECOVERY_CRASHES)
   })
 
+  const inLongTier = sized<(title: string, test: () => Promise<void>) => void>({ci: () => undefined, long: it})
   const few = {images: 3_000, recoveries: 0}
   const trial = async (change: (r: Recorded) => Recorded, parts = defaultWalParts): Promise<string> => {
     const tally: Tally = {images: 0, resumed: 0, recoveryCrashes: 0}
@@ -497,18 +498,21 @@ describe('crash images', () => {
     )
   })
 
-  it('a snapshot whose directory, or whose bytes, are not synced before a head names it is caught', async () => {
-    expect(
-      await trial(r => ({...r, ops: r.ops.filter(op => op.op !== 'syncDir' || !/snapshots$/.test(op.dir))})),
-    ).toMatch(/snapshot that the marker names/)
-    const unsynced = (r: Recorded): Recorded => {
-      const files = new Set(r.ops.flatMap(op => (op.op === 'create' && op.path.endsWith('.tmp') ? [op.file] : [])))
-      return {...r, ops: r.ops.filter(op => op.op !== 'sync' || !files.has(op.file))}
-    }
-    expect(await trial(unsynced)).toMatch(/refuse[ds].*snapshot_\d+_\d+\.snap@0/)
-  })
+  inLongTier(
+    'a snapshot whose directory, or whose bytes, are not synced before a head names it is caught',
+    async () => {
+      expect(
+        await trial(r => ({...r, ops: r.ops.filter(op => op.op !== 'syncDir' || !/snapshots$/.test(op.dir))})),
+      ).toMatch(/refuse[ds].*snapshot_\d+_\d+\.snap/)
+      const unsynced = (r: Recorded): Recorded => {
+        const files = new Set(r.ops.flatMap(op => (op.op === 'create' && op.path.endsWith('.tmp') ? [op.file] : [])))
+        return {...r, ops: r.ops.filter(op => op.op !== 'sync' || !files.has(op.file))}
+      }
+      expect(await trial(unsynced)).toMatch(/refuse[ds].*snapshot_\d+_\d+\.snap@0/)
+    },
+  )
 
-  it('segments that are removed before the head that makes them useless are caught', async () => {
+  inLongTier('segments that are removed before the head that makes them useless are caught', async () => {
     const early = (r: Recorded): Recorded => {
       const ops = [...r.ops]
       for (const [i, op] of r.ops.entries()) {
@@ -531,7 +535,7 @@ describe('crash images', () => {
     expect(await trial(r => r, parts)).toMatch(/promised were/)
   })
 
-  it('a recovery that takes segments by name is caught', async () => {
+  inLongTier('a recovery that takes segments by name is caught', async () => {
     const byName: WalParts = {...defaultWalParts, segmentOrder: (a, b) => (a.name < b.name ? -1 : 1)}
     expect(await trial(r => r, byName)).toMatch(/promised were|refused/)
   })

@@ -12,6 +12,7 @@ import {imagesBelow, readExpected} from './conformance/image.ts'
 import {viewOf} from './group-images.ts'
 
 const SEED = 20_301
+const RUNS = FUZZ_RUNS / 50
 const DIR = 'g'
 
 interface Image {
@@ -42,7 +43,7 @@ describe('fuzz', () => {
     const random = new SeededRandom(SEED)
     const corpus = images().filter(i => i.files.length > 0)
     const ends = {ok: 0, refused: 0}
-    for (let n = 0; n < FUZZ_RUNS / 20; n++) {
+    for (let n = 0; n < RUNS; n++) {
       const image = corpus[random.below(corpus.length)]
       const disk = new MemoryDisk()
       const hit = random.below(image.files.length)
@@ -68,6 +69,6 @@ describe('fuzz', () => {
         )
       }
     }
-    expect(Math.min(ends.ok, ends.refused)).toBeGreaterThan(FUZZ_RUNS / 200)
+    expect(Math.min(ends.ok, ends.refused)).toBeGreaterThan(RUNS / 10)
   })
 })

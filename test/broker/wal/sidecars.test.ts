@@ -1,3 +1,4 @@
+import {deepStrictEqual} from 'node:assert'
 import {describe, expect, it} from 'vitest'
 import {utf8} from '../../../src/base/bytes.ts'
 import {SegmentChecks} from '../../../src/broker/wal/segment-checks.ts'
@@ -70,7 +71,7 @@ describe('sidecars', () => {
     for (let n = 0; n < last; n++) expect(reads(next.disk, n), `segment ${n}`).toBe(2)
     expect(bySidecars.report).toEqual(byReading.report)
     expect(bySidecars.segments()).toEqual(byReading.segments())
-    expect(await contents(bySidecars)).toEqual(await contents(byReading))
+    deepStrictEqual(await contents(bySidecars), await contents(byReading))
     expect(byReading.states).toEqual([])
   })
 
@@ -148,7 +149,7 @@ describe('sidecars', () => {
     expect(sidecarsOn(lab.disk)).toEqual([sidecar(0), sidecar(1)])
     const {next, log: again} = await startAgain(lab)
     expect(reads(next.disk, 0)).toBe(2)
-    expect(await contents(again)).toEqual(await contents(await lab.on(withoutSidecars(lab.disk)).open()))
+    deepStrictEqual(await contents(again), await contents(await lab.on(withoutSidecars(lab.disk)).open()))
     expect(again.states.map(s => s.state.metadata.index)).toEqual([7, 30])
   })
 
@@ -231,7 +232,7 @@ describe('sidecars', () => {
 
   it('… and so does whoever reads there first', async () => {
     const {next, log} = await startWithFlip(1)
-    await expect(contents(log)).rejects.toThrow(/wal_0_1\.log@\d+: entry \d+ cannot be read back/)
+    await expect(contents(log)).rejects.toMatchObject({code: 'EIO', file: segment(1)})
     await passes(next.clock, () => next.failures.length > 0)
     expect(next.disk.files.has(sidecar(1))).toBe(false)
   })

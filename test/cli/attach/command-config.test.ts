@@ -4,6 +4,7 @@ import {join} from 'node:path'
 import {describe, expect, it} from 'vitest'
 import {parseAddresses} from '../../../src/cli/attach/addresses.ts'
 import {readCommandConfig} from '../../../src/cli/attach/command-config.ts'
+import {refusalOf} from '../../engines/refusal.ts'
 import {store, storePath} from '../../helpers/key-stores.ts'
 import {tempDir} from '../../helpers/temp-dir.ts'
 
@@ -73,19 +74,20 @@ describe('--command-config', () => {
   })
 
   it.each([
-    [/security.protocol is not/, ['sasl.password=hunter2']],
-    [/GSSAPI is not supported/, ['security.protocol=SASL_SSL']],
-    [/expected sasl.jaas.config/, [SASL, 'sasl.jaas.config=a.Module required username="u" password="hunter2']],
-    [/config provider/, [SASL, 'config.providers=env', `sasl.jaas.config=$${'{env:hunter2}'}`]],
-    [/ssl.truststore.location: .*password/, [SSL, store('truststore', 'trust.p12', 'hunter2')]],
-    [/password is wrong/, [SSL, store('truststore', 'trust.jks', 'hunter2')]],
-    [/key password is wrong/, [SSL, store('keystore', 'client.jks'), 'ssl.key.password=hunter2']],
-    [/key password is wrong/, [SSL, store('keystore', 'client.pem', 'hunter2')]],
-    [/no private key/, [SSL, store('keystore', 'trust.jks')]],
-    [/no such file/, [SSL, store('truststore', 'absent.jks')]],
-  ])('refuses without showing a secret: %s', (message, lines) => {
-    expect(() => read(...lines)).toThrow(message)
-    expect(() => read(...lines)).not.toThrow('hunter2')
+    ['no protocol', ['sasl.password=hunter2']],
+    ['the default mechanism', ['security.protocol=SASL_SSL']],
+    ['an open quote', [SASL, 'sasl.jaas.config=a.Module required username="u" password="hunter2']],
+    ['a config provider', [SASL, 'config.providers=env', `sasl.jaas.config=$${'{env:hunter2}'}`]],
+    ['a wrong password of a PKCS12 store', [SSL, store('truststore', 'trust.p12', 'hunter2')]],
+    ['a wrong password of a JKS store', [SSL, store('truststore', 'trust.jks', 'hunter2')]],
+    ['a wrong password of a JKS key', [SSL, store('keystore', 'client.jks'), 'ssl.key.password=hunter2']],
+    ['a wrong password of a PEM key', [SSL, store('keystore', 'client.pem', 'hunter2')]],
+    ['a key store without a key', [SSL, store('keystore', 'trust.jks')]],
+    ['a missing store', [SSL, store('truststore', 'absent.jks')]],
+  ])('refuses without showing a secret: %s', async (_, lines) => {
+    const message = await refusalOf(() => read(...lines))
+    expect(message).not.toContain('hunter2')
+    expect(message.replaceAll(storePath(''), 'STORES')).toMatchSnapshot()
   })
 
   it('gives the command that converts another format', () => {
@@ -109,6 +111,6 @@ describe('--bootstrap-server', () => {
   })
 
   it.each(['', 'k1', 'k1:0', 'k1:70000', '-x:1', 'kafka://u:hunter2@k1:1'])('refuses "%s"', text => {
-    expect(() => parseAddresses(text)).toThrow(/^(?!.*hunter2).*expected HOST:PORT/)
+    expect(() => parseAddresses(text)).toThrow(/^(?!.*hunter2).*HOST:PORT/)
   })
 })

@@ -2,9 +2,10 @@ import {join} from 'node:path'
 import {afterAll, describe, expect, it} from 'vitest'
 import {fileName, orders, Volume} from '../../engines/kafka/disk/volume.ts'
 import {SegmentBuilder} from '../../engines/wal/fixtures.ts'
-import {Home, projectRoot} from '../../helpers/chronik.ts'
+import {projectRoot} from '../../helpers/chronik.ts'
+import {InProcessHome} from '../in-process.ts'
 
-const home = new Home()
+const home = new InProcessHome()
 afterAll(() => home.remove())
 
 const [a, b] = ['a', 'b'].map(
@@ -16,29 +17,25 @@ b.replace('__cluster_metadata-0/quorum-state', /"leaderId":0/, '"leaderId":-1')
 
 describe('the volumes of several brokers', () => {
   it('wal verify names the broker and says what Kafka will do', async () => {
-    const {code, stdout} = await home.run(['wal', 'verify', 'brokers'])
+    const {code, rows} = await home.json('wal', 'verify', 'brokers')
+    const file = b.path('bootstrap.checkpoint')
     expect(code).toBe(1)
-    expect(stdout).toMatch(
-      /^CORRUPT +b\/data \(broker 0\) {2}bootstrap.checkpoint .*\n.*empty.*\n +Kafka will not start/m,
-    )
-    expect(stdout).toMatch(/^a\/data \(broker 0\) {2}Kafka will start\.\n {2}\/.*\/a\/data\n {2}(\d+) files: \1 OK$/m)
+    expect(rows.find(row => row.file === file)).toMatchObject({broker: 0, verdict: 'CORRUPT', willStart: false})
+    const intact = rows.filter(row => row.file.startsWith(a.dir))
+    expect(new Set(intact.map(({verdict, willStart}) => `${verdict} ${willStart}`))).toEqual(new Set(['OK true']))
   })
 
-  it('wal diff names the first offset and the epochs that differ', async () => {
-    const {code, stdout} = await home.run(['wal', 'diff', 'brokers'])
+  it('wal diff names the first offset that differs', async () => {
+    const {code, rows} = await home.json('wal', 'diff', 'brokers')
     expect(code).toBe(1)
-    expect(stdout).toMatch(
-      /from 0 to 19; DIVERGED at offset 20\n +a\/data.* epoch \d .*\n +key .*\n +b\/data.* epoch 6\d /,
-    )
+    expect(rows.filter(({verdict}) => verdict === 'DIVERGED')).toMatchObject([{at: 20, same: {from: 0, to: 19}}])
   })
 
-  it('wal diff does not call what it cannot read identical, or compacted', async () => {
+  it('wal diff does not call what it cannot read identical', async () => {
     const copy = new Volume(join(projectRoot, 'test/fixtures/kafka-volume'), join(home.dir, 'unreadable'))
     copy.flip(orders(20), 70, 0x40)
-    const {code, stdout} = await home.run(['wal', 'diff', a.path('orders-0'), copy.path('orders-0')])
-    expect(code).toBe(3)
-    expect(stdout).toContain('where both can be read; offset 20')
-    expect(stdout).not.toContain('compacted')
+    const found = await home.json('wal', 'diff', a.path('orders-0'), copy.path('orders-0'))
+    expect(found).toMatchObject({code: 3, rows: [{verdict: 'incomplete'}]})
   })
 
   it('wal verify compares a single index with its segment', async () => {
@@ -85,7 +82,12 @@ describe('the volumes of several brokers', () => {
   })
 
   it('wal dump lists open transactions', async () => {
-    const {stdout} = await home.ok('wal', 'dump', a.dir, '--open-transactions')
-    expect(stdout).toMatch(/pay-3: Ongoing in payments-0\n.*payments-0 +3 .*offsets 3\n$/)
+    expect(await home.json('wal', 'dump', a.dir, '--open-transactions')).toMatchObject({
+      code: 0,
+      rows: [
+        {transactionalId: 'pay-3', producerId: 3, state: 'Ongoing', partitions: ['payments-0']},
+        {producerId: 3, firstOffset: 3},
+      ],
+    })
   })
 })

@@ -1,10 +1,11 @@
 // The flags of `wal dump` on the files of real brokers.
+
 import {join} from 'node:path'
 import {afterAll, describe, expect, it} from 'vitest'
-import {BrokerHome} from '../../helpers/broker-home.ts'
 import {projectRoot} from '../../helpers/chronik.ts'
+import {InProcessHome} from '../in-process.ts'
 
-const home = new BrokerHome()
+const home = new InProcessHome()
 afterAll(() => home.remove())
 
 interface Row {

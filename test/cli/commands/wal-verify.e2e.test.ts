@@ -2,13 +2,19 @@ import {appendFileSync, cpSync, mkdirSync, readFileSync, writeFileSync} from 'no
 import {join} from 'node:path'
 import {afterAll, describe, expect, it} from 'vitest'
 import {encodeSnapshotFile} from '../../../src/protocol/wal/snapshot-file.ts'
+import {assumeNoUsers} from '../../engines/remedies/no-users.ts'
 import {SegmentBuilder} from '../../engines/wal/fixtures.ts'
 import {Home, projectRoot} from '../../helpers/chronik.ts'
+import {InProcessHome} from '../in-process.ts'
 
-const home = new Home()
+assumeNoUsers()
+
+const home = new InProcessHome()
+/** For the commands that must run in a process of their own. */
+const spawning = new Home()
 const fixture = join(projectRoot, 'test/fixtures/chronik-server/before')
 const images = join(projectRoot, 'test/fixtures/wal-images')
-afterAll(() => home.remove())
+afterAll(() => Promise.all([home.remove(), spawning.remove()]))
 
 function file(name: string, bytes: Uint8Array): string {
   const dir = join(home.dir, name)
@@ -26,15 +32,15 @@ const valid = (): SegmentBuilder =>
 
 describe('wal verify', () => {
   it.each([
-    [1, 40, 17, 'term 1 vote 1 commit 22'],
-    [2, 43, 20, 'term 4 vote 2 commit 23'],
-    [3, 43, 20, 'term 4 vote 3 commit 22'],
-  ])('shows both readings of the ambiguous records of chronik-server node %i', async (node, entries, records, really) => {
-    const {stdout} = await home.ok('wal', 'verify', join(fixture, `node${node}`), '-t', '__raft_metadata')
-    expect(stdout).toMatch(/^AMBIGUOUS {2}\S+ {2}__raft_metadata\/0 {2}wal_0_0\.log {2}3,\d+ bytes, .*\d\d records, /m)
-    expect(stdout).toContain(`${records} HardStates also read as entries: wal_0_0.log@449 `)
-    expect(stdout).toContain(`a reader that tries Entry first recovers ${entries} "entries", term 1 vote 1 commit 0`)
-    expect(stdout).toContain(`actual content: 23 entries, ${really}`)
+    [1, 40, 17, {term: 1, vote: 1, commit: 22}],
+    [2, 43, 20, {term: 4, vote: 2, commit: 23}],
+    [3, 43, 20, {term: 4, vote: 3, commit: 22}],
+  ])('has both readings of the ambiguous records of chronik-server node %i', async (node, entries, records, hardState) => {
+    const guessed = {entries, hardState: {term: 1, vote: 1, commit: 0}}
+    expect(await home.json('wal', 'verify', join(fixture, `node${node}`), '-t', '__raft_metadata')).toMatchObject({
+      code: 0,
+      rows: [{verdict: 'AMBIGUOUS', ambiguous: {records, really: {entries: 23, hardState}, guessed}}],
+    })
     expect((await home.run(['wal', 'verify', '--strict', join(fixture, `node${node}`)])).code).toBe(1)
   })
 
@@ -78,7 +84,7 @@ describe('wal verify', () => {
     }
     const {stdout} = await home.run(['wal', 'verify', join(dir, 'wal_0_0.log')])
     expect(stdout).toContain(`wal_0_0.log@${second}`)
-    expect(stdout).toContain(`${third - second} bytes are missing before it: this batch was written at byte ${third}`)
+    expect(stdout).toMatch(new RegExp(` ${third - second} .* ${third}\\b`))
   })
 
   it('a single file is judged by itself: a sealed one needs no successor', async () => {
@@ -101,14 +107,14 @@ describe('wal verify', () => {
       const path = join(file('overwritten', overwritten), 'wal_0_0.log')
       expect(await verdicts(path)).toEqual([1, 1])
       const {stdout} = await home.run(['wal', 'verify', path])
-      expect(stdout).toMatch(/^CORRUPT .*\n.*wal_0_0\.log@0 {2}6,000 bytes: .*the file has no valid record/m)
+      expect(stdout).toMatch(/^CORRUPT .*\n.*wal_0_0\.log@0 {2}6,000 /m)
     })
 
     it('is unsupported under another name', async () => {
       const path = join(projectRoot, 'README.md')
       expect(await verdicts(path)).toEqual([2, 2])
-      const {stderr} = await home.run(['hardstate', path])
-      expect(stderr).toMatch(/README\.md has an unsupported format/)
+      const {stderr} = await home.run(['hardstate', path, '--json'])
+      expect(JSON.parse(stderr).error.reason).toBe('unsupported-format')
     })
 
     it.each([
@@ -129,13 +135,9 @@ describe('wal verify', () => {
   })
 
   it('what no single file shows is found: a lost segment, a snapshot that is missing', async () => {
-    for (const [name, why] of [
-      ['059-gap', /segment \d+ is missing/],
-      ['174-snapshot-missing', /the snapshot that the log refers to is missing/],
-    ] as const) {
-      const {code, stdout} = await home.run(['wal', 'verify', join(images, name, 'image')])
-      expect(code).toBe(1)
-      expect(stdout).toMatch(why)
+    for (const name of ['059-gap', '174-snapshot-missing']) {
+      const {code, rows} = await home.json('wal', 'verify', join(images, name, 'image'))
+      expect([code, rows.map(({verdict}) => verdict)], name).toEqual([1, expect.arrayContaining(['CORRUPT'])])
     }
   })
 
@@ -145,7 +147,7 @@ describe('wal verify', () => {
     const path = join(dir, 'wal_0_0.log')
     const writing = setInterval(() => appendFileSync(path, new Uint8Array(1)), 5)
     try {
-      const {stdout} = await home.ok('wal', 'verify', '--strict', dir)
+      const {stdout} = await spawning.ok('wal', 'verify', '--strict', dir)
       expect(stdout).toMatch(/^open /m)
     } finally {
       clearInterval(writing)
@@ -154,7 +156,7 @@ describe('wal verify', () => {
 })
 
 describe('a name of both a node and a local directory', () => {
-  const own = new Home()
+  const own = new InProcessHome()
   afterAll(() => own.remove())
   const node = join(own.clusters, 'default/node1')
   cpSync(file('node', valid().bytes()), join(node, 'wal/__meta/__raft_metadata/0'), {recursive: true})
@@ -189,33 +191,31 @@ describe('a name of both a node and a local directory', () => {
 
 describe('wal ls', () => {
   it('lists segments with what is in them', async () => {
-    const {stdout} = await home.ok('wal', 'ls', join(images, '091-batch-order-free/image'))
-    const rows = stdout.trimEnd().split('\n')
-    expect(rows[0]).toMatch(/^NODE +LOG +FILE +BYTES +CONTENT +RANGE +VERDICT$/)
-    expect(rows[1]).toMatch(
-      /__raft_metadata\/0 {2}wal_0_1\.log +2,048 +3 batches, 8 records, 4 entries, term 2, sealed +5-8 +OK$/,
-    )
-    expect(rows[4]).toMatch(/ wal_0_4\.log .* TORN$/)
+    const {stdout} = await spawning.ok('wal', 'ls', join(images, '091-batch-order-free/image'), '--json')
+    const rows = stdout.split('\n').flatMap(line => (line ? JSON.parse(line) : []))
+    expect(rows[0]).toMatchObject({bytes: 2_048, batches: 3, records: 8, entries: 4, sealed: true, verdict: 'OK'})
+    expect(rows[3]).toMatchObject({file: expect.stringContaining('wal_0_4.log'), verdict: 'TORN'})
   })
 })
 
 describe('wal diff', () => {
   it('the same logs are the same, whatever else differs', async () => {
-    const {stdout} = await home.ok('wal', 'diff', join(fixture, 'node1'), join(fixture, 'node2'))
-    expect(stdout).toMatch(/: entries identical from 1 to 23$/m)
+    const {stdout} = await spawning.ok('wal', 'diff', join(fixture, 'node1'), join(fixture, 'node2'), '--json')
+    expect(JSON.parse(stdout.split('\n')[0])).toMatchObject({verdict: 'same', same: {from: 1, to: 23}})
   })
 
   it('an uncommitted tail is not a divergence; different committed entries are, with the first differing byte', async () => {
     const common = (): SegmentBuilder => new SegmentBuilder().head().entry(1).entry(1)
     const a = file('a', common().entry(1).bytes())
     const b = file('b', common().entry(2).bytes())
-    const tail = await home.ok('wal', 'diff', a, b)
-    expect(tail.stdout).toMatch(/identical from 1 to 2; different from index 3, which is not known to be committed/)
+    expect(await home.json('wal', 'diff', a, b)).toMatchObject({
+      code: 0,
+      rows: [{verdict: 'tail', at: 3, same: {from: 1, to: 2}}],
+    })
     const committed = (term: number, data: Uint8Array): SegmentBuilder => common().entry(term, {data}).entry(3).entry(3)
     const c = file('c', committed(2, new Uint8Array(40)).bytes())
     const d = file('d', committed(3, new Uint8Array(40)).bytes())
-    const real = await home.run(['wal', 'diff', c, d])
-    expect([real.code, real.stdout]).toEqual([1, expect.stringMatching(/; DIVERGED at index 3/)])
+    expect(await home.json('wal', 'diff', c, d)).toMatchObject({code: 1, rows: [{verdict: 'DIVERGED', at: 3}]})
     const other = new Uint8Array(40)
     other[7] = 1
     const e = file('e', committed(2, other).bytes())
@@ -230,12 +230,14 @@ describe('wal diff', () => {
   it('one that ends earlier is behind; a damaged one gives exit 3', async () => {
     const a = file('long', valid().entry(2).entry(2).bytes())
     const b = file('short', valid().bytes())
-    expect((await home.ok('wal', 'diff', a, b)).stdout).toMatch(/short is 2 behind \(1 committed\)/)
+    const behind = {verdict: 'behind', left: {lastIndex: 5}, right: {lastIndex: 3}}
+    expect(await home.json('wal', 'diff', a, b)).toMatchObject({code: 0, rows: [behind]})
     const bytes = valid().bytes()
     bytes[700] ^= 1
-    const {code, stdout} = await home.run(['wal', 'diff', a, file('bad', bytes)])
-    expect(code).toBe(3)
-    expect(stdout).toMatch(/not fully readable: wal_0_0\.log@512/)
+    expect(await home.json('wal', 'diff', a, file('bad', bytes))).toMatchObject({
+      code: 3,
+      rows: [{right: {damaged: true}}],
+    })
   })
 
   it.each([
@@ -265,8 +267,8 @@ describe('wal diff', () => {
       cpSync(file('same', valid().bytes()), join(home.clusters, `default/node${node}/wal/__meta/__raft_metadata/0`), {
         recursive: true,
       })
-    const {stdout} = await home.ok('wal', 'diff')
-    expect(stdout.match(/^ {2}n[12] and n[23]: entries identical from 1 to 3$/gm)).toHaveLength(3)
+    const rows = Array(3).fill({verdict: 'same', same: {from: 1, to: 3}})
+    expect(await home.json('wal', 'diff')).toMatchObject({code: 0, rows})
   })
 })
 
@@ -298,7 +300,7 @@ describe('wal dump --decoder', () => {
     for (const command of [`"${process.execPath}" -e 0`, './no-such-program']) {
       const {code, stderr} = await home.run(['wal', 'dump', dir, '--decoder', command])
       expect(code).toBe(4)
-      expect(stderr).toContain(`The decoder "${command}": `)
+      expect(stderr).toContain(command)
     }
   })
 })
@@ -311,13 +313,10 @@ describe('wal dump of a snapshot', () => {
     mkdirSync(join(dir, 'snapshots'))
     const path = join(dir, 'snapshots', 'snapshot_7_2.snap')
     writeFileSync(path, bytes)
-    expect((await home.ok('wal', 'dump', path)).stdout).toMatch(
-      /Snapshot +2 +7\n {2}index {7}7 {2}term 2\n {2}voters {6}1 2 3\n {2}data {8}5 bytes\n {2}state hash {2}[0-9a-f]{64} {2}ok\n {2}crc32 {7}[0-9a-f]{8} {2}ok\n {2}verdict {5}OK\n/,
-    )
     const [json] = (await home.ok('wal', 'dump', path, '--json')).stdout.trim().split('\n')
     expect(JSON.parse(json)).toMatchObject({kind: 'snapshot', verdict: 'OK', index: 7, crcOk: true, stateHashOk: true})
-    expect((await home.ok('wal', 'ls', dir)).stdout).toMatch(/snapshot_7_2\.snap .* index 7 term 2 +7 +LEFT OVER/)
-    expect((await home.ok('wal', 'verify', dir)).stdout).toMatch(/2 files: 1 OK, 1 LEFT OVER/)
+    expect((await home.ok('wal', 'ls', dir)).stdout).toMatch(/snapshot_7_2\.snap .* 7 +LEFT OVER/)
+    expect((await home.ok('wal', 'verify', dir)).stdout).toMatch(/ 1 OK, 1 LEFT OVER/)
     expect(JSON.parse((await home.ok('wal', 'verify', path, '--json')).stdout)).toMatchObject({verdict: 'OK', index: 7})
   })
 })

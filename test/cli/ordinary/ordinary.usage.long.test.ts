@@ -58,7 +58,7 @@ describe('ordinary uses', {timeout: 1_200_000}, () => {
         const before = await topics()
         if (use.what === 'commands') await tryCommands(cluster, use)
         else if (use.what === 'compaction' && use.cluster === 'kept from 0e96de8')
-          await expect(cluster.run(['verify', use.what, '--yes'])).rejects.toThrow(/n\/a .*only every 30 s/)
+          await expect(cluster.run(['verify', use.what, '--yes'])).rejects.toThrow(/n\/a .* 30 s/)
         else await passes('verify', use.what, '-c', cluster.name, '--yes', ...powerLoss)
         expect(await topics(), 'its topics are what they were').toEqual(before)
         expect(await cluster.health(), 'all its nodes run').toBe('HEALTHY')

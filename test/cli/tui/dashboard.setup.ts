@@ -1,5 +1,6 @@
 import {readFileSync} from 'node:fs'
 import {join} from 'node:path'
+import {stripVTControlCharacters} from 'node:util'
 import {afterAll, beforeAll, expect} from 'vitest'
 import type {JournalEvent} from '../../../src/base/contracts/journal.ts'
 import {Home, projectRoot} from '../../helpers/chronik.ts'
@@ -23,11 +24,19 @@ export function dashboard(columns = 80, rows = 24, ...args: string[]): PseudoTer
 }
 
 export async function shows(terminal: PseudoTerminal, text: string | RegExp): Promise<void> {
-  const there = () => (typeof text === 'string' ? terminal.output.includes(text) : text.test(terminal.output))
+  const there = () => {
+    const shown = stripVTControlCharacters(terminal.output)
+    return typeof text === 'string' ? shown.includes(text) : text.test(shown)
+  }
   await until(async () => there() || undefined, {what: `the terminal shows ${text}`, withinMs: 30_000})
 }
 
-export async function journalHas(pattern: RegExp, dir = 'default'): Promise<JournalEvent> {
+export const status = async () => JSON.parse((await home.ok('cluster', 'status', '--json')).stdout)
+
+/** The last event of a load that has lost nothing. */
+export const isCleanEnd = ({data}: JournalEvent): boolean => data?.ended === true && data.missing === 0
+
+export async function journalHas(is: (event: JournalEvent) => unknown, dir = 'default'): Promise<JournalEvent> {
   return until(
     async () =>
       readFileSync(join(home.clusters, dir, 'events.jsonl'), 'utf8')
@@ -35,8 +44,8 @@ export async function journalHas(pattern: RegExp, dir = 'default'): Promise<Jour
         // Behind the last line break stands nothing, or what is being written.
         .slice(0, -1)
         .map(line => JSON.parse(line) as JournalEvent)
-        .find(e => pattern.test(e.text)),
-    {what: `an event ${pattern}`, withinMs: 40_000},
+        .find(is),
+    {what: `an event ${is}`, withinMs: 40_000},
   )
 }
 
@@ -49,9 +58,7 @@ export async function left(terminal: PseudoTerminal): Promise<void> {
   expect(output).toContain(ENTERED)
   expect(output.lastIndexOf(RESTORED)).toBeGreaterThan(output.lastIndexOf(ENTERED))
   expect(output.slice(output.lastIndexOf(RESTORED))).not.toContain('\u001b[?25l')
-  expect(output.slice(output.lastIndexOf(RESTORED))).toMatch(
-    /default is still running\. To stop it:\s+.*chronik cluster down/,
-  )
+  expect(output.slice(output.lastIndexOf(RESTORED))).toMatch(/chronik cluster down/)
 }
 
 beforeAll(async () => {

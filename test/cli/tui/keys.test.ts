@@ -37,7 +37,7 @@ describe('keys', () => {
     expect(press(killedLeader(), '3').model.selected).toBe(3)
     expect(press(killedLeader(), 'down', 'j', 'j').model.selected).toBe(3)
     expect(press(killedLeader(), 'down', 'up', 'k').model.selected).toBe(1)
-    expect(says(killedLeader(), '7')).toBe('7: default has 3 nodes')
+    expect(says(killedLeader(), '7')).toMatchInlineSnapshot(`"7: default has 3 nodes"`)
   })
 
   it('K x s r p act on the selected node, and the line is the command', () => {
@@ -88,22 +88,24 @@ describe('keys', () => {
   })
 
   it('a key that cannot work now says why, and has no effect', () => {
-    expect(says(killedLeader(), 's')).toMatch(/^s: n1 is already up; n\d is down/)
-    expect(says(killedLeader(), '3', 'K')).toBe('K: n3 is KILLED already')
-    expect(says(killedLeader(), '3', 'x')).toBe('x: n3 is KILLED already')
-    expect(says(killedLeader(), '3', 'r')).toBe('r: n3 is KILLED; s starts it')
-    expect(says(killedLeader(), '3', 'p')).toBe('p: n3 is KILLED; s starts it')
-    expect(says(paused(), 's')).toBe('s: n1 is paused; p resumes it')
-    expect(says(killedLeader(), 'u')).toBe('u: default is up')
+    expect(says(killedLeader(), 's')).toMatchInlineSnapshot(
+      `"s: n1 is already up; n3 is down: select it, then press s"`,
+    )
+    expect(says(killedLeader(), '3', 'K')).toMatchInlineSnapshot(`"K: n3 is KILLED already"`)
+    expect(says(killedLeader(), '3', 'x')).toMatchInlineSnapshot(`"x: n3 is KILLED already"`)
+    expect(says(killedLeader(), '3', 'r')).toMatchInlineSnapshot(`"r: n3 is KILLED; s starts it"`)
+    expect(says(killedLeader(), '3', 'p')).toMatchInlineSnapshot(`"p: n3 is KILLED; s starts it"`)
+    expect(says(paused(), 's')).toMatchInlineSnapshot(`"s: n1 is paused; p resumes it"`)
+    expect(says(killedLeader(), 'u')).toMatchInlineSnapshot(`"u: default is up"`)
     const leaderless = told(killedLeader(), {what: 'snapshot', snapshot: snapshot({leader: 0}), nowMs: NOW})
-    expect(says(leaderless, 'L')).toBe('L: __raft_metadata/0 has no leader now')
-    expect(says(killedLeader(), 'b')).toBe('b: another process (pid 512) is already running a load')
-    expect(says(empty(), 'K')).toBe('K: no status for default yet')
+    expect(says(leaderless, 'L')).toMatchInlineSnapshot(`"L: __raft_metadata/0 has no leader now"`)
+    expect(says(killedLeader(), 'b')).toMatchInlineSnapshot(`"b: another process (pid 512) is already running a load"`)
+    expect(says(empty(), 'K')).toMatchInlineSnapshot(`"K: no status for default yet"`)
   })
 
   it('when the cluster is gone only u, : and looking work', () => {
     for (const key of ['K', 'L', 'x', 's', 'r', 'p', 'P', 'H', 'g', 'm', 'v', 'b', 'D'])
-      expect(says(gone(), key)).toBe(`${key}: default is DOWN; u starts it`)
+      expect(says(gone(), key)).toMatch(new RegExp(`^${key}: default .*DOWN`))
     const {model, effects} = press(gone(), 'u')
     expect(effects).toEqual([{effect: 'up', id: model.command.id}])
     expect(model.command.line).toBe('chronik cluster up')
@@ -117,10 +119,10 @@ describe('keys', () => {
     expect(acted(effects)).toEqual([{do: 'kill', who: {role: 'leader', group: 'load/0'}}])
     expect(model.command.line).toBe('chronik kill --leader -t load --partition 0')
     const rows = drawn(once, {columns: 80, rows: 24}).split('\n')
-    expect(rows[0]).toContain('n1 leads, term 2')
+    expect(rows[0]).toMatch(/ n1 .* 2\b/)
     expect(rows[3]).toContain(' > n1  * up           LEADER        2')
     // What the dead one said last is no role.
-    expect(rows[5]).toContain('KILLED by you -')
+    expect(rows[5]).toMatch(/KILLED.* - /)
     expect(press(once, 'g', 'g', 'g').model.group).toBe('__raft_metadata/0')
   })
 
@@ -130,7 +132,7 @@ describe('keys', () => {
     expect(on.effects).toEqual([{effect: 'load', on: true}])
     const running = told(on.model, {what: 'ownLoad', pid: 512}, figure(10))
     expect(press(running, 'b').effects).toEqual([{effect: 'load', on: false}])
-    expect(drawn(told(running, {what: 'tick', nowMs: NOW + 5_000}), {columns: 80, rows: 24})).toContain('load off')
+    expect(told(running, {what: 'tick', nowMs: NOW + 5_000}).loads).toEqual([])
   })
 
   it('harm keys do not ask; D and v do', () => {
@@ -166,7 +168,7 @@ describe('keys', () => {
       {effect: 'run', id: 2, words: ['status']},
     ])
     expect(press(killedLeader(), ':', 'K', 'escape')).toMatchObject({model: {typing: undefined}, effects: []})
-    expect(says(killedLeader(), ':', ...'dash', 'enter')).toBe(': the dashboard is already open')
+    expect(says(killedLeader(), ':', ...'dash', 'enter')).toMatchInlineSnapshot(`": the dashboard is already open"`)
     expect(press(model, 'escape').effects).toEqual([{effect: 'endRun'}])
     expect([splitArguments(`a 'b c' "d\\"e" f\\ g ''`), splitArguments('a "b')]).toEqual([
       ['a', 'b c', 'd"e', 'f g', ''],
@@ -197,17 +199,20 @@ describe('keys', () => {
   it('PgUp stops following, says what came meanwhile, f follows again', () => {
     const rows = (n: number) => Array.from({length: n}, (_, i) => ({text: ` row ${i}`}))
     const full = press(told(killedLeader(), {what: 'rows', pane: 'wal', rows: rows(60)}), 'w').model
-    expect(drawn(full, {columns: 80, rows: 24})).toContain('following, f pauses')
+    const title = (model: Model) => /^── WAL.*/m.exec(drawn(model, {columns: 80, rows: 24}))?.[0]
+    expect(title(full)).toMatchInlineSnapshot(
+      `"── WAL ── e events  w WAL  l logs  v verify ────────────── following, f pauses ─"`,
+    )
     const up = press(full, 'pageup').model
-    expect(drawn(up, {columns: 80, rows: 24})).toContain('+8 new, f follows')
+    expect(title(up)).toContain('+8 ')
     const more = told(up, {what: 'rows', pane: 'wal', rows: rows(14)})
     const text = drawn(more, {columns: 80, rows: 24})
-    expect(text).toContain('+22 new, f follows')
+    expect(title(more)).toContain('+22 ')
     expect(text).toContain(' row 51\n')
     expect(text).not.toContain(' row 52\n')
-    expect(drawn(press(more, 'f').model, {columns: 80, rows: 24})).toContain('following, f pauses')
-    expect(drawn(press(more, 'pagedown', 'pagedown', 'pagedown').model, {columns: 80, rows: 24})).toContain(
-      'paused, f follows',
+    expect(title(press(more, 'f').model)).toBe(title(full))
+    expect(title(press(more, 'pagedown', 'pagedown', 'pagedown').model)).toMatchInlineSnapshot(
+      `"── WAL ── e events  w WAL  l logs  v verify ──────────────── paused, f follows ─"`,
     )
   })
 

@@ -57,9 +57,9 @@ describe('model', () => {
   it('figures of load are no events; what was missed is said in red, and a load that ended is gone', () => {
     const model = told(killedLeader(), figure(7_000, 2))
     expect(model.panes.events.rows.length).toBe(killedLeader().panes.events.rows.length)
-    expect(drawn(model, SMALL)).toContain('load 52/s acked 7,000 missing 2')
+    expect(drawn(model, SMALL)).toMatch(/52\/s \w+ 7,000 \w+ 2\b/)
     const ended = told(model, event('12:41:07.000', 'load', 'ended: 7,000 acknowledged', {pid: 512, ended: true}))
-    expect(drawn(ended, SMALL)).toContain('load off')
+    expect(ended.loads).toEqual([])
   })
 
   it('a late result of an earlier command changes nothing', () => {
@@ -75,14 +75,18 @@ describe('model', () => {
       {fact: 'gone', node: 3, signal: 'SIGKILL', pid: 48_213, afterMs: 3.2},
       {fact: 'new leader', node: 2, term: 4, afterMs: 161, quorum: 2, nodes: 3},
     ]
-    expect(summariseFacts(facts)).toBe('n3 was leader of __raft_metadata/0; killed; n2 leads term 4 after 161 ms')
+    expect(summariseFacts(facts)).toMatchInlineSnapshot(
+      `"n3 was leader of __raft_metadata/0; killed; n2 leads term 4 after 161 ms"`,
+    )
     expect(summariseFacts(facts).length).toBeLessThan(78)
-    expect(summariseFacts([{fact: 'nothing to heal'}])).toBe('nothing to heal')
-    expect(facts.flatMap(describeFact)).toEqual([
-      'n3 was leader of __raft_metadata/0 at term 3 (and of load/1)',
-      'SIGKILL to pid 48213: exited after 3 ms',
-      'n2 leads term 4 after 161 ms        quorum 2 of 3',
-    ])
+    expect(summariseFacts([{fact: 'nothing to heal'}])).toMatchInlineSnapshot(`"nothing to heal"`)
+    expect(facts.flatMap(describeFact)).toMatchInlineSnapshot(`
+      [
+        "n3 was leader of __raft_metadata/0 at term 3 (and of load/1)",
+        "SIGKILL to pid 48213: exited after 3 ms",
+        "n2 leads term 4 after 161 ms        quorum 2 of 3",
+      ]
+    `)
   })
 
   it('another cluster under the same name: nothing of the old one stays', () => {
@@ -127,17 +131,19 @@ describe('verify pane', () => {
 
   it('checks turn; the failing one is first, with the line that shows it', () => {
     const rows = drawn(running(), LARGE).split('\n')
-    const title = rows.findIndex(row => row.startsWith('── Verify ── recovery on cluster default'))
-    expect(rows[title]).toContain('1 passed, 1 failed, 1 unknown')
-    expect(rows.slice(title + 1, title + 8)).toEqual([
-      '   running  1     follower killed, rejoins',
-      '   ..       2 to 4',
-      ' > FAIL     1.4   check 1.4   n2   term 1',
-      '            see   chronik wal dump ~/runs/latest/nodes/n2/wal/wal_0_0.log --at 3496 --hex',
-      '   UNKNOWN  1.3   check 1.3   nothing was seen',
-      '   PASS     1.1   check 1.1',
-      '   n/a      1.2   check 1.2   no such disk',
-    ])
+    const title = rows.findIndex(row => row.startsWith('── Verify ── recovery'))
+    const pane = rows.slice(title, title + 8).join('\n')
+    expect(pane.match(/\S+(?= +1\.\d +check)/g)).toEqual(['FAIL', 'UNKNOWN', 'PASS', 'n/a'])
+    expect(pane).toMatchInlineSnapshot(`
+      "── Verify ── recovery on cluster default ────────────────────────────────── 1 passed, 1 failed, 1 unknown, Enter opens ─
+         running  1     follower killed, rejoins
+         ..       2 to 4
+       > FAIL     1.4   check 1.4   n2   term 1
+                  see   chronik wal dump ~/runs/latest/nodes/n2/wal/wal_0_0.log --at 3496 --hex
+         UNKNOWN  1.3   check 1.3   nothing was seen
+         PASS     1.1   check 1.1
+         n/a      1.2   check 1.2   no such disk"
+    `)
     expect(rows[0]).toContain('verify: 1 of 4')
   })
 

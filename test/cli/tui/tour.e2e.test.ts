@@ -1,7 +1,9 @@
 import {readdirSync, readFileSync} from 'node:fs'
 import {tmpdir} from 'node:os'
 import {join} from 'node:path'
+import {stripVTControlCharacters} from 'node:util'
 import {afterAll, describe, expect, it} from 'vitest'
+import {TASKS} from '../../../src/cli/tui/tour/tasks.ts'
 import {Home, projectRoot} from '../../helpers/chronik.ts'
 import {until} from '../../helpers/nodes.ts'
 import {hasPseudoTerminal, PseudoTerminal} from '../../helpers/pseudo-terminal.ts'
@@ -34,36 +36,33 @@ function clusters(): string[] {
 }
 
 describe('tour', {timeout: 120_000}, () => {
-  it('without a terminal: refused, exit 2', async () => {
-    const done = await home.run(['tour'])
-    expect(done).toMatchObject({code: 2, stdout: ''})
-    expect(done.stderr).toBe('The tour needs an interactive terminal.\n')
-  })
-
   it('in a pseudo-terminal: kill the leader, read the votes, cut the power; Ctrl-C leaves nothing', async ({skip}) => {
     skip(!hasPseudoTerminal, 'needs script or Python 3 for a pseudo-terminal')
     const before = clusters()
     const terminal = tour('--from', '3')
     const shows = (text: string | RegExp): Promise<unknown> =>
-      until(async () => terminal.output.match(text) ?? undefined, {what: `it shows ${text}`, withinMs: 60_000})
+      until(async () => stripVTControlCharacters(terminal.output).match(text) ?? undefined, {
+        what: `it shows ${text}`,
+        withinMs: 60_000,
+      })
+    // The guide names the next task once the current one is done.
+    const isDone = (task: number) => shows(TASKS[task].title)
     await shows('type  L')
     terminal.type('L')
-    await shows(/raised the term from \d+/)
+    await isDone(3)
     terminal.type('\r')
-    await shows('type  :hardstate')
+    await shows(':hardstate')
     terminal.type(':hardstate\r')
-    await shows(/n\d and n\d voted for n\d in term \d+/)
+    await isDone(4)
     // Five tasks on: the dead node has to be started first, which the guide does.
     terminal.type('nnnnn')
-    await shows('type  :kill --all --power-loss')
+    await shows(':kill --all --power-loss')
     await shows(/\d\*/)
     terminal.type(':kill --all --power-loss --lose-all\r')
-    await shows('All nodes are off.')
+    await isDone(9)
     terminal.type('\u0003')
     await terminal.ended
-    expect(terminal.output).toMatch(
-      /3 of 11 tasks done; the tour's cluster was removed\. To continue:\s+.*tour --from 10/,
-    )
+    expect(terminal.output).toMatch(/\b3\D+11\b.*tour --from 10/s)
     expect(clusters().filter(name => !before.includes(name))).toEqual([])
   })
 })

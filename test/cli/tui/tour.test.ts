@@ -1,13 +1,10 @@
-import {readFileSync, writeFileSync} from 'node:fs'
-import {join} from 'node:path'
-import {fileURLToPath} from 'node:url'
 import {describe, expect, it} from 'vitest'
 import type {FaultView} from '../../../src/base/contracts/faults.ts'
 import type {ClusterSnapshot, NodeView} from '../../../src/base/contracts/supervisor-protocol.ts'
 import type {Effect} from '../../../src/cli/tui/effects.ts'
 import {pressed} from '../../../src/cli/tui/keys.ts'
 import {plainText} from '../../../src/cli/tui/lines.ts'
-import type {Model, StoredVote} from '../../../src/cli/tui/model.ts'
+import type {Model, StoredVote, Tour} from '../../../src/cli/tui/model.ts'
 import {type Input, reduce} from '../../../src/cli/tui/reduce.ts'
 import {guided, tourFrom} from '../../../src/cli/tui/tour/guide.ts'
 import {guideRows} from '../../../src/cli/tui/tour/guide-pane.ts'
@@ -16,13 +13,15 @@ import type {Action} from '../../../src/cluster/faults/catalogue.ts'
 import {logsOf} from '../../cluster/replica-logs/sample.ts'
 import {drawn, empty, event, figure, NOW, snapshot, upNode} from './sample.ts'
 
+/** Positions in `TASKS`. */
+const TASK = {find: 0, kill: 2, votes: 3, restart: 4, isolate: 5, heal: 6, majority: 7, cutPower: 8, restorePower: 9}
+
 /** Somebody on a tour: what happens and what is typed, and what the guide has ordered. */
 class Guest {
   model: Model
   readonly effects: Effect[] = []
 
-  constructor(title: string, shown: ClusterSnapshot) {
-    const at = TASKS.findIndex(task => task.title === title)
+  constructor(at: number, shown: ClusterSnapshot) {
     this.model = {...empty({name: 'tour'}), tour: tourFrom(at)}
     if (TASKS[at].showsLogs) this.model = reduce(this.model, figure(100))
     this.sees(shown)
@@ -51,6 +50,12 @@ class Guest {
 
   get ordered(): Action[] {
     return this.effects.flatMap(o => (o.effect === 'act' ? [o.action] : []))
+  }
+
+  /** Expects the state of the task, and that the guide's text is that of the snapshot. */
+  expectGuide(state: Tour['state']): void {
+    expect(this.model.tour?.state).toBe(state)
+    expect(this.reads).toMatchSnapshot()
   }
 
   get reads(): string {
@@ -88,79 +93,78 @@ const hardStates = (...votes: StoredVote[]): Input => ({
 
 describe('tour', () => {
   it('the leader is found when it is selected; of a follower it says that it is one', () => {
-    const guest = new Guest('Find the leader', cluster(2, 4))
+    const guest = new Guest(TASK.find, cluster(2, 4))
     expect(guest.model.selected).not.toBe(2)
     guest.types('3')
-    expect(guest.reads).toContain('n3 is a follower')
+    guest.expectGuide('asked')
     guest.types('2')
-    expect(guest.reads).toMatch(/^Done\. n2 is the leader in term 4\. .*Enter {2}next: Write to it$/)
+    guest.expectGuide('done')
   })
 
   it('the leader is killed when another leads a higher term; a dead follower is not what was asked for', () => {
-    const guest = new Guest('Kill the leader', cluster(2, 4))
+    const guest = new Guest(TASK.kill, cluster(2, 4))
     guest.sees(cluster(2, 4, {3: DEAD}))
-    expect(guest.reads).toContain('You killed n3, but n2 is still the leader')
+    guest.expectGuide('asked')
     guest.sees(cluster(0, 4, {2: DEAD}))
-    expect(guest.reads).not.toContain('Done')
+    expect(guest.model.tour?.state).toBe('asked')
     guest.sees(cluster(1, 5, {2: DEAD}))
-    expect(guest.reads).toContain('n1 became a candidate, raised the term from 4 to 5')
+    guest.expectGuide('done')
   })
 
   it('a group that had no leader when the task was asked is looked at from when it has one', () => {
-    const guest = new Guest('Kill the leader', cluster(0, 0))
+    const guest = new Guest(TASK.kill, cluster(0, 0))
     guest.model = {...guest.model, tour: {...tourFrom(2), state: 'asked', before: guest.model}}
     guest.sees(cluster(3, 1))
-    expect(guest.reads).not.toContain('Done')
+    expect(guest.model.tour?.state).toBe('asked')
     guest.sees(cluster(1, 2, {3: DEAD}))
-    expect(guest.reads).toContain('Done. n3 stopped responding')
+    guest.expectGuide('done')
   })
 
   it('votes are told as the disks have them', () => {
-    const guest = new Guest('Read the vote on the disk', cluster(1, 5, {2: DEAD}))
+    const guest = new Guest(TASK.votes, cluster(1, 5, {2: DEAD}))
     guest.types(...':hardstate', 'enter')
     expect(guest.effects).toMatchObject([{effect: 'run', words: ['hardstate']}])
     guest.happens(hardStates({node: 1, term: 5, vote: 1}, {node: 2, term: 4, vote: 2}, {node: 3, term: 5, vote: 1}))
-    expect(guest.reads).not.toContain('Done')
+    expect(guest.model.tour?.state).toBe('asked')
     guest.happens({what: 'result', id: guest.model.command.id, text: '', ok: true})
-    expect(guest.reads).toContain('n1 and n3 voted for n1 in term 5')
-    expect(guest.reads).toContain('n2 missed the election: its disk still has term 4')
+    guest.expectGuide('done')
   })
 
   it('votes are also read in the pane of the WAL, the newest of each disk', () => {
-    const guest = new Guest('Read the vote on the disk', cluster(1, 5, {2: DEAD}))
+    const guest = new Guest(TASK.votes, cluster(1, 5, {2: DEAD}))
     guest.happens(hardStates({node: 3, term: 4, vote: 2}, {node: 3, term: 5, vote: 1}))
-    expect(guest.reads).not.toContain('Done')
+    expect(guest.model.tour?.state).toBe('asked')
     guest.types('w')
-    expect(guest.reads).toContain('Done. n3 voted for n1 in term 5, as recorded on disk. The Raft paper')
+    guest.expectGuide('done')
   })
 
   it('a dead node is back when it has caught up, and not before', () => {
-    const guest = new Guest('Restart the killed node', cluster(1, 5, {2: DEAD}))
+    const guest = new Guest(TASK.restart, cluster(1, 5, {2: DEAD}))
     expect(guest.reads).toContain('type  2  s')
     guest.sees(cluster(1, 5, {2: {lag: 9}}))
-    expect(guest.reads).not.toContain('Done')
+    expect(guest.model.tour?.state).toBe('asked')
     guest.sees(cluster(1, 5))
-    expect(guest.reads).toContain('Done. n2 is back in term 5')
+    guest.expectGuide('done')
   })
 
   it('a leader is cut off when the others have another; a dead one is told apart', () => {
-    const guest = new Guest('Isolate the leader', cluster(1, 5))
+    const guest = new Guest(TASK.isolate, cluster(1, 5))
     guest.sees(cluster(2, 6, {1: DEAD}))
-    expect(guest.reads).toContain('n1 is down, not isolated')
+    guest.expectGuide('asked')
     guest.sees(cluster(2, 6, {1: {...CUT, role: 'leader', term: 5}}))
-    expect(guest.reads).toContain('The majority elected n2 in term 6')
+    guest.expectGuide('done')
   })
 
   it('the network is healed when all are in one term', () => {
-    const guest = new Guest('Heal the network', cluster(2, 6, {1: {...CUT, role: 'leader', term: 5}}))
+    const guest = new Guest(TASK.heal, cluster(2, 6, {1: {...CUT, role: 'leader', term: 5}}))
     guest.sees(cluster(2, 6, {1: {term: 5}}))
-    expect(guest.reads).not.toContain('Done')
+    expect(guest.model.tour?.state).toBe('asked')
     guest.sees(cluster(2, 6))
-    expect(guest.reads).toContain('Done. n1 did: a node becomes a follower when it sees a higher term, here 6')
+    guest.expectGuide('done')
   })
 
   it('healing is complete once the pane has seen the tail replaced, and names its index', () => {
-    const guest = new Guest('Heal the network', cluster(2, 6, {1: {...CUT, role: 'leader', term: 5}}))
+    const guest = new Guest(TASK.heal, cluster(2, 6, {1: {...CUT, role: 'leader', term: 5}}))
     const logs = (own: string): Input => ({
       what: 'replicas',
       group: 'load/0',
@@ -175,7 +179,7 @@ describe('tour', () => {
   })
 
   it('a task on the replica logs starts the load once, and waits for its first write', () => {
-    const guest = new Guest('Restart the killed node', cluster(1, 5, {2: DEAD}))
+    const guest = new Guest(TASK.restart, cluster(1, 5, {2: DEAD}))
     guest.sees(cluster(1, 5))
     guest.types('n')
     expect(guest.effects).toEqual([{effect: 'load', on: true}])
@@ -185,43 +189,41 @@ describe('tour', () => {
   })
 
   it('the majority is lost with the second node', () => {
-    const guest = new Guest('Lose the majority', cluster(2, 6))
+    const guest = new Guest(TASK.majority, cluster(2, 6))
     guest.sees(cluster(2, 6, {1: DEAD}))
-    expect(guest.reads).toContain('Without n1, 2 of 3 are still a majority')
+    guest.expectGuide('asked')
     guest.sees(cluster(2, 6, {1: DEAD, 3: DEAD}))
-    expect(guest.reads).toContain('Done. n2 is alone')
+    guest.expectGuide('done')
   })
 
   it('the power is cut when the journal says so of every node; a mere kill is told apart', () => {
     const all = cluster(0, 6, {1: DEAD, 2: DEAD, 3: DEAD})
-    const guest = new Guest('Cut the power', cluster(2, 6))
+    const guest = new Guest(TASK.cutPower, cluster(2, 6))
     expect(guest.ordered).toMatchObject([{do: 'disk', who: {nodes: [1, 3]}}])
     guest.sees({...cluster(2, 6), faults: [{kind: 'disk'} as FaultView]})
     guest.sees(all)
-    expect(guest.reads).toContain('stopped without a power loss')
+    guest.expectGuide('asked')
     guest.happens(powerLoss(1), powerLoss(2))
-    expect(guest.reads).not.toContain('Done')
+    expect(guest.model.tour?.state).toBe('asked')
     guest.happens(powerLoss(3))
-    expect(guest.reads).toContain('Done. All nodes are off. 1,536 bytes were not yet fsynced')
+    guest.expectGuide('done')
   })
 
   it('after a power cut the load has the last word, also when writes are missing', () => {
-    for (const [missing, words] of [
-      [0, 'All 6,204 acknowledged writes survived'],
-      [3, '3 of 6,204 acknowledged writes are missing'],
-    ] as const) {
-      const guest = new Guest('Restore the power', cluster(0, 6, {1: DEAD, 2: DEAD, 3: DEAD}))
+    for (const missing of [0, 3]) {
+      const guest = new Guest(TASK.restorePower, cluster(0, 6, {1: DEAD, 2: DEAD, 3: DEAD}))
       guest.happens(figure(6_204))
       guest.sees(cluster(3, 7))
-      expect(guest.reads).not.toContain('Done')
+      expect(guest.model.tour?.state).toBe('asked')
       guest.happens(event('12:41:07.000', 'load', 'read back', {acked: 6_204, missing, after: '3 nodes down'}))
-      expect(guest.reads).toContain(words)
+      expect(/\b3 \D+6,204/.test(guest.reads)).toBe(missing > 0)
+      guest.expectGuide('done')
     }
   })
 
   it('a task that needs another cluster than there is gets one, by one action', () => {
-    const guest = new Guest('Restart the killed node', cluster(1, 5))
-    expect(guest.reads).toContain('Preparing the cluster')
+    const guest = new Guest(TASK.restart, cluster(1, 5))
+    guest.expectGuide('preparing')
     guest.sees(cluster(1, 5))
     guest.happens({what: 'result', id: guest.model.command.id, text: 'killed', ok: true})
     guest.sees(cluster(1, 5))
@@ -231,7 +233,7 @@ describe('tour', () => {
   })
 
   it('n skips, N goes back, a begins again, and Enter goes on only from what is done', () => {
-    const guest = new Guest('Find the leader', cluster(2, 4))
+    const guest = new Guest(TASK.find, cluster(2, 4))
     guest.types('enter')
     expect(guest.model.tour?.at).toBe(0)
     guest.types('n')
@@ -245,8 +247,8 @@ describe('tour', () => {
   })
 
   it('what is asked fits its rows in the smallest terminal, with room for a word about what was done instead', () => {
-    for (const {title} of TASKS) {
-      const guest = new Guest(title, cluster(0, 6, {1: DEAD, 2: DEAD, 3: DEAD}))
+    for (const [at, {title}] of TASKS.entries()) {
+      const guest = new Guest(at, cluster(0, 6, {1: DEAD, 2: DEAD, 3: DEAD}))
       const asked = {...guest.model, tour: guest.model.tour && {...guest.model.tour, state: 'asked' as const}}
       const rows = guideRows({...asked, tour: {...asked.tour, before: asked}} as Model, 76).map(plainText)
       expect(
@@ -256,18 +258,15 @@ describe('tour', () => {
     }
   })
 
-  it('80x24: guide, nodes and events', () => {
-    const guest = new Guest('Kill the leader', cluster(2, 4))
+  it('80x24: guide, nodes and events', async () => {
+    const guest = new Guest(TASK.kill, cluster(2, 4))
     guest.happens(figure(6_204), event('12:40:58.101', 'fault', 'n3 kill SIGKILL pid 48213 by tour (pid 512)'))
     guest.sees(cluster(2, 4, {3: DEAD}))
-    const path = join(fileURLToPath(new URL('frames/', import.meta.url)), 'tour-80x24.txt')
-    const got = drawn(guest.model, {columns: 80, rows: 24})
-    if (process.env.REWRITE_FRAMES === '1') writeFileSync(path, got)
-    expect(got).toBe(readFileSync(path, 'utf8'))
+    await expect(drawn(guest.model, {columns: 80, rows: 24})).toMatchFileSnapshot('frames/tour-80x24.txt')
   })
 
   it('when its cluster has ended it says how to go on, and takes no more actions', () => {
-    const guest = new Guest('Lose the majority', cluster(2, 4))
+    const guest = new Guest(TASK.majority, cluster(2, 4))
     guest.happens({what: 'gone', gone: {word: 'DOWN', atMs: NOW, by: 'by chronik cluster down'}})
     expect(guest.reads).toContain('chronik tour --from 8')
     guest.types('u', ':', 'n')

@@ -43,13 +43,13 @@ describe('the diagnosis of a node', () => {
   })
 
   it('says why there is no prediction', async () => {
-    expect((await verified({whyUndecided: 'of a reason'}, false)).lines[0]).toMatch(/start: of a reason/)
+    expect((await verified({whyUndecided: 'of a reason'}, false)).lines[0]).toMatch(/of a reason/)
   })
 
   it('ends with the next step and its loss, within 80 columns', async () => {
     expect((await verified({nextSteps: [STEP]})).rows).toMatchObject([{nextSteps: [STEP]}])
     const {lines} = await verified({nextSteps: [STEP], files: [{...FILE, checked: true}]}, false)
-    expect(lines.slice(-2)).toEqual(['    broker remove n1', '  This loses nothing.'])
+    expect(lines.slice(-2)).toEqual(['    broker remove n1', expect.stringContaining(STEP.loses)])
     expect(lines.slice(1).filter(line => line.length > 80)).toEqual([])
   })
 })
@@ -61,13 +61,13 @@ describe('the script of a step', () => {
 
   it('is left out on a terminal, where the step keeps its loss and names the flag that prints it', async () => {
     const text = await printed({width: 80})
-    expect(text).toMatch(/Do one\.\n.*--step 1\.\n.*loses one\.\n- Do two\.\n.*--step 2\./)
+    expect(text).toMatch(/Do one\.\n.*--step 1\.\n.* one\.\n- Do two\.\n.*--step 2\./)
     expect(text).not.toMatch(/^ +\($/m)
   })
 
   it.each([80, undefined])('is printed alone with --step (width %s)', async width => {
     const text = await printed({width, step: 2})
-    expect(text).toMatch(/Paste all.*\n- Do two\.\n +\(\n +two\n +\)\n +This loses two/s)
+    expect(text).toMatch(/\n- Do two\.\n +\(\n +two\n +\)\n +.* two/)
     expect(text).not.toContain('Do one')
   })
 
@@ -75,7 +75,10 @@ describe('the script of a step', () => {
     expect((await printed({})).match(/^ +\($/gm)).toHaveLength(2)
   })
 
-  it('is refused for a step that does not exist', () => expect(printed({step: 3})).rejects.toThrow('no step 3'))
+  it('is refused for a step that does not exist', () =>
+    expect(printed({step: 3})).rejects.toThrowErrorMatchingInlineSnapshot(
+      `[ChronikError: There is no step 3. Run the command without --step to see the steps.]`,
+    ))
 })
 
 describe('a file that is not checked', () => {

@@ -16,7 +16,8 @@ it('wal diff wraps its sentences on a terminal, and keeps each on one line in a 
     return inspection.lines.flatMap(text => text.split('\n'))
   }
   const [terminal, pipe] = [await linesAt(80), await linesAt()]
-  expect(terminal.filter(line => line.length > 80)).toEqual([])
-  expect(pipe.filter(line => line.length > 80).join()).toContain('not fully readable: ')
+  // A long path cannot be wrapped.
+  expect(terminal.filter(line => line.length > 80 && line.trim().includes(' '))).toEqual([])
+  expect(pipe.filter(line => line.length > 80 && line.trim().includes(' '))).not.toEqual([])
   expect(terminal.join(' ').split(/ +/)).toEqual(pipe.join(' ').split(/ +/))
 })

@@ -7,9 +7,10 @@ import {nodeFiles} from '../../../src/base/io/node/read-only-files.ts'
 import {formatOf} from '../../../src/engines/disk/format.ts'
 import {findOtherFormat} from '../../../src/engines/wal/other-formats.ts'
 import {SegmentBuilder} from '../../engines/wal/fixtures.ts'
-import {Home, projectRoot} from '../../helpers/chronik.ts'
+import {projectRoot} from '../../helpers/chronik.ts'
+import {InProcessHome} from '../in-process.ts'
 
-const home = new Home()
+const home = new InProcessHome()
 afterAll(() => home.remove())
 
 const ZERO = '0'.repeat(20)
@@ -28,7 +29,7 @@ function file(name: string, bytes: Uint8Array | string): string {
 }
 
 it.each<[string, Uint8Array | string, string | undefined]>([
-  ['0000000000000000-0000000000000000.wal', etcd, 'etcd WAL; name its data directory'],
+  ['0000000000000000-0000000000000000.wal', etcd, expect.stringContaining('etcd WAL')],
   ['db', withMagic('\xed\xda\x0c\xed', 16), 'bolt database'],
   ['00000001.wal', withMagic('RAWA\x01'), 'RabbitMQ quorum queue'],
   [`${ZERO}.index`, withMagic('OSII'), 'RabbitMQ stream'],

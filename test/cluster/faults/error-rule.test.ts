@@ -1,13 +1,14 @@
 import {expect, it} from 'vitest'
-import {kafkaApi} from '../../../src/base/contracts/kafka-apis.ts'
 import {UsageError} from '../../../src/base/errors.ts'
 import {kafkaError} from '../../../src/cluster/faults/errors/error-names.ts'
 import {errorRule, type RequestFailure} from '../../../src/cluster/faults/errors/error-rule.ts'
 import {layoutOf} from '../../../src/cluster/faults/errors/layouts.ts'
 import {topicNamesRule} from '../../../src/cluster/faults/errors/topic-names.ts'
 import {Interceptor} from '../../../src/cluster/faults/interceptor.ts'
-import {API_VERSIONS, decodeFrame, encodeFrame, type Struct} from '../../../src/protocol/kafka/frames.ts'
-import {API_CODECS} from '../../../src/protocol/kafka/generated/apis.ts'
+import {kafkaApi} from '../../../src/protocol/kafka/api-names.ts'
+import {decodeFrame, encodeFrame, type Struct} from '../../../src/protocol/kafka/frames.ts'
+import {API_KEYS} from '../../../src/protocol/kafka/generated/api-keys.ts'
+import {APIS_BY_KEY} from '../../../src/protocol/kafka/generated/apis.ts'
 
 const [PRODUCE, FETCH, METADATA] = [0, 1, 3]
 const ORDERS = {name: 'orders', topic: 'orders', topicId: 'ab'.repeat(16)}
@@ -24,7 +25,8 @@ function connection(...failures: RequestFailure[]) {
     interceptor.fromClient(encodeFrame('request', header, request))
     interceptor.fromNode(encodeFrame('response', header, response))
     const [toBroker, toClient] = sent.splice(0)
-    const broker = toBroker.readInt16BE(4) === API_VERSIONS ? undefined : decodeFrame('request', header, toBroker)
+    const broker =
+      toBroker.readInt16BE(4) === API_KEYS.ApiVersions ? undefined : decodeFrame('request', header, toBroker)
     return {broker, client: decodeFrame('response', header, toClient), bytes: toClient.length}
   }
   exchange(METADATA, 12, {}, {topics: [ORDERS]})
@@ -79,7 +81,7 @@ it('a failed partition of a fetch has no records, and the session continues', ()
 it('every version of every supported API returns the error', () => {
   const nested = (path: string[], item: unknown) =>
     path.reduceRight((inner, field) => ({[field]: [inner]}), item) as Struct
-  for (const [key, {first, last}] of API_CODECS)
+  for (const [key, {first, last}] of APIS_BY_KEY)
     for (let version = first; version <= last; version++) {
       const api = kafkaApi(String(key)).name
       const layout = layoutOf(api, {version, code: 44, scope: undefined})

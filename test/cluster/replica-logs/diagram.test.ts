@@ -7,36 +7,85 @@ import {lastIndexOf} from '../../../src/cluster/replica-logs/model.ts'
 import {drawLogs} from '../../../src/cluster/replica-logs/text.ts'
 import {logsOf, replicaOf} from './sample.ts'
 
+/** The notes of each replica, which must have these numbers in them. */
+function withNumbers(notes: string[][], numbers: number[][]): string[][] {
+  expect(notes.map(some => some.join(' ').match(/\d+/g)?.map(Number) ?? [])).toEqual(numbers)
+  return notes
+}
+
 const notesOf = (...logs: string[]) => compareReplicas(logsOf(...logs)).map(({notes}) => notes)
 
 describe('comparing replica logs', () => {
   it("marks a deposed leader's tail, although it is longer and still claims to lead", () => {
     const [old, current] = compareReplicas(logsOf('LEADER 4x8 | 4x9', 'LEADER 4x9 5x2 |'))
     expect(old.marks).toMatchObject([{from: 10, to: 17}])
-    expect(old.notes).toEqual(['diverges at 10', '8 uncommitted'])
+    expect(withNumbers([old.notes], [[10, 8]])).toMatchInlineSnapshot(`
+      [
+        [
+          "diverges at 10",
+          "8 uncommitted",
+        ],
+      ]
+    `)
     expect(current.marks).toEqual([])
   })
 
   it('finds the divergence through a follower if the leader has compacted it', () => {
-    expect(notesOf('LEADER S35 2x9 |', '1x34 2x10 |', '1x34 | 1')).toEqual([
-      [],
-      [],
-      ['diverges at 35', '1 uncommitted'],
-    ])
+    expect(
+      withNumbers(notesOf('LEADER S35 2x9 |', '1x34 2x10 |', '1x34 | 1'), [[], [], [35, 1]]),
+    ).toMatchInlineSnapshot(`
+      [
+        [],
+        [],
+        [
+          "diverges at 35",
+          "1 uncommitted",
+        ],
+      ]
+    `)
   })
 
   it('does not call entries uncommitted that the leader has committed', () => {
-    expect(notesOf('LEADER 1x9 | 1', '1x5 | 1x2 ~ 1')).toEqual([['1 uncommitted'], ['1 not fsynced', '2 behind']])
+    expect(withNumbers(notesOf('LEADER 1x9 | 1', '1x5 | 1x2 ~ 1'), [[1], [1, 2]])).toMatchInlineSnapshot(`
+      [
+        [
+          "1 uncommitted",
+        ],
+        [
+          "1 not fsynced",
+          "2 behind",
+        ],
+      ]
+    `)
   })
 
   it('says nothing about a commit index or an fsync that is not known', () => {
-    expect(notesOf('1x9', '1x9', '')).toEqual([[], [], ['9 behind']])
+    expect(withNumbers(notesOf('1x9', '1x9', ''), [[], [], [9]])).toMatchInlineSnapshot(`
+      [
+        [],
+        [],
+        [
+          "9 behind",
+        ],
+      ]
+    `)
   })
 
   it('sets the log of a deleted topic apart, although its term is higher', () => {
     const logs = logsOf('7x9', '1x2', '1')
     for (const [i, topicId] of ['old', 'new', 'new'].entries()) logs.replicas[i].topicId = topicId
-    expect(compareReplicas(logs).map(({notes}) => notes)).toEqual([['another topic ID'], [], ['1 behind']])
+    const notes = compareReplicas(logs).map(({notes}) => notes)
+    expect(withNumbers(notes, [[], [], [1]])).toMatchInlineSnapshot(`
+      [
+        [
+          "another topic ID",
+        ],
+        [],
+        [
+          "1 behind",
+        ],
+      ]
+    `)
   })
 
   it('counts missing entries, and only existing ones as not fsynced', () => {
@@ -44,10 +93,18 @@ describe('comparing replica logs', () => {
       {name: 'a', runs: [{from: 5, to: 6, term: 1}], synced: 0},
       {name: 'b', runs: [], synced: -1},
     ]
-    expect(compareReplicas({...logsOf(), replicas}).map(({notes}) => notes)).toEqual([
-      ['4 missing', '2 not fsynced'],
-      ['6 behind'],
-    ])
+    const notes = compareReplicas({...logsOf(), replicas}).map(({notes}) => notes)
+    expect(withNumbers(notes, [[4, 2], [6]])).toMatchInlineSnapshot(`
+      [
+        [
+          "4 missing",
+          "2 not fsynced",
+        ],
+        [
+          "6 behind",
+        ],
+      ]
+    `)
   })
 
   it('prefers a later term to a longer log when there is no leader', () => {
@@ -91,6 +148,7 @@ describe('the diagram', () => {
           expect(columns.map(column => includes(column, replica.commit ?? 0))).toEqual(cells.map(c => c.isCommit))
         }
       }),
+      {numRuns: 40},
     )
   })
 

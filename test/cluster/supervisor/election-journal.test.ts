@@ -15,11 +15,14 @@ test('journal: who stands and who leads is said once, however often nodes tell i
   tell(1, 'leader', 2)
   tell(2, 'leader', 3)
   tell(2, 'candidate', 4)
-  expect(lines).toEqual([
-    'n1 candidate at term 2',
-    'n1 LEADER at term 2, votes n1 n3',
-    'n2 candidate at term 3',
-    'n2 LEADER at term 3',
-    'n2 candidate at term 4',
-  ])
+  expect(lines).toHaveLength(5)
+  expect(lines).toMatchInlineSnapshot(`
+    [
+      "n1 candidate at term 2",
+      "n1 LEADER at term 2, votes n1 n3",
+      "n2 candidate at term 3",
+      "n2 LEADER at term 3",
+      "n2 candidate at term 4",
+    ]
+  `)
 })

@@ -63,21 +63,30 @@ describe('two brokers with three separate controllers', () => {
       [3, 4, 5],
       [3, 4],
     ])
-    expect(() => selected('follower', [5])).toThrow('selects no node')
+    expect(() => selected('follower', [5])).toThrowErrorMatchingInlineSnapshot(
+      `[ChronikError: --follower selects no node: n5 is the only member of meta/0. Select brokers by id, with --brokers, or with -t TOPIC.]`,
+    )
   })
 
   it('cannot be started again with another layout', async () => {
     create(dir, spec)
     const place = {name: 'x', dir}
-    await expect(dryRun({place, nodes: 2, controllers: 3})).resolves.toContain(`start again x in ${dir}`)
+    await expect(dryRun({place, nodes: 2, controllers: 3})).resolves.toContainEqual(expect.stringContaining(dir))
     for (const other of [{controllers: 0}, {controllers: 1}, {nodes: 5}])
-      await expect(dryRun({place, ...other})).rejects.toThrow('x has 2 brokers + 3 controllers; you asked for')
+      await expect(dryRun({place, ...other})).rejects.toMatchObject({
+        exitCode: 5,
+        message: expect.stringMatching(/x .*2 .*3 /),
+      })
   })
 })
 
 it('an engine must support the layout', async () => {
-  await expect(newSpec({name: 'x', controllers: 1})).rejects.toThrow('embedded has no separate controllers')
-  await expect(newSpec({name: 'x', engine: 'kafka', controllers: 7})).rejects.toThrow('including its controllers')
+  await expect(newSpec({name: 'x', controllers: 1})).rejects.toThrowErrorMatchingInlineSnapshot(
+    `[ChronikError: The engine embedded has no separate controllers. Use --engine kafka, or an engine file that sets separateControllers.]`,
+  )
+  await expect(newSpec({name: 'x', engine: 'kafka', controllers: 7})).rejects.toThrowErrorMatchingInlineSnapshot(
+    `[ChronikError: A new cluster of --engine kafka has at most 9 nodes, including its controllers.]`,
+  )
 })
 
 it.each([

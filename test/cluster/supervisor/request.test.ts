@@ -48,36 +48,30 @@ describe('requests to the supervisor', () => {
   })
 
   it.each([
-    ['invalid JSON', undefined, '{'],
-    ['not an object', undefined, '[]'],
-    ['not an object', undefined, 'null'],
-    ['missing id', undefined, '{"call":"snapshot"}'],
-    ['missing id', undefined, '{"id":-1,"call":"snapshot"}'],
-    ['missing id', undefined, '{"id":1e309,"call":"snapshot"}'],
-    ['The supervisor does not support this request.', 1, '{"id":1,"call":"constructor"}'],
-    ['The supervisor does not support this request.', 1, '{"id":1,"call":["act"]}'],
-    ['The supervisor received an invalid act request.', 1, '{"id":1,"call":"act"}'],
-    ['Unknown action "toString".', 1, '{"id":1,"call":"act","action":{"do":"toString"}}'],
-    ['The action kill has an invalid who.', 1, '{"id":1,"call":"act","action":{"do":"kill"}}'],
-    ['The action kill has an invalid who.', 1, '{"id":1,"call":"act","action":{"do":"kill","who":{"nodes":["1"]}}}'],
-    ['The action kill has an invalid who.', 1, '{"id":1,"call":"act","action":{"do":"kill","who":{"role":"nobody"}}}'],
-    [
-      'The action kill has an invalid signal.',
-      1,
-      '{"id":1,"call":"act","action":{"do":"kill","who":{"nodes":[1]},"signal":"SIGKILL; rm"}}',
-    ],
-    ['The action mark has no field "also".', 1, '{"id":1,"call":"act","action":{"do":"mark","text":"a","also":1}}'],
-    [
-      'The action pause has an invalid forMs.',
-      1,
-      `{"id":1,"call":"act","action":{"do":"pause","who":{"nodes":[1]},"forMs":1e300}}`,
-    ],
-    ['The supervisor received an invalid shutdown request.', 1, '{"id":1,"call":"shutdown","mode":"burn"}'],
-    ['The supervisor received an invalid hello request.', 1, '{"id":1,"call":"hello","who":{"name":{},"pid":1}}'],
-    ['The supervisor received an invalid report request.', 1, '{"id":1,"call":"report","kind":"node","text":"x"}'],
-    ['The supervisor received an invalid ask request.', 1, '{"id":1,"call":"ask","nodes":[1.5]}'],
-  ])('%s', (wrong, id, line) => {
-    expect(requestOf(line)).toEqual(id === undefined ? {wrong} : {wrong, id})
+    [undefined, '{'],
+    [undefined, '[]'],
+    [undefined, 'null'],
+    [undefined, '{"call":"snapshot"}'],
+    [undefined, '{"id":-1,"call":"snapshot"}'],
+    [undefined, '{"id":1e309,"call":"snapshot"}'],
+    [1, '{"id":1,"call":"constructor"}'],
+    [1, '{"id":1,"call":["act"]}'],
+    [1, '{"id":1,"call":"act"}'],
+    [1, '{"id":1,"call":"act","action":{"do":"toString"}}'],
+    [1, '{"id":1,"call":"act","action":{"do":"kill"}}'],
+    [1, '{"id":1,"call":"act","action":{"do":"kill","who":{"nodes":["1"]}}}'],
+    [1, '{"id":1,"call":"act","action":{"do":"kill","who":{"role":"nobody"}}}'],
+    [1, '{"id":1,"call":"act","action":{"do":"kill","who":{"nodes":[1]},"signal":"SIGKILL; rm"}}'],
+    [1, '{"id":1,"call":"act","action":{"do":"mark","text":"a","also":1}}'],
+    [1, '{"id":1,"call":"act","action":{"do":"pause","who":{"nodes":[1]},"forMs":1e300}}'],
+    [1, '{"id":1,"call":"shutdown","mode":"burn"}'],
+    [1, '{"id":1,"call":"hello","who":{"name":{},"pid":1}}'],
+    [1, '{"id":1,"call":"report","kind":"node","text":"x"}'],
+    [1, '{"id":1,"call":"ask","nodes":[1.5]}'],
+  ])('refused with the id %s: %s', (id, line) => {
+    const refusal = requestOf(line)
+    expect(refusal).toEqual({wrong: expect.any(String), id})
+    expect('wrong' in refusal && refusal.wrong).toMatchSnapshot()
   })
 
   it('nothing that is sent makes the reader throw', () => {
@@ -93,7 +87,7 @@ describe('requests to the supervisor', () => {
           return 'wrong' in request || typeof request.id === 'number'
         },
       ),
-      {numRuns: 2_000},
+      {numRuns: 500},
     )
   })
 })

@@ -116,7 +116,7 @@ describe("the supervisor's socket", () => {
     odd.socket.write('{"id":3,"call":"act","action":{"do":"kill","who":{"nodes":[-1]}}}\n{"id":4,"call":"snapshot"}\n')
     expect(await lineOf(odd, 0)).toEqual({
       id: 3,
-      error: {code: 'CHRONIK_PROTOCOL', message: 'The action kill has an invalid who.', exitCode: 5},
+      error: {code: 'CHRONIK_PROTOCOL', message: expect.stringMatching(/kill.*who/), exitCode: 5},
     })
     expect((await lineOf(odd, 1)).ok.cluster).toBe('default')
     odd.socket.write('GET / HTTP/1.1\r\n')
@@ -173,7 +173,7 @@ describe("the supervisor's socket", () => {
     for (let id = 1; id <= 1_001; id++) client.socket.write(`{"id":${id},"call":"ask"}\n`)
     expect(await lineOf(client, 0)).toMatchObject({
       id: 1_001,
-      error: {message: 'Too many pending requests (limit: 1000).'},
+      error: {message: expect.stringContaining('1000')},
     })
   })
 
@@ -239,9 +239,7 @@ describe("the supervisor's socket", () => {
       withinMs: 5_000,
     })
     expect(act.mock.calls.map(([action]) => action)).toEqual([{do: 'heal', start: true}])
-    expect(controller.journal.from(1).map(e => e.text)).toEqual([
-      'verify recovery exited without releasing the cluster: nothing to heal',
-    ])
+    expect(controller.journal.from(1).map(e => e.text)).toEqual([expect.stringContaining('verify recovery')])
   })
 
   it('a supervisor that listens and does not answer is told as such, exit 70', async () => {

@@ -15,5 +15,7 @@ it('the supervisor waits for engine options that arrive after it has started', a
   child.stdout.once('data', () => child.stdin.end('{}'))
   const {stderr, stdio} = await child
   expect(stderr).toBe('')
-  expect(JSON.parse(stdio[3])).toMatchObject({failed: {message: expect.stringContaining('is a file')}})
+  expect(JSON.parse(stdio[3])).toMatchObject({
+    failed: {exitCode: 4, message: expect.stringContaining(process.execPath)},
+  })
 })

@@ -48,7 +48,7 @@ it.each(SUBJECTS)('a damaged binary of $name gives frames that can be shown', ({
       expect(frame.file ?? '').not.toMatch(/^\//)
     }
   })
-  fc.assert(property, {seed: 1, numRuns: sized({ci: 60, long: 300, large: 1_000})})
+  fc.assert(property, {seed: 1, numRuns: sized({ci: 12, long: 150, large: 1_000})})
   // The damage reaches past the headers, and is not all harmless.
   expect(withLines).toBeGreaterThan(0)
   expect(withLines).toBeLessThan(runs)

@@ -139,7 +139,7 @@ submit(AIO_WRITE, f, page); os.fsync(f); reap(); os.fsync(f)`,
     expect((await traced(PAGES, collapse(1))).control.whyIncomplete).toBeUndefined()
     const {machine, control} = await traced(PAGES, collapse(4_096))
     skip(machine.tree.m === PAGES.m, 'the file system cannot collapse a range')
-    expect(control.whyIncomplete).toMatch(/ m with fallocate/)
+    expect(control.whyIncomplete).toMatch(/\bm\b.*fallocate/)
   })
 
   test('gives each state the modes, attributes, sockets and names of its time', async () => {

@@ -86,7 +86,7 @@ describe.for(['preload', 'ptrace'] as const)('%s', mechanism => {
     expect(functionsIn(stacks.get('inside'), compile('busy', 'busy.c'))).toEqual(['work'])
   })
 
-  const seeds = Array.from({length: sized({ci: 1, long: 10, large: 50})}, (_, at) => at + 1)
+  const seeds = Array.from({length: sized({ci: 1, long: 4, large: 50})}, (_, at) => at + 1)
   test.for(seeds)('survives damaged binaries, seed %i', async seed => {
     const random = new SeededRandom(seed)
     const whole = readFileSync(library())

@@ -1,8 +1,9 @@
 import {writeFileSync} from 'node:fs'
 import {join} from 'node:path'
 import {afterAll} from 'vitest'
-import {Home} from '../../helpers/chronik.ts'
+import {Home, projectRoot} from '../../helpers/chronik.ts'
 
+export const fake = join(projectRoot, 'test/servers/fake-chronik-server.mjs')
 export const home = new Home()
 afterAll(() => home.remove())
 writeFileSync(join(home.dir, 'recovery.log'), '')

@@ -52,8 +52,10 @@ it('an engine file names crash points, which are listed, and at which its node d
   expect(listed.map(line => JSON.parse(line).name)).toEqual(['recovery', 'tick', 'never'])
   await run('kill 1 --at peer.receive', 2)
   await run('kill 1 --at never --timeout 1s', 3)
-  expect(await run('kill 1 --at tick')).toContain('n1 died at tick')
-  expect(await run('kill 1 --at recovery')).toContain('n1 was started and died at recovery')
+  for (const point of ['tick', 'recovery']) {
+    const {did, lines} = JSON.parse(await run(`kill 1 --at ${point} --json`))
+    expect([did, lines.join()]).toMatchObject([[{node: 1, outcome: 'applied'}], expect.stringContaining(point)])
+  }
   await run('start')
   await run('repair 1', 5)
 })

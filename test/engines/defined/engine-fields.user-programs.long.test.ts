@@ -1,11 +1,14 @@
 // A correct broker passes with the examples of the manual, and without any one optional field.
+
 import {cpSync, readFileSync, writeFileSync} from 'node:fs'
 import {join} from 'node:path'
 import {afterEach, beforeEach, describe, expect, it} from 'vitest'
 import type {EngineCheckResult} from '../../../src/run/engine-check/check.ts'
 import {Home, projectRoot} from '../../helpers/chronik.ts'
-import {sized} from '../../helpers/sized.ts'
+import {sampledTests} from '../../helpers/sampled-tests.ts'
+import {sampled, sized} from '../../helpers/sized.ts'
 
+const slow = sampledTests()
 let home: Home
 beforeEach(() => {
   home = new Home()
@@ -50,10 +53,10 @@ describe("the manual's examples", () => {
     expect(logs).toBeUndefined()
   })
 
-  it('pass verify recovery', () => expectPass('./mine.ts'))
+  slow('pass verify recovery', () => expectPass('./mine.ts'))
 })
 
-it('engine check finds a term that is not the current one, and keeps the logs', async () => {
+slow('engine check finds a term that is not the current one, and keeps the logs', async () => {
   const {parts, logs} = await checked('./engine.ts', {TERM_OF_LAST_ENTRY: '1'})
   expect(parts.filter(({result}) => result === 'fail')).toMatchObject([
     {part: 'state', detail: expect.stringMatching(/^engine\.ts:\d+: .*term 1.*currentTerm/)},
@@ -78,7 +81,7 @@ const FURTHER_OMISSIONS = [
 ]
 const OMISSIONS = sized({long: MAIN_OMISSIONS, large: [...MAIN_OMISSIONS, ...FURTHER_OMISSIONS]})
 
-it.for(OMISSIONS)('a correct broker passes without %s', {timeout: 300_000}, async without => {
+it.for(sampled(OMISSIONS))('a correct broker passes without %s', {timeout: 300_000}, async without => {
   const env = {WITHOUT: without}
   expect((await checked('./engine.ts', env)).parts.filter(({result}) => result === 'fail')).toEqual([])
   await expectPass('./engine.ts', env)

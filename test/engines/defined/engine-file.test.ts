@@ -12,6 +12,7 @@ import {
 import {lackedForSync} from '../../../src/run/promise.ts'
 import {scriptedConfig} from '../../helpers/scripted-node.ts'
 import {tempDir} from '../../helpers/temp-dir.ts'
+import {refusalOf, withoutTempDirs} from '../refusal.ts'
 
 let dir: string
 beforeEach(() => {
@@ -42,40 +43,33 @@ async function launch(path: string, routesFile?: string) {
 
 describe('a mistake in an engine file gives its line and cause', () => {
   it.each([
-    [[COMMAND], 'mine.ts:2: add durability'],
-    [[COMMAND, 'durability: {}'], "mine.ts:4: durability.acknowledged must be 'fsynced' or 'in-page-cache'"],
-    [[PROMISE, COMMAND, 'rules: {acksFromIsr: true}'], 'mine.ts:5: unknown property rules.acksFromIsr'],
-    [[PROMISE, COMMAND, 'variedSettings: () => ({})'], "mine.ts:5: variedSettings needs accepts: ['properties']"],
-    [[PROMISE, COMMAND, 'rules: {recordOverheadBytes: 4097}'], 'mine.ts:5: rules.recordOverheadBytes must be at most'],
-    [
-      [PROMISE, COMMAND, "crashPoints: {points: [{name: 'after:write', means: ''}], arm() {}}"],
-      'mine.ts:5: crashPoints.points[0].name',
-    ],
-    [
-      [PROMISE, COMMAND, "crashPoints: {points: [{name: 'a', means: ''}]}"],
-      'mine.ts:5: crashPoints.arm must be a function',
-    ],
-    [
-      [PROMISE, COMMAND, "crashPoints: {points: ['a', 'a'].map(name => ({name, means: ''})), arm() {}}"],
-      'distinct names',
-    ],
-    [[PROMISE, COMMAND, 'simulatedDisk: {setFaults() {}}'], 'mine.ts:5: simulatedDisk.losePower must be a function'],
-    [[PROMISE, COMMAND, "reports: ['state-hash']"], 'mine.ts:5: reports needs monitor'],
-    [[PROMISE, COMMAND, 'repair: {findDamage() {}, bytesOf() {}, reset() {}}'], 'mine.ts:5: repair needs reports'],
-    [[PROMISE, COMMAND, 'maxNodes: 10'], 'mine.ts:5: maxNodes must be between 1 and 9'],
-    [[PROMISE, 'comand: () => []'], 'mine.ts:4: unknown property comand. Did you mean command?'],
-    [[PROMISE, "command: ['true']"], 'mine.ts:4: command must be a function'],
-    [[PROMISE, 'command: () => [;'], 'mine.ts:4: ParseError'],
-    [[PROMISE, COMMAND, 'maxNodes: three'], 'mine.ts:5: three is not defined'],
-    [[PROMISE, COMMAND, "damage: ['../*']"], 'mine.ts:5: damage[0] must be a pattern inside the data directory'],
-    [[PROMISE, COMMAND, 'rules: {leaderWithin: 5}'], 'Did you mean leaderWithinMs?'],
-    [[PROMISE, COMMAND, 'portLayout: {first: 9, step: 2, offsets: {peer: 1}, listenOffset: 2}'], 'uses a port twice'],
-    [[PROMISE, "command: n => ['true', n.dataDir]"], 'mine.ts:4: command()[1] must be a string, a number or an'],
-    [[PROMISE, "command: n => [\n'true',\nn.listen.http.port]"], 'mine.ts:6: command() failed: Cannot read'],
-    [[PROMISE, COMMAND, "config: async () => ''"], 'mine.ts:5: config() must not be async.'],
-    [[PROMISE, COMMAND, "files: () => ({'../x': ''})"], 'file names without a slash'],
-  ])('%j', async (parts, message) => {
-    await expect(launch(file(...parts))).rejects.toMatchObject({exitCode: 2, message: expect.stringContaining(message)})
+    [[COMMAND], 2],
+    [[COMMAND, 'durability: {}'], 4],
+    [[PROMISE, COMMAND, 'rules: {acksFromIsr: true}'], 5],
+    [[PROMISE, COMMAND, 'variedSettings: () => ({})'], 5],
+    [[PROMISE, COMMAND, 'rules: {recordOverheadBytes: 4097}'], 5],
+    [[PROMISE, COMMAND, "crashPoints: {points: [{name: 'after:write', means: ''}], arm() {}}"], 5],
+    [[PROMISE, COMMAND, "crashPoints: {points: [{name: 'a', means: ''}]}"], 5],
+    [[PROMISE, COMMAND, "crashPoints: {points: ['a', 'a'].map(name => ({name, means: ''})), arm() {}}"], 5],
+    [[PROMISE, COMMAND, 'simulatedDisk: {setFaults() {}}'], 5],
+    [[PROMISE, COMMAND, "reports: ['state-hash']"], 5],
+    [[PROMISE, COMMAND, 'repair: {findDamage() {}, bytesOf() {}, reset() {}}'], 5],
+    [[PROMISE, COMMAND, 'maxNodes: 10'], 5],
+    [[PROMISE, 'comand: () => []'], 4],
+    [[PROMISE, "command: ['true']"], 4],
+    [[PROMISE, 'command: () => [;'], 4],
+    [[PROMISE, COMMAND, 'maxNodes: three'], 5],
+    [[PROMISE, COMMAND, "damage: ['../*']"], 5],
+    [[PROMISE, COMMAND, 'rules: {leaderWithin: 5}'], 5],
+    [[PROMISE, COMMAND, 'portLayout: {first: 9, step: 2, offsets: {peer: 1}, listenOffset: 2}'], 5],
+    [[PROMISE, "command: n => ['true', n.dataDir]"], 4],
+    [[PROMISE, "command: n => [\n'true',\nn.listen.http.port]"], 6],
+    [[PROMISE, COMMAND, "config: async () => ''"], 5],
+    [[PROMISE, COMMAND, "files: () => ({'../x': ''})"], 5],
+  ])('%j', async (parts, line) => {
+    const error = await launch(file(...parts)).catch(thrown => thrown)
+    expect(error).toMatchObject({exitCode: 2, message: expect.stringContaining(`mine.ts:${line}: `)})
+    expect(withoutTempDirs(error.message)).toMatchSnapshot()
   })
 
   it('no default export', async () => {
@@ -114,14 +108,15 @@ it('loads a file with a BOM and CRLF', async () => {
 })
 
 it('names a missing program, with the command', async () => {
-  await expect(launch(file(PROMISE, "command: () => ['./broker', 'a b']"))).rejects.toThrow(
-    `${dir}/broker does not exist.\nCommand: ${dir}/broker 'a b'`,
-  )
+  expect(await refusalOf(() => launch(file(PROMISE, "command: () => ['./broker', 'a b']")))).toMatchInlineSnapshot(`
+    "Cannot start n1: DIR/broker does not exist.
+    Command: DIR/broker 'a b'"
+  `)
 })
 
 it('repeats a format step that failed, and never one that finished', async () => {
   const path = file(PROMISE, COMMAND, `format: n => require('node:fs').renameSync('${dir}/seed', n.dir + '/seed')`)
-  await expect(launch(path)).rejects.toThrow('mine.ts:5: format() failed: ENOENT')
+  await expect(launch(path)).rejects.toThrow(/mine\.ts:5: format\(\).*ENOENT/)
   writeFileSync(join(dir, 'seed'), '')
   await launch(path)
   await launch(path)
@@ -139,15 +134,15 @@ it.each([
 })
 
 it('refuses an option that the engine would ignore', async () => {
-  await expect(chooseEngine(file(PROMISE, COMMAND), {binary: 'x'})).rejects.toThrow('--binary is for')
+  await expect(chooseEngine(file(PROMISE, COMMAND), {binary: 'x'})).rejects.toThrow('--binary')
 })
 
 it('maps a vote to the number of its node, and refuses an unknown id', async () => {
   const disk = "disk: dir => ({hardState: {file: 'tav', term: 3, vote: dir.split('/')[1]}})"
   const read = diskReaderOf((await resolveEngine(file(PROMISE, COMMAND, disk, "nodeId: n => 's' + n"))).engine)!
   expect(read.logsOfNode('/s2')[0].hardState).toMatchObject({file: 'data/tav', term: 3, vote: 2})
-  expect(() => read.logsOfNode('/other')).toThrow(
-    "disk().hardState.vote must be null or the id of a node (see nodeId); got 'other'",
+  expect(() => read.logsOfNode('/other')).toThrowErrorMatchingInlineSnapshot(
+    `[ChronikError: mine.ts:5: disk().hardState.vote must be null or the id of a node (see nodeId); got 'other'.]`,
   )
 })
 
@@ -164,7 +159,7 @@ describe('what a search may vary', () => {
     const subject = await chooseEngine(file(PROMISE, COMMAND, SETTINGS))
     expect(await variedSettingsOf(subject)).toEqual({roll: ['1s']})
     expect(await generatedCallNamesOf(subject)).toEqual([])
-    expect(contractOf(subject).cannot.transfer).toBe('the engine has no `transferLeadership`')
+    expect(contractOf(subject).cannot.transfer).toContain('`transferLeadership`')
   })
 
   it('the names of calls leave out those that are server-wide, or are never drawn', async () => {

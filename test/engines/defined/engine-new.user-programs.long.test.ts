@@ -3,6 +3,7 @@ import {join} from 'node:path'
 import {afterEach, beforeEach, expect, it} from 'vitest'
 import type {Report} from '../../../src/report/report.ts'
 import {Home, projectRoot} from '../../helpers/chronik.ts'
+import {sampled} from '../../helpers/sized.ts'
 
 const SERVERS = {log: 'http-log/broker.mjs', queue: 'http-store/server.mjs', kv: 'http-store/server.mjs'}
 
@@ -22,7 +23,7 @@ async function create(kind: keyof typeof SERVERS, mode = 'correct'): Promise<voi
   writeFileSync(file, readFileSync(file, 'utf8').replace('durability:', 'maxNodes: 1, durability:'))
 }
 
-it.for(['log', 'queue', 'kv'] as const)('engine new --kind %s passes recovery', async kind => {
+it.for(sampled(['log', 'queue', 'kv'] as const))('engine new --kind %s passes recovery', async kind => {
   await create(kind)
   await home.ok('engine', 'check', './mine.ts')
   await home.ok('verify', 'recovery', '--engine', './mine.ts')

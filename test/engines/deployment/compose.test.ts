@@ -1,6 +1,7 @@
 import {expect, it} from 'vitest'
 import {stringify} from 'yaml'
 import {KEYS} from '../../../src/engines/deployment/compose/keys.ts'
+import {refusalOf} from '../refusal.ts'
 import {read} from './read.ts'
 
 const ISR = 'min.insync.replicas'
@@ -46,49 +47,50 @@ it.each([
   expect(read(compose(service), {beside, env: {SHELL_WINS: '2'}}).settings[ISR]).toBe('2')
 })
 
-it.each([
+it.each<[Parameters<typeof compose>, string?]>([
   [[{environment: {[VARIABLE]: '$N'}}], braced('N')],
   [[{environment: {[VARIABLE]: null}}], VARIABLE],
   [[{image: 'apache/kafka:$TAG'}], braced('TAG')],
-  [[{image: 'apache/kafka:3.9.1'}, {image: 'apache/kafka:4.0.0'}], '3.9.1 and 4.0.0'],
-  [[{environment: {KAFKA_NODE_ID: 1}}, {environment: {KAFKA_NODE_ID: 1}}], 'k0 and k1 have the same id'],
-  [[{}, {environment: {KAFKA_NODE_ID: 2}}, {environment: {KAFKA_NODE_ID: 2}}], 'k1 and k2 have the same id'],
-  [[{environment: {KAFKA_NODE_ID: 1}, scale: 3}], 'same id'],
-  [['a:1', 'b:1'].map(address => ({environment: {KAFKA_ZOOKEEPER_CONNECT: address}})), 'different clusters'],
+  [[{image: 'apache/kafka:3.9.1'}, {image: 'apache/kafka:4.0.0'}]],
+  [[{environment: {KAFKA_NODE_ID: 1}}, {environment: {KAFKA_NODE_ID: 1}}]],
+  [[{}, {environment: {KAFKA_NODE_ID: 2}}, {environment: {KAFKA_NODE_ID: 2}}]],
+  [[{environment: {KAFKA_NODE_ID: 1}, scale: 3}]],
+  [['a:1', 'b:1'].map(address => ({environment: {KAFKA_ZOOKEEPER_CONNECT: address}}))],
   [[{environment: {KAFKA_PROCESS_ROLES: '$ROLES'}}], braced('ROLES')],
-  [
-    ['1', '2', '1'].map((value, at) => ({extends: at ? `k${at - 1}` : null, environment: {KAFKA_A: value}})),
-    'disagree',
-  ],
-  [[{image: undefined, build: '.'}], 'the build of k0'],
-  [[{scale: 0}], 'is 0'],
+  [['1', '2', '1'].map((value, at) => ({extends: at ? `k${at - 1}` : null, environment: {KAFKA_A: value}}))],
+  [[{image: undefined, build: '.'}]],
+  [[{scale: 0}]],
   [[{scale: '$N'}], braced('N')],
   [[{profiles: ['a']}, {profiles: ['b']}], 'COMPOSE_PROFILES'],
   [[{deploy: {mode: 'global'}}], 'deploy.mode'],
-  [[{enviroment: {}}], 'unknown key enviroment'],
-  [[{image: undefined, environment: {KAFKA_LISTENERS: 'a'}}], 'no image'],
-  [[{extends: {file: 'oci://a/b', service: 'k'}}], 'remote'],
+  [[{enviroment: {}}], 'enviroment'],
+  [[{image: undefined, environment: {KAFKA_LISTENERS: 'a'}}]],
+  [[{extends: {file: 'oci://a/b', service: 'k'}}]],
   [[{env_file: [{path: '$STAGE.env', required: false}]}], braced('STAGE')],
   [[{command: `sh -c "export ${VARIABLE}=1; /etc/kafka/docker/run"`}], ISR],
   [[{image: 'bitnami/kafka', command: `/opt/bitnami/scripts/kafka/run.sh --override ${ISR}=1`}], ISR],
   [[{volumes: ['./run:/etc/kafka/docker/run']}], '/etc/kafka/docker/run'],
   [[{volumes: ['./absent:/mnt/shared/config']}], 'absent/server.properties'],
   [[{volumes: ['$DIR:/mnt/shared/config']}], braced('DIR')],
-  [[{volumes: ['conf:/mnt/shared/config']}], 'neither a declared volume'],
-  [[{volumes: [{type: 'image', source: 'a', target: '/mnt/shared/config'}]}], 'type image'],
+  [[{volumes: ['conf:/mnt/shared/config']}]],
+  [[{volumes: [{type: 'image', source: 'a', target: '/mnt/shared/config'}]}]],
   [[{volumes_from: ['container:other']}], 'volumes_from'],
-  [[{configs: [{source: 'a', target: CONFIG}]}], 'config a'],
+  [[{configs: [{source: 'a', target: CONFIG}]}]],
   [[{image: 'nats:2', command: '-c /etc/n.conf', volumes: ['./n1.conf:/etc/n.conf']}], 'n1.conf'],
   [[{environment: {KAFKA_DEFAULT_REPLICATION_FACTOR: 3}}], '-n 3'],
   [[{env_file: 'absent.env'}], 'absent.env'],
   [[{volumes: ['./mine:/etc/server.properties']}], './mine'],
-  [[{extends: 'k0'}], 'extends itself'],
+  [[{extends: 'k0'}]],
   [[{image: 'redpandadata/redpanda'}], 'redpanda'],
-])('refuses %j', (services, cause) => expect(() => read(compose(...services))).toThrow(cause))
+])('refuses %j', async (services, value = '') => {
+  const message = await refusalOf(() => read(compose(...services)))
+  expect(message).toContain(value)
+  expect(message).toMatchSnapshot()
+})
 
 it('brokers that disagree are refused until --set decides', () => {
   const text = compose({environment: {[VARIABLE]: 2}}, {environment: {KAFKA_NODE_ID: 2}})
-  expect(() => read(text)).toThrow('2 for k0, 1 for k1')
+  expect(() => read(text)).toThrow(/2 .*k0.* 1 .*k1/)
   expect(read(text, {set: {[ISR]: '2'}}).layout.nodes).toBe(2)
 })
 
@@ -102,7 +104,7 @@ it.each([
 })
 
 it.each(Object.keys(KEYS.service.refused))('refuses %s on a broker, and not on another service', key => {
-  expect(() => read(compose({[key]: 'x'}))).toThrow(`k0 has ${key}`)
+  expect(() => read(compose({[key]: 'x'}))).toThrow(new RegExp(`k0 .*${key}`))
   expect(read(compose({}, {image: 'other', [key]: 'x'})).layout.nodes).toBe(1)
 })
 
@@ -146,15 +148,15 @@ it.each([
   [[{tmpfs: '/tmp'}], 'tmpfs'],
   [[{volumes: [{type: 'tmpfs', target: '/d'}], environment: {KAFKA_LOG_DIRS: '/d/1'}}], 'tmpfs'],
   [[{}, {profiles: ['more']}], 'COMPOSE_PROFILES'],
-  [[{profiles: ['more']}], 'profile more'],
-  [[{extends: {file: 'base.yml', service: 'k0'}}], 'base.yml sets min.insync.replicas'],
+  [[{profiles: ['more']}], 'more'],
+  [[{extends: {file: 'base.yml', service: 'k0'}}], 'base.yml'],
 ])('warns of %j', (services, text) => {
   const beside = {'base.yml': compose({environment: {KAFKA_CFG_MIN_INSYNC_REPLICAS: 2}})}
   expect(read(compose(...services), {beside}).warnings).toContain(text)
 })
 
 it('asks for the nats-server.conf of a NATS service, also beside Kafka', () => {
-  expect(() => read(compose({}, {image: 'nats'}), {engine: 'nats'})).toThrow(/k1 runs NATS.*nats-server.conf/)
+  expect(() => read(compose({}, {image: 'nats'}), {engine: 'nats'})).toThrow(/k1 .*nats-server.conf/)
   expect(() => read(compose({}), {engine: 'nats'})).toThrow('--engine kafka')
 })
 

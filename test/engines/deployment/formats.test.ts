@@ -1,4 +1,5 @@
 import {describe, expect, it} from 'vitest'
+import {refusalOf} from '../refusal.ts'
 import {read, sample} from './read.ts'
 
 const ISR = 'min.insync.replicas'
@@ -17,25 +18,25 @@ it.each([
   for (const found of [read(sample(name)), read(onWindows)]) {
     expect(found.settings).toMatchObject({[ISR]: '2', [REPLICAS]: '3', 'offsets.topic.replication.factor': '1'})
     expect([found.release, found.layout]).toEqual([release, layout])
-    const warnings = found.origin.warnings.filter(warning => !warning.startsWith("The controllers'"))
+    const warnings = found.origin.warnings.filter(warning => !warning.includes('controllers'))
     expect(warnings).toEqual(release ? [] : [expect.stringContaining('kafka@VERSION')])
     expect(found.origin.spelled[`${ISR}=2`]).toBe(advice)
     expect(JSON.stringify(found)).not.toMatch(/invalid|null|discovery/)
   }
 })
 
-it.each([
-  ['', 'no broker settings'],
-  ['spring.kafka.producer.acks=all', 'no broker settings'],
-  [`bootstrap.servers=a:1\n${ISR}=2`, 'a client'],
-  ['KAFKA_BOOTSTRAP_SERVERS=a:1', 'none of its variables'],
-  [`KAFKA_NODE_ID=1\n${ISR}=2`, 'mixes'],
+it.each<[string, string?]>([
+  [''],
+  ['spring.kafka.producer.acks=all'],
+  [`bootstrap.servers=a:1\n${ISR}=2`],
+  ['KAFKA_BOOTSTRAP_SERVERS=a:1'],
+  [`KAFKA_NODE_ID=1\n${ISR}=2`],
   ['KAFKA_NODE_ID=1\nstart kafka', 'line 2'],
   [`resource "aws_msk_configuration" "a" {\nserver_properties = <<EOT\n${ISR}=2\nEOT`, 'Terraform'],
   [`server_properties = <<-EOT\n${ISR}=2\nEOT`, 'Terraform'],
   ['FROM apache/kafka\nENV A=1 \\\n  KAFKA_NODE_ID=1', 'Dockerfile'],
-  [`cat > server.properties <<EOF\n${ISR}=2\nEOF`, 'shell script'],
-  [`[broker]\n${ISR}=2`, 'sections'],
+  [`cat > server.properties <<EOF\n${ISR}=2\nEOF`],
+  [`[broker]\n${ISR}=2`],
   ['listeners.tcp.default = 5672\nlog.console = true', 'rabbitmq.conf'],
   ['name: one\ndata-dir: /var/lib/etcd', '--engine etcd'],
   ['ETCD_NAME=one\nETCD_DATA_DIR=/var/lib/etcd', '--engine etcd'],
@@ -44,15 +45,19 @@ it.each([
   [`{"${ISR}": 2}`, 'JSON'],
   [`overrides:\n  ${ISR}: 2`, 'YAML'],
   ['apiVersion: apps/v1\nkind: StatefulSet', 'StatefulSet'],
-  ['services:\n  a: [', 'invalid YAML'],
-  ['apiVersion: kafka.strimzi.io/v1\nkind: KafkaNodePool', 'no Kafka resource'],
+  ['services:\n  a: ['],
+  ['apiVersion: kafka.strimzi.io/v1\nkind: KafkaNodePool'],
   ['existingConfigmap: mine\ncontroller: {replicaCount: 3}', 'existingConfigmap'],
   ['Dynamic configs for broker 1 are:', '--all'],
-  ['process.roles=controller', 'broker role'],
-  [`${ISR}="2"`, 'whole number'],
-  [`overrideConfiguration:\n  ${ISR}:`, 'empty'],
+  ['process.roles=controller'],
+  [`${ISR}="2"`],
+  [`overrideConfiguration:\n  ${ISR}:`],
   ['jetstream {}', '--engine nats'],
-])('refuses %j', (text, cause) => expect(() => read(text)).toThrow(cause))
+])('refuses %j', async (text, value = '') => {
+  const message = await refusalOf(() => read(text))
+  expect(message).toContain(value)
+  expect(message).toMatchSnapshot()
+})
 
 it.each(['[ALIASES]', '{<<: [ALIASES]}'])('limits the expansion of %s', shape => {
   const level = (n: number) => `a${n + 1}: &a${n + 1} ${shape.replace('ALIASES', Array(9).fill(`*a${n}`).join())}`
@@ -194,16 +199,20 @@ describe('nats-server.conf', () => {
     expect(settings).toEqual({'jetstream.sync_interval': interval})
   })
 
-  it.each([
+  it.each<[string, string?]>([
     ['jetstream {', 'line 1'],
     ['jetstream {}\nserver_name=\nmax_payload=8MB', 'line 2'],
     ['jetstream {}\nserver_name= # none\nmax_payload=8MB', 'line 2'],
-    ['jetstream: disabled', 'disables'],
+    ['jetstream: disabled'],
     ['jetstream {}', '-n 3'],
-    ['jetstream {}\nsync_interval: always', 'no option sync_interval'],
+    ['jetstream {}\nsync_interval: always', 'sync_interval'],
     ['jetstream {sync: $S}', '--set jetstream.sync_interval'],
     ['jetstream {max_file: "{}, tpm {}"}', 'max_file'],
-    ['include absent', 'missing'],
-    ['include loop', 'includes'],
-  ])('refuses %j', (text, cause) => expect(() => read(text, {engine, beside: {loop: 'include loop'}})).toThrow(cause))
+    ['include absent'],
+    ['include loop'],
+  ])('refuses %j', async (text, value = '') => {
+    const message = await refusalOf(() => read(text, {engine, beside: {loop: 'include loop'}}))
+    expect(message).toContain(value)
+    expect(message).toMatchSnapshot()
+  })
 })

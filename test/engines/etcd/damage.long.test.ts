@@ -7,7 +7,7 @@ import {ETCD} from '../../../src/engines/etcd/program.ts'
 import {findProgram, installProgram} from '../../../src/engines/go-program.ts'
 import {Home} from '../../helpers/chronik.ts'
 import {expectAgreement, type Outcome, runTrials, tally, tallyText} from '../../helpers/damage-agreement.ts'
-import {sized} from '../../helpers/sized.ts'
+import {sampled, sized} from '../../helpers/sized.ts'
 import {DAMAGE, MemberFiles} from './damage.ts'
 import {churn, contents, fill, runEtcd} from './real-etcd.ts'
 
@@ -23,7 +23,7 @@ describe.each([ETCD.latest, '3.5.2'])('etcd %s', release => {
     await runEtcd(findProgram(ETCD, {release}), intact, fill)
   }, 600_000)
 
-  it.each(DAMAGE)('does what is predicted: %s', async (name, _problem, _action, damage) => {
+  it.each(sampled(DAMAGE))('does what is predicted: %s', async (name, _problem, _action, damage) => {
     const dir = `${intact} ${name}`
     cpSync(intact, dir, {recursive: true})
     damage(new MemberFiles(dir))
@@ -35,10 +35,12 @@ describe.each([ETCD.latest, '3.5.2'])('etcd %s', release => {
 })
 
 /** The newest segment is a kind of its own. The database has no checksums, so it gets a run of its own too. */
-it.each([
-  ['every file', /./],
-  ['the database', /db$/],
-])('wal verify agrees with etcd on random damage to %s', {timeout: 900_000}, async (scope, files) => {
+it.each(
+  sampled<[string, RegExp]>([
+    ['every file', /./],
+    ['the database', /db$/],
+  ]),
+)('wal verify agrees with etcd on random damage to %s', {timeout: 900_000}, async (scope, files) => {
   await installProgram(ETCD, {options: {}, log() {}})
   const program = findProgram(ETCD, {})
   const [intact, older, unchanged] = ['intact', 'older', 'unchanged'].map(name => join(home.dir, scope, name))

@@ -9,7 +9,10 @@ import {Revisions} from '../../../src/engines/etcd/disk/revisions.ts'
 import {formatAt} from '../../../src/engines/find-reader.ts'
 import {Home, projectRoot} from '../../helpers/chronik.ts'
 import {tempDir} from '../../helpers/temp-dir.ts'
+import {assumeNoUsers} from '../remedies/no-users.ts'
 import {MemberFiles} from './damage.ts'
+
+assumeNoUsers()
 
 const FIXTURE = join(projectRoot, 'test/fixtures/etcd')
 const DATABASE = readFileSync(join(FIXTURE, 'member/snap/db'))
@@ -72,33 +75,28 @@ function withFreelist(database: Buffer, change: (free: number[]) => number[]): v
 
 describe('the database of a member', () => {
   const REFUSES = 'refuses-to-start'
-  it.each<[string, string, RegExp, (database: Buffer) => unknown]>([
-    ['a page referenced twice', REFUSES, /twice/, db => db.writeUInt32LE(leaf, childAt(1))],
-    ['a cycle', REFUSES, /twice/, db => db.writeUInt32LE(branch, childAt(0))],
-    ['a page out of range', REFUSES, /range/, db => db.writeUInt32LE(meta.pages, childAt(1))],
+  it.each<[string, string, (database: Buffer) => unknown]>([
+    ['a page referenced twice', REFUSES, db => db.writeUInt32LE(leaf, childAt(1))],
+    ['a cycle', REFUSES, db => db.writeUInt32LE(branch, childAt(0))],
+    ['a page out of range', REFUSES, db => db.writeUInt32LE(meta.pages, childAt(1))],
     [
       'keys out of order',
       REFUSES,
-      /order/,
       db =>
         db.fill(9, childAt(0) - 8 + db.readUInt32LE(childAt(0) - 8), childAt(0) - 7 + db.readUInt32LE(childAt(0) - 8)),
     ],
-    ['a member that is not JSON', REFUSES, /member/, db => replace(db, '"peerURLs":', '"peerURLs";')],
-    ['a peer URL of its own', 'none', /URL/, db => replace(db, '["http:', '["hxtp:')],
-    ['a field of the wrong type', 'none', /type/, db => replace(db, '\n\x05alice', '\r1234\x48\x01')],
-    ['a free page in use', 'unknown', /in use/, db => withFreelist(db, free => [...free, leaf])],
-    ['a page neither free nor used', 'none', /neither/, db => withFreelist(db, free => free.slice(1))],
-    [
-      'a lost element',
-      'none',
-      /count/,
-      db => db.writeUInt16LE(db.readUInt16LE(leaf * PAGE + 10) - 1, leaf * PAGE + 10),
-    ],
-    ['a renamed bucket', 'none', /"lease"/, db => replace(db, 'lease', 'leasf')],
-    ['a changed value', 'none', /no entry/, db => replace(db, 'k28', 'k29')],
-  ])('%s: %s', (_name, action, why, change) => {
+    ['a member that is not JSON', REFUSES, db => replace(db, '"peerURLs":', '"peerURLs";')],
+    ['a peer URL of its own', 'none', db => replace(db, '["http:', '["hxtp:')],
+    ['a field of the wrong type', 'none', db => replace(db, '\n\x05alice', '\r1234\x48\x01')],
+    ['a free page in use', 'unknown', db => withFreelist(db, free => [...free, leaf])],
+    ['a page neither free nor used', 'none', db => withFreelist(db, free => free.slice(1))],
+    ['a lost element', 'none', db => db.writeUInt16LE(db.readUInt16LE(leaf * PAGE + 10) - 1, leaf * PAGE + 10)],
+    ['a renamed bucket', 'none', db => replace(db, 'lease', 'leasf')],
+    ['a changed value', 'none', db => replace(db, 'k28', 'k29')],
+  ])('%s: %s', (_name, action, change) => {
     const found = diagnosis(member(change))
-    expect(found).toMatchObject({action, problems: [{problem: 'corrupt', why: expect.stringMatching(why)}]})
+    expect(found).toMatchObject({action, problems: [{problem: 'corrupt'}]})
+    expect(found.problems[0].why).toMatchSnapshot()
     // The member has no peers, and its database is no use.
     expect(found.remedies).toEqual(
       action === 'none' ? ['start-damaged', 'restore-backup'] : ['restore-backup', 'start-empty'],

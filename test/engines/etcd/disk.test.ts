@@ -13,7 +13,10 @@ import {ProtobufWriter} from '../../../src/protocol/protobuf.ts'
 import {Home, projectRoot} from '../../helpers/chronik.ts'
 import {inspectionOf} from '../../helpers/inspection.ts'
 import {tempDir} from '../../helpers/temp-dir.ts'
+import {assumeNoUsers} from '../remedies/no-users.ts'
 import {DAMAGE, MemberFiles} from './damage.ts'
+
+assumeNoUsers()
 
 const FIXTURE = join(projectRoot, 'test/fixtures/etcd')
 const home = new Home()
@@ -46,13 +49,15 @@ describe('the files of a real member', () => {
       entriesOf(FIXTURE)
         .slice(4, 9)
         .map(entry => entry.summary),
-    ).toEqual([
-      'lease grant ff for 3600 s',
-      'put "a" = 0xff00 lease ff',
-      'txn if mod("a") > 1 then put "a" = "b" else delete "a".."z"',
-      'compact to revision 2',
-      'user add "alice"',
-    ])
+    ).toMatchInlineSnapshot(`
+      [
+        "lease grant ff for 3600 s",
+        "put "a" = 0xff00 lease ff",
+        "txn if mod("a") > 1 then put "a" = "b" else delete "a".."z"",
+        "compact to revision 2",
+        "user add "alice"",
+      ]
+    `)
   })
 
   it('have a HardState whose vote is named, and its history', () => {

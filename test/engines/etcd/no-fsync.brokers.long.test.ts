@@ -16,9 +16,9 @@ beforeEach(() => {
 afterEach(() => home.remove())
 
 // With --for, the optional work of `restart` would keep the CPUs busy, and so stretch each wait for the member.
-it.for(sampled(['power-loss', 'restart --fail-fast']))('fails %s without fsync', {
+it.for(sampled(['power-loss --fail-fast', 'restart --fail-fast']))('fails %s without fsync', {
   timeout: 16 * MINUTES,
 }, async suite => {
-  const output = await home.typed(`verify ${suite} ${ENGINE} -n 1 --set unsafe-no-fsync=true`, {exitCode: 1})
-  expect(output).toContain('power loss')
+  const report = await home.typed(`verify ${suite} ${ENGINE} -n 1 --set unsafe-no-fsync=true --json`, {exitCode: 1})
+  expect(JSON.parse(report).faults).toContain('power loss')
 })

@@ -11,7 +11,7 @@ testRelease('etcd 3.4', {
     crashBug('etcd-torn-database', 'incomplete-write', /^member\/snap\/db$/),
     {
       name: 'etcd 18089: a watch from the revision of a compaction misses a deletion of that revision',
-      explains: ({seen}) => /(^|watch: )\d+ gap-at-compaction: \S+ did not receive the deletion/.test(seen),
+      explains: ({anomalies}) => anomalies?.some(({kind}) => kind === 'gap-at-compaction') === true,
     },
     {
       name: 'etcd 13676: a start does not load the leases with negative ids',

@@ -6,8 +6,11 @@ import {formatAt} from '../../../src/engines/find-reader.ts'
 import {projectRoot} from '../../helpers/chronik.ts'
 import {problemsIn} from '../../helpers/disk-files.ts'
 import {tempDir} from '../../helpers/temp-dir.ts'
+import {assumeNoUsers} from '../remedies/no-users.ts'
 import {DAMAGE as ETCD_DAMAGE, MemberFiles} from './damage.ts'
 import {DAMAGE, entriesOf} from './other-program.ts'
+
+assumeNoUsers()
 
 const fixture = (name: string) => join(projectRoot, 'test/fixtures', name)
 

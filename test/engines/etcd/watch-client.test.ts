@@ -85,7 +85,8 @@ it('a stream that ends is an error after its last event', async () => {
   respond(put(1, 5))
   streams[0].end()
   await receives('a', {events: [event(5)]})
-  await vi.waitFor(() => expect(take('a')).rejects.toThrow('the stream has ended'))
+  await vi.waitFor(() => expect(take('a')).rejects.toThrow())
+  await expect(take('a')).rejects.toThrowErrorMatchingInlineSnapshot(`[Error: the stream has ended]`)
 })
 
 it.each([

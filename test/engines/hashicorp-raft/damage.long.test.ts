@@ -7,7 +7,7 @@ import {onPath} from '../../../src/base/io/node/on-path.ts'
 import {oneOf, SeededRandom} from '../../../src/base/random.ts'
 import {readRaftStores} from '../../../src/engines/hashicorp-raft/index.ts'
 import {flip, zero} from '../../helpers/disk-files.ts'
-import {sized} from '../../helpers/sized.ts'
+import {sampled, sized} from '../../helpers/sized.ts'
 import {tempDir} from '../../helpers/temp-dir.ts'
 import {DAMAGE, entriesOf, problemsOf, StoreFiles} from './stores.ts'
 
@@ -98,7 +98,7 @@ describe.skipIf(!onPath('go'))('hashicorp/raft', () => {
     }
   })
 
-  it.each(['bolt', 'wal'])('agrees on random damage to %s', {timeout: 900_000}, store => {
+  it.each(sampled(['bolt', 'wal']))('agrees on random damage to %s', {timeout: 900_000}, store => {
     const random = new SeededRandom(1)
     for (let trial = 0; trial < sized({long: 150, large: 3_000}); trial++) {
       const dir = copyOf(store)

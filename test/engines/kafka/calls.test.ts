@@ -10,7 +10,7 @@ import {make, nothingLearned} from '../../../src/engines/kafka/calls/requests.ts
 import {errorIn, type Session} from '../../../src/engines/kafka/calls/session.ts'
 import {batchesIn, normalized} from '../../../src/engines/kafka/calls/state.ts'
 import {BROKER, TOPIC} from '../../../src/protocol/kafka/config-resources.ts'
-import {API_CODECS} from '../../../src/protocol/kafka/generated/apis.ts'
+import {APIS_BY_KEY} from '../../../src/protocol/kafka/generated/apis.ts'
 import {checkBatch, iterateRecords} from '../../../src/protocol/kafka/record-batch.ts'
 import {WireReader, WireWriter} from '../../../src/protocol/kafka/wire.ts'
 import {simplificationsOf} from '../../../src/workloads/generated/arguments.ts'
@@ -44,8 +44,11 @@ describe("the codec of Kafka's generated calls", () => {
   it("agrees with chronik's generated codecs on every version of every message, also in the copy for scripts", () => {
     const copy: typeof protocol = new Function(`return ${sourceOfModule(protocol)}`)()
     for (const schema of Object.values(schemas)) {
-      const {first, last, flexible, request, response} = API_CODECS.get(schema.apiKey) ?? expect.fail(schema.name)
-      const codec = schema.name.endsWith('Request') ? request : response
+      const api = APIS_BY_KEY.get(schema.apiKey) ?? expect.fail(schema.name)
+      const {first, last, flexible} = api
+      const codec = schema.name.endsWith('Request')
+        ? {read: api.readRequest, write: api.writeRequest}
+        : {read: api.readResponse, write: api.writeResponse}
       for (let version = first; version <= last; version++) {
         const isFlexible = version >= flexible
         const bytes = protocol.encodeStruct(schema.fields, filled(schema.fields), version, isFlexible)

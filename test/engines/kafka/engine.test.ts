@@ -227,7 +227,7 @@ describe('how a Kafka node is prepared', () => {
   })
 
   it('a folder whose name Kafka would split is refused by name', async () => {
-    await expect(prepared('a,b', FORMATS)).rejects.toThrow(`Kafka cannot use ${dir}/a,b/data`)
+    await expect(prepared('a,b', FORMATS)).rejects.toThrow(`${dir}/a,b/data`)
   })
 
   it('java gets a small heap, the jars and the class archive when there is one; a guard ends it with its supervisor', async () => {

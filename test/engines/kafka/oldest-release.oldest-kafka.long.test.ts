@@ -13,7 +13,7 @@ testRelease(`Kafka ${RELEASE}`, {
     crashBug('kafka-time-index', 'not-synced', /\.timeindex$/),
     {
       name: 'kafka-reused-offsets',
-      explains: ({seen}) => /^removal: \d+ reused: \S+-purged had reached offset/.test(seen),
+      explains: ({anomalies}) => anomalies?.[0].kind === 'reused' && /^\S+-purged /.test(anomalies[0].text),
     },
     {name: 'kafka-isolated-leader', explains: ({title}) => title === 'the isolated leader steps down'},
     {

@@ -12,6 +12,8 @@ import {Home} from '../../helpers/chronik.ts'
 import {requireKafka} from '../../helpers/installed-kafka.ts'
 import {store} from '../../helpers/key-stores.ts'
 import {until} from '../../helpers/nodes.ts'
+import {sampledTests} from '../../helpers/sampled-tests.ts'
+import {sampled} from '../../helpers/sized.ts'
 
 const PASSWORD = 'correct-horse'
 const MODULES = 'org.apache.kafka.common.security'
@@ -51,6 +53,8 @@ log.cleaner.dedupe.buffer.size=2097152
 
 beforeAll(requireKafka)
 
+const slow = sampledTests()
+
 describe('an attached Apache Kafka with TLS and SASL', {timeout: 600_000}, () => {
   const trusted = store('truststore', 'trust.p12')
   const kill = 'kill -9 $(cat pid)'
@@ -85,42 +89,44 @@ describe('an attached Apache Kafka with TLS and SASL', {timeout: 600_000}, () =>
   })
 
   it.each([
-    [/uses TLS/, 0, []],
-    [/security.protocol=SASL_SSL/, 0, ['security.protocol=SSL', trusted]],
-    [/must contain the broker's CA/, 0, [login('PLAIN')]],
-    [/SASL login failed: .*invalid credentials/, 0, [login('SCRAM-SHA-512', 'admin', 'wrong'), trusted]],
-    [/client certificate/, 1, ['security.protocol=SSL', trusted]],
-    [/no TLS handshake/, 2, ['security.protocol=SSL', trusted]],
-    [/does not use SASL/, 2, [login('PLAIN'), 'security.protocol=SASL_PLAINTEXT']],
-    [/is a controller listener/, 3, []],
-  ])('explains a wrong configuration: %s', async (message, listener, lines) => {
-    expect(await attach('wrong', listener, lines)).toMatchObject({code: 4, stderr: expect.stringMatching(message)})
+    ['no TLS', 0, [], /--command-config/],
+    ['no SASL', 0, ['security.protocol=SSL', trusted], /security.protocol=SASL_SSL/],
+    ['no trust store', 0, [login('PLAIN')], /ssl\.truststore/],
+    ['a wrong password', 0, [login('SCRAM-SHA-512', 'admin', 'wrong'), trusted], /invalid credentials/],
+    ['no client certificate', 1, ['security.protocol=SSL', trusted], /ssl\.keystore/],
+    ['TLS on a plain listener', 2, ['security.protocol=SSL', trusted], /TLS/],
+    ['SASL on a plain listener', 2, [login('PLAIN'), 'security.protocol=SASL_PLAINTEXT'], /SASL/],
+    ["a controller's listener", 3, [], /controller/],
+  ])('refuses a wrong configuration: %s', async (_, listener, lines, named) => {
+    expect(await attach('wrong', listener, lines)).toMatchObject({code: 4, stderr: expect.stringMatching(named)})
   })
 
-  it('checks the host name, unless that is switched off', async () => {
+  slow('checks the host name, unless that is switched off', async () => {
     const lines = [login('PLAIN'), trusted]
-    expect((await attach('ip', 0, lines, '127.0.0.1')).stderr).toMatch(/does not match certificate/)
+    expect((await attach('ip', 0, lines, '127.0.0.1')).code).toBe(4)
     expect((await attach('ip', 0, [...lines, 'ssl.endpoint.identification.algorithm='], '127.0.0.1')).code).toBe(0)
     await home.ok('cluster', 'down', '-c', 'ip')
   })
 
-  it('is healthy for a user who may not describe the quorum', async () => {
-    expect((await attach('guest', 0, [login('PLAIN', 'guest'), trusted])).stdout).toMatch(/HEALTHY.*not authorised/)
+  slow('is healthy for a user who may not describe the quorum', async () => {
+    expect((await attach('guest', 0, [login('PLAIN', 'guest'), trusted])).stdout).toMatch(/HEALTHY/)
     await home.ok('cluster', 'down', '-c', 'guest')
   })
 
-  it.each([
-    ['expiring', 0, [login('SCRAM-SHA-256'), store('truststore', 'trust.jks')]],
-    ['pkcs12', 1, ['security.protocol=SSL', trusted, store('keystore', 'client.p12')]],
-    ['jks', 1, ['security.protocol=SSL', trusted, store('keystore', 'client.jks'), 'ssl.key.password=key-secret']],
-  ])('writes and reads: %s', async (name, listener, lines) => {
+  it.each(
+    sampled<[string, number, string[]]>([
+      ['expiring', 0, [login('SCRAM-SHA-256'), store('truststore', 'trust.jks')]],
+      ['pkcs12', 1, ['security.protocol=SSL', trusted, store('keystore', 'client.p12')]],
+      ['jks', 1, ['security.protocol=SSL', trusted, store('keystore', 'client.jks'), 'ssl.key.password=key-secret']],
+    ]),
+  )('writes and reads: %s', async (name, listener, lines) => {
     expect(await attach(name, listener, lines)).toMatchObject({code: 0})
     const load = await home.ok('load', '--for', '5s', '--rate', '50/s', '-c', name, '--json')
     expect(JSON.parse(load.stdout)).toMatchObject({missing: 0, unanswered: 0, whole: true})
     await home.ok('cluster', 'down', '-c', name)
   })
 
-  it('passes recovery with groups and transactions, and the bundle has no password', async () => {
+  slow('passes recovery with groups and transactions, and the bundle has no password', async () => {
     expect(await attach('default', 0, [login('SCRAM-SHA-512'), trusted])).toMatchObject({code: 0})
     await home.ok('topic', 'create', 't')
     expect(await home.run(['produce', 't'], {input: 'hello\n'})).toMatchObject({code: 0})

@@ -1,6 +1,6 @@
 import {fileURLToPath} from 'node:url'
 import {describe, expect, it} from 'vitest'
-import {redactedPair} from '../../../src/base/secrets.ts'
+import {redactWord} from '../../../src/base/secrets.ts'
 import type {ClusterSpec} from '../../../src/cluster/supervisor/files/spec.ts'
 import {otherOption} from '../../../src/cluster/supervisor/files/stored-options.ts'
 import {requireKnown, settingNotes} from '../../../src/engines/broker-settings.ts'
@@ -17,13 +17,13 @@ describe('NAME@VERSION', () => {
   })
 
   it.each([
-    ['kafka@3.4.1', {}, 'Kafka 3.4.1 is not supported'],
-    ['kafka@3.9', {}, 'three numbers'],
-    ['kafka@../x', {}, 'expected a version'],
-    ['embedded@1', {}, 'has no releases'],
-    ['kafka@3.9.1', {kafkaHome: '/k'}, 'either @3.9.1 or --kafka-home'],
-  ])('refuses %s %j', async (word, options, message) => {
-    await expect(chooseEngine(word, options)).rejects.toThrow(message)
+    ['kafka@3.4.1', {}],
+    ['kafka@3.9', {}],
+    ['kafka@../x', {}],
+    ['embedded@1', {}],
+    ['kafka@3.9.1', {kafkaHome: '/k'}],
+  ])('refuses %s %j', async (word, options) => {
+    await expect(chooseEngine(word, options)).rejects.toThrowErrorMatchingSnapshot()
   })
 })
 
@@ -84,7 +84,9 @@ describe('server.properties', () => {
   })
 
   it('is refused by an engine that would ignore it', async () => {
-    await expect(configuredEngine('embedded', {}, {config})).rejects.toThrow('reads no configuration file')
+    await expect(configuredEngine('embedded', {}, {config})).rejects.toThrowErrorMatchingInlineSnapshot(
+      `[ChronikError: The engine embedded reads no configuration file. Use --set NAME=VALUE. A file of Kafka or NATS needs no --engine.]`,
+    )
   })
 
   it('chooses its engine, and needs no installed release for a dry run', async () => {
@@ -108,20 +110,23 @@ describe('no setting is ignored', () => {
       {name: 'min.insync.replica', value: null, isDefault: false, isKnown: false},
     ]
     const options = (...set: string[]) => ({properties: {'min.insync.replica': '2'}, origin: {set, notes: []}})
-    expect(() => requireKnown(configs, options('min.insync.replica'))).toThrow('Did you mean min.insync.replicas?')
+    expect(() => requireKnown(configs, options('min.insync.replica'))).toThrow('min.insync.replicas')
     expect(() => requireKnown(configs, options())).not.toThrow()
     expect(settingNotes(configs, options())).toEqual([expect.stringContaining(': min.insync.replica.')])
   })
 
   it.each([
-    [{properties: {'a.b': '1', 'num.partitions': '3'}}, undefined],
-    [{properties: {'a.b': '2'}}, 'has a.b=1; you asked for 2'],
-    [{properties: {'x.password': 'hunter2'}}, 'has no setting x.password; you asked for [redacted]'],
-    [{kafkaHome: '/k'}, 'was created without --kafka-home; you asked for /k'],
-    [{origin: {set: [], notes: [], file: 'f'}}, 'has the setting a.b, which f does not set'],
-  ])('a stored cluster, asked for %j', async (asked, difference) => {
+    [{properties: {'a.b': '1', 'num.partitions': '3'}}, false],
+    [{properties: {'a.b': '2'}}, true],
+    [{properties: {'x.password': 'hunter2'}}, true],
+    [{kafkaHome: '/k'}, true],
+    [{origin: {set: [], notes: [], file: 'f'}}, true],
+  ])('a stored cluster, asked for %j', async (asked, differs) => {
     const spec = {settings: {'num.partitions': 3}, engineOptions: {properties: {'a.b': '1'}}}
-    expect(await otherOption(spec as unknown as ClusterSpec, asked)).toBe(difference)
+    const difference = await otherOption(spec as unknown as ClusterSpec, asked)
+    expect(difference !== undefined).toBe(differs)
+    expect(`${difference}`).not.toContain('hunter2')
+    expect(difference).toMatchSnapshot()
   })
 })
 
@@ -138,7 +143,7 @@ it('warns of unsafe values, except for replica counts that a small cluster canno
 })
 
 it('redacts secrets by name and in URLs', () => {
-  expect(['sasl.jaas.config=a=b', 'x.url=https://me:pw@h/', 'a.b=c=d'].map(redactedPair)).toEqual([
+  expect(['sasl.jaas.config=a=b', 'x.url=https://me:pw@h/', 'a.b=c=d'].map(pair => redactWord(pair).shown)).toEqual([
     'sasl.jaas.config=[redacted]',
     'x.url=https://me:[redacted]@h/',
     'a.b=c=d',

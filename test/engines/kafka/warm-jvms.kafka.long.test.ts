@@ -1,4 +1,5 @@
 // Checks of crash states in warm JVMs. A JVM that has run a node before must treat a disk as a new one does.
+
 import {afterAll, beforeAll, describe, expect, it} from 'vitest'
 import {scratch} from '../../../src/cluster/supervisor/up.ts'
 import {engineOf} from '../../../src/engines/index.ts'
@@ -13,8 +14,9 @@ import {createTopic, firstStart, writeFew} from '../../../src/search/crash/subje
 import {Session} from '../../../src/search/crash/subjects/cluster/session.ts'
 import {TracedCluster} from '../../../src/search/crash/subjects/cluster/traced-cluster.ts'
 import {killAt} from '../../../src/search/crash/trace/timeline.ts'
+import {sampled} from '../../helpers/sized.ts'
 
-describe.each(['3.5.0', KAFKA_VERSION])('warm JVMs of Kafka %s', {timeout: 600_000}, release => {
+describe.each(sampled([KAFKA_VERSION, '3.5.0']))('warm JVMs of Kafka %s', {timeout: 600_000}, release => {
   let cluster: TracedCluster
   let subject: ClusterSubject
   /** A kill after a few writes. */

@@ -10,7 +10,7 @@ import {readStore} from '../../../src/engines/nats/disk/index.ts'
 import {NATS_SERVER} from '../../../src/engines/nats/program.ts'
 import {Home} from '../../helpers/chronik.ts'
 import {expectAgreement, runTrials, tally, tallyText} from '../../helpers/damage-agreement.ts'
-import {sized} from '../../helpers/sized.ts'
+import {sampled, sized} from '../../helpers/sized.ts'
 import {tempDir} from '../../helpers/temp-dir.ts'
 import {edit, empty, flipText, remove} from '../remedies/files.ts'
 import {verified} from '../remedies/printed.ts'
@@ -30,10 +30,12 @@ function changed(expected: readonly RecoveredLog[], found: readonly RecoveredLog
   return expected.filter(log => !isKept(log)).map(({name}) => name.replace(/ of \d.*/, ''))
 }
 
-it.each([
-  ['clustered', 3, sized({long: 40, large: 200})],
-  ['standalone', 1, sized({long: 30, large: 100})],
-] as const)('wal verify agrees with a %s server on random damage', {timeout: 900_000}, async (mode, size, count) => {
+it.each(
+  sampled([
+    ['clustered', 3, sized({long: 40, large: 200})],
+    ['standalone', 1, sized({long: 30, large: 100})],
+  ] as const),
+)('wal verify agrees with a %s server on random damage', {timeout: 900_000}, async (mode, size, count) => {
   const work = tempDir(home.dir)
   const nats = new RealNats(findProgram(NATS_SERVER, {}), work, size)
   const dirs = await nats.write()
@@ -53,7 +55,9 @@ it.each([
   expectAgreement(found, UNDETECTABLE, /^(delete|empty) \S+\/streams\/\S+\/1\.blk/)
 })
 
-describe.each(['SIGTERM', 'SIGKILL'] as const)('gaps in a stream, after %s and after the next start', signal => {
+describe.each(
+  sampled(['SIGKILL', 'SIGTERM'] as const),
+)('gaps in a stream, after %s and after the next start', signal => {
   type Change = (manager: JetStreamManager) => Promise<unknown>
   const MESSAGES = 110
   const block = (dir: string, number: number): string => join(dir, `jetstream/$G/streams/s/msgs/${number}.blk`)

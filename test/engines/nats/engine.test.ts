@@ -76,16 +76,16 @@ cluster {
     expect([...options]).toEqual([['jetstream.sync_interval', value]])
   })
 
-  it.each<[Record<string, string>, string]>([
-    [{host: 'x'}, 'assigns the addresses'],
-    [{compaction_interval: 'always'}, 'expected a duration'],
-    [{'cluster.routes': '[]'}, 'assigns the addresses'],
-    [{'websocket.port': '1'}, 'no proxy'],
-    [{'jetstream.store_dir': 'x'}, 'directories'],
-    [{sync: 'always'}, 'sync_interval'],
-    [{sync_interval: 'Always'}, 'expected always'],
-    [{sync_interval: 'always', 'jetstream.sync_interval': '1s'}, 'twice'],
-  ])('refuses %j', (properties, why) => expect(() => settingsOf(properties)).toThrow(why))
+  it.each<Record<string, string>>([
+    {host: 'x'},
+    {compaction_interval: 'always'},
+    {'cluster.routes': '[]'},
+    {'websocket.port': '1'},
+    {'jetstream.store_dir': 'x'},
+    {sync: 'always'},
+    {sync_interval: 'Always'},
+    {sync_interval: 'always', 'jetstream.sync_interval': '1s'},
+  ])('refuses %j', properties => expect(() => settingsOf(properties)).toThrowErrorMatchingSnapshot())
 })
 
 it('finds the newest installed release, and refuses one without Raft state', async () => {
@@ -98,7 +98,11 @@ it('finds the newest installed release, and refuses one without Raft state', asy
     writeFileSync(join(home, 'nats-server'), `#!/bin/sh\necho nats-server: v${release}`, {mode: 0o700})
   }
   expect((await nats.availability({})).found).toContain('NATS 2.10.22')
-  expect((await nats.availability({release: '2.9.10'})).missing).toContain('does not report its Raft state')
+  const old = await nats.availability({release: '2.9.10'})
+  expect(old.available).toBe(false)
+  expect(old.missing).toMatchInlineSnapshot(
+    `"NATS 2.9.10 does not report its Raft state. Use 2.10.17 or later, such as --engine nats@2.15.3."`,
+  )
   expect((await nats.availability({release: '2.11.0'})).next).toBe('chronik engine install nats@2.11.0')
 })
 

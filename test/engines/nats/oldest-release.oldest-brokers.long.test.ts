@@ -6,8 +6,8 @@ import {testRelease} from '../test-release.ts'
 const {release} = NATS_SERVER.oldest
 
 /** On a mismatch of the logs, processAppendEntry in raft.go sets the term to that of the last entry, or to 0. */
-function showsFallingTerm({check, seen, story}: Verdict): boolean {
-  if (check === 'hard-state-fits-log') return /term 0 .*conflicts with entries of term/.test(seen)
+function showsFallingTerm({check, seen, story}: Omit<Verdict, 'finding'>): boolean {
+  if (check === 'hard-state-fits-log') return /\bterm 0 /.test(seen)
   return check === 'term-monotonic' || story?.broken?.rule === 'term-never-decreases'
 }
 

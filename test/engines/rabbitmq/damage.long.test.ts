@@ -4,7 +4,7 @@ import {join} from 'node:path'
 import {afterAll, beforeAll, expect, it} from 'vitest'
 import {expectAgreement, runTrials, tally, tallyText} from '../../helpers/damage-agreement.ts'
 import {installRabbitMq, RABBITMQ_SERVER} from '../../helpers/installed-rabbitmq.ts'
-import {sized} from '../../helpers/sized.ts'
+import {sampled, sized} from '../../helpers/sized.ts'
 import {tempDir} from '../../helpers/temp-dir.ts'
 import {RealRabbitMq} from './disk/broker.ts'
 import {kindOf, outcomeOf, STATES, UNSEEN_LOSSES, writeStates} from './disk/workload.ts'
@@ -26,7 +26,9 @@ afterAll(async () => {
   await rabbitmq.close()
 })
 
-it.each(STATES)('wal verify agrees with RabbitMQ on random damage: %s', {timeout: 20 * MINUTES}, async state => {
+it.each(sampled(STATES))('wal verify agrees with RabbitMQ on random damage: %s', {
+  timeout: 20 * MINUTES,
+}, async state => {
   const dirs = {intact: join(work, state), older: join(work, `${state}-older`)}
   const backlog = JSON.parse(readFileSync(join(work, `${state}.json`), 'utf8'))
   expect(await outcomeOf(rabbitmq, dirs.intact, backlog, 'startWarm')).toEqual({started: true})

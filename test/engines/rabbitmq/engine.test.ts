@@ -10,6 +10,9 @@ import {findServer} from '../../../src/engines/rabbitmq/program.ts'
 import {isReady, metadataState} from '../../../src/engines/rabbitmq/state.ts'
 import {Home, projectRoot} from '../../helpers/chronik.ts'
 import {tempDir} from '../../helpers/temp-dir.ts'
+import {assumeNoUsers} from '../remedies/no-users.ts'
+
+assumeNoUsers()
 
 const home = new Home()
 afterAll(() => home.remove())

@@ -1,17 +1,24 @@
 // What the steps for particular damage say and do, on recorded directories.
+
 import {cpSync, existsSync, readFileSync, truncateSync, writeFileSync} from 'node:fs'
 import {basename, dirname, join} from 'node:path'
 import {afterAll, describe, expect, it} from 'vitest'
 import {checksumOf} from '../../../src/engines/nats/disk/side-files.ts'
 import {SECOND_FAILURE} from '../../../src/engines/remedies/loss.ts'
 import {Home} from '../../helpers/chronik.ts'
+import {skipUnlessLinux} from '../../helpers/linux.ts'
 import {tempDir} from '../../helpers/temp-dir.ts'
 import type {Size} from './carry-out.ts'
 import {edit, empty, find, flip, flipText, remove} from './files.ts'
-import {printedSteps, verified} from './printed.ts'
+import {assumeNoUsers, withoutSearch} from './no-users.ts'
+import {type PrintedStep, printedSteps, verified} from './printed.ts'
 import {NODE, unpack} from './recorded.ts'
-import {Stubs} from './shell.ts'
+import {SCRIPTS_NEED_LINUX, Stubs} from './shell.ts'
 import {StubCluster, variablesFor} from './stub-clusters.ts'
+
+assumeNoUsers()
+
+skipUnlessLinux(SCRIPTS_NEED_LINUX)
 
 const home = new Home()
 afterAll(() => home.remove())
@@ -20,6 +27,10 @@ function recorded(broker: string, size: Size): {dir: string; work: string; stubs
   const work = tempDir(home.dir)
   unpack({broker, size}, work)
   return {dir: join(work, NODE), work, stubs: new Stubs(work)}
+}
+
+async function stepsFor(dir: string): Promise<PrintedStep[]> {
+  return (await printedSteps(dir)).map(step => ({...step, scripts: step.scripts.map(withoutSearch)}))
 }
 
 describe('NATS', () => {
@@ -60,7 +71,7 @@ describe('NATS', () => {
     const {dir, work, stubs} = recorded('NATS', 1)
     flipText(blocks(dir), 'orders 3 ')
     flip(orders(dir, 'obs/audit/o.dat'), 0)
-    const {id, scripts} = (await printedSteps(dir))[1]
+    const {id, scripts} = (await stepsFor(dir))[1]
     new StubCluster(stubs, scripts.join('')).reset()
     const {code} = stubs.run(scripts.join(''), {env: variablesFor('NATS', work)})
     expect([id, code]).toEqual(['reset-consumer+restore-stream', 0])
@@ -70,7 +81,7 @@ describe('NATS', () => {
     const {dir} = recorded('NATS', 1)
     configure(orders(dir, 'obs/billing'), 'orders/billing', {deliver_policy: 'by_start_sequence', opt_start_seq: 100})
     setPosition(dir, 0, 99)
-    expect(await printedSteps(dir)).toEqual([])
+    expect(await stepsFor(dir)).toEqual([])
   })
 
   it('does not take a long cut for a torn write, and states it beside other damage', async () => {
@@ -84,7 +95,7 @@ describe('NATS', () => {
 
     truncateSync(last, recordBytes)
     flipText(blocks(dir), 'orders 3 ')
-    expect((await printedSteps(dir))[0].losses).toMatchObject([{kind: 'bounded', atMost: 1}, {kind: 'tail'}])
+    expect((await stepsFor(dir))[0].losses).toMatchObject([{kind: 'bounded', atMost: 1}, {kind: 'tail'}])
   })
 
   it.each([
@@ -100,7 +111,7 @@ describe('NATS', () => {
     configure(orders(dir, 'obs/billing'), 'orders/billing', {deliver_policy: policy})
     const state = orders(dir, 'obs/billing/o.dat')
     flip(state, 0)
-    expect(stubs.run((await printedSteps(dir))[0].scripts[0]).code).toBe(0)
+    expect(stubs.run((await stepsFor(dir))[0].scripts[0]).code).toBe(0)
     expect(existsSync(state)).toBe(needsState)
   })
 
@@ -111,7 +122,7 @@ describe('NATS', () => {
     writeFileSync(join(consumer, 'meta.sum'), checksumOf('orders/billing', Buffer.from('ciphertext')))
     writeFileSync(join(consumer, 'meta.key'), 'key'.repeat(24))
     remove(join(consumer, 'o.dat'))
-    expect((await printedSteps(dir))[0].losses).toMatchObject([{kind: 'unbounded'}])
+    expect((await stepsFor(dir))[0].losses).toMatchObject([{kind: 'unbounded'}])
   })
 
   it.each([
@@ -121,7 +132,7 @@ describe('NATS', () => {
     const {dir} = recorded('NATS', 3)
     configure(orders(dir), 'orders', {retention})
     empty(orders(dir, 'obs/billing/meta.inf'))
-    const [step] = await printedSteps(dir)
+    const [step] = await stepsFor(dir)
     expect([step.id, step.losses.map(({kind}) => kind)]).toEqual([id, kinds])
   })
 
@@ -130,7 +141,7 @@ describe('NATS', () => {
     const local = join(dirname(orders(dir)), 'local')
     empty(join(local, 'meta.inf'))
     edit(find(local, /\.blk$/).at(-1) ?? '', bytes => bytes.subarray(0, -9))
-    expect((await printedSteps(dir))[0].losses).toMatchObject([{kind: 'tail', log: 'local', from: 60}])
+    expect((await stepsFor(dir))[0].losses).toMatchObject([{kind: 'tail', log: 'local', from: 60}])
   })
 
   it.each<[string, (backup: string, stubs: Stubs) => void]>([
@@ -142,7 +153,7 @@ describe('NATS', () => {
   ])('deletes no stream for a backup %s, even if it was right at first', async (_, spoil) => {
     const {dir, work, stubs} = recorded('NATS', 3)
     flipText(blocks(dir), 'orders 3 ')
-    const [first, second] = (await printedSteps(dir))[1].scripts
+    const [first, second] = (await stepsFor(dir))[1].scripts
     const env = {BACKUP: join(work, 'backup'), NATS_URL: 'url'}
     const cluster = new StubCluster(stubs, second)
     expect(stubs.run(first, {env}).code).toBe(0)
@@ -154,7 +165,7 @@ describe('NATS', () => {
   it('deletes no stream with a release of nats that cannot restore it', async () => {
     const {dir, work, stubs} = recorded('NATS', 3)
     flipText(blocks(dir), 'orders 3 ')
-    const script = (await printedSteps(dir))[1].scripts.join('')
+    const script = (await stepsFor(dir))[1].scripts.join('')
     const cluster = new StubCluster(stubs, script)
     stubs.add('nats', `case $1 in backup) echo 'error: expected command but got "backup"'; exit 1;; esac; echo orders`)
     expect([stubs.run(script, {env: variablesFor('NATS', work)}).code, cluster.takeChanges()]).toEqual([1, []])
@@ -170,7 +181,7 @@ describe('Kafka', () => {
     flipText([segment(dir, 'pair-0')], 'pair 7')
     // The operator stops the broker only after the check.
     remove(marker)
-    const [{scripts}] = await printedSteps(dir)
+    const [{scripts}] = await stepsFor(dir)
     writeFileSync(marker, '')
     new StubCluster(stubs, scripts[0]).reset()
     stubs.add('rm', '[ "$1" = -f ] && command -p rm "$@"')
@@ -187,7 +198,7 @@ describe('Kafka', () => {
     const {dir, stubs} = recorded('Kafka', 3)
     flipText([segment(dir, 'pair-0')], 'pair 7')
     stubs.add('kafka-topics', `echo Topic: pair Partition: 0 ${pair}; echo Topic: other Partition: 0 ${other}`)
-    expect(stubs.run((await printedSteps(dir))[0].scripts[0], {env: {BOOTSTRAP: 'address'}}).code).toBe(code)
+    expect(stubs.run((await stepsFor(dir))[0].scripts[0], {env: {BOOTSTRAP: 'address'}}).code).toBe(code)
   })
 
   it.each([
@@ -199,7 +210,7 @@ describe('Kafka', () => {
     const {dir, stubs} = recorded('Kafka', 1)
     const file = join(dir, 'meta.properties')
     empty(file)
-    expect(stubs.run((await printedSteps(dir))[0].scripts[0], {env: {CLUSTER_ID}}).code).toBe(code)
+    expect(stubs.run((await stepsFor(dir))[0].scripts[0], {env: {CLUSTER_ID}}).code).toBe(code)
     expect(readFileSync(file, 'utf8').includes(`cluster.id=${CLUSTER_ID}\n`)).toBe(code === 0)
   })
 
@@ -210,7 +221,7 @@ describe('Kafka', () => {
   ])('states what a lost batch of %s takes with it', async (partition, kinds) => {
     const {dir} = recorded('Kafka', 1)
     flip(segment(dir, partition), 65)
-    const [{id, losses}] = await printedSteps(dir)
+    const [{id, losses}] = await stepsFor(dir)
     expect([id, losses.map(({kind}) => kind)]).toEqual(['cut-out-damage', kinds])
   })
 
@@ -219,7 +230,7 @@ describe('Kafka', () => {
     remove(join(dir, '__cluster_metadata-0'), join(dir, 'bootstrap.checkpoint'))
     const adviceFor = async (properties: string): Promise<string[] | null> => {
       writeFileSync(join(dir, 'meta.properties'), properties)
-      return (await printedSteps(dir))[0].text.match(/version=\d/g)
+      return (await stepsFor(dir))[0].text.match(/version=\d/g)
     }
     expect(await adviceFor('version=0\nbroker.id=x\n')).toEqual(['version=0', 'version=1'])
     expect(await adviceFor('version=1\nnode.id=x\n')).toEqual(['version=1'])
@@ -244,7 +255,7 @@ describe('etcd', () => {
   it('removes no member while another one is down, although the rest have a quorum', async () => {
     const {dir, work, stubs} = recorded('etcd', 3)
     empty(join(dir, 'member/snap/db'))
-    const [script] = (await printedSteps(dir))[0].scripts
+    const [script] = (await stepsFor(dir))[0].scripts
     const cluster = new StubCluster(stubs, script)
     edit(join(stubs.dir, 'cluster/member'), own => `${own}d4, started, n4, http://p4, http://c4, false\n`)
     expect([stubs.run(script, {env: variablesFor('etcd', work)}).code, cluster.takeChanges()]).toEqual([1, []])
@@ -257,13 +268,13 @@ describe('etcd', () => {
     const {dir, work} = recorded('old etcd', 1)
     cpSync(join(work, 'older/early.db'), join(dir, 'member/snap/db'))
     change(dir)
-    expect((await printedSteps(dir))[0].id).toBe(id)
+    expect((await stepsFor(dir))[0].id).toBe(id)
   })
 
   it('replaces no member that the cluster does not list with the given ID, name and URL', async () => {
     const {dir, stubs} = recorded('etcd', 3)
     for (const file of find(dir, /(\.wal|db)$/)) empty(file)
-    const step = (await printedSteps(dir)).find(({id}) => id === 'replace-member')
+    const step = (await stepsFor(dir)).find(({id}) => id === 'replace-member')
     stubs.add('etcdctl', `case "$*" in *status*) echo 'c1, a1, '; echo 'c2, b2, ';; *) ${MEMBERS};; esac`)
     const env = {ENDPOINTS: 'endpoints', NAME: 'n1', PEER_URLS: 'http://p1'}
     const removals = ['b2', '1', 'a1'].map(MEMBER_ID => {
@@ -278,7 +289,7 @@ describe('RabbitMQ', () => {
   it('gives a replaced node the replicas that it had, and no others', async () => {
     const {dir, stubs} = recorded('RabbitMQ', 3)
     flipText(find(dir, /quorum\/.*\.wal$/), 'orders 31 ')
-    const script = (await printedSteps(dir))[1].scripts.join('')
+    const script = (await stepsFor(dir))[1].scripts.join('')
     new StubCluster(stubs, script).reset()
     stubs.run(script, {env: {OTHER_NODE: 'n2'}})
     expect(stubs.takeCalls().filter(call => call.startsWith('rabbitmq-queues'))).toEqual([
@@ -291,6 +302,6 @@ describe('RabbitMQ', () => {
     const FLAGS = join(work, 'flags')
     empty(find(dir, /feature_flags$/)[0])
     edit(FLAGS, flags => `${flags}`.replace(/khepri_db,\s*/, ''))
-    expect(stubs.run((await printedSteps(dir))[0].scripts[0], {env: {FLAGS}}).code).toBe(1)
+    expect(stubs.run((await stepsFor(dir))[0].scripts[0], {env: {FLAGS}}).code).toBe(1)
   })
 })

@@ -1,4 +1,5 @@
 // Carries out the steps of `wal verify` on real brokers, and compares what survives with the stated loss.
+
 import {cpSync, existsSync, rmSync} from 'node:fs'
 import {basename, dirname, join} from 'node:path'
 import {afterAll, afterEach, beforeAll, describe, expect, it, vi} from 'vitest'
@@ -6,6 +7,8 @@ import {ChronikError} from '../../../src/base/errors.ts'
 import type {Loss} from '../../../src/engines/api.ts'
 import {NOT_READ} from '../../../src/engines/disk/left-out.ts'
 import {applyDamage, damageCases, nameOf} from '../../helpers/damage-cases.ts'
+import {sampledTests} from '../../helpers/sampled-tests.ts'
+import {sampled} from '../../helpers/sized.ts'
 import {tempDir} from '../../helpers/temp-dir.ts'
 import {contentsOf} from './files.ts'
 import {type PrintedStep, printedSteps, runScript, verified} from './printed.ts'
@@ -29,7 +32,7 @@ export interface Deployment {
   prepare(step: PrintedStep): Promise<void>
   /** Starts the first node, and does what the step says in words. */
   start(step: PrintedStep): Promise<void>
-  /** Stops the leader, starts the first node, lets the two that are left elect one, and starts the former leader again. */
+  /** Stops the leader, starts the first node, lets the other two elect one, and starts the former leader again. */
   startWithoutLeader(step: PrintedStep): Promise<void>
   /** Does what the step says in words, after the last command. */
   finish?(step: PrintedStep): Promise<void>
@@ -71,6 +74,7 @@ export function describeRemedies({broker, scenarios, deploy, cases}: Suite): voi
     ['one node', 1],
     ['cluster', 3],
   ])(`${broker}, %s`, {timeout: 5 * MINUTES}, (title, size) => {
+    const ofSize = scenarios.filter(one => one.size === size)
     let work: string
     let nodes: Deployment
     let records: string[]
@@ -143,14 +147,16 @@ export function describeRemedies({broker, scenarios, deploy, cases}: Suite): voi
       return lost.length
     }
 
+    const slow = sampledTests()
+
     it('reads every file of an intact node, and has no step for it', async () => {
       const {code, files} = await verified(saved(nodes.dirs[0]))
       expect(files.filter(({summary}) => summary === NOT_READ)).toEqual([])
       expect([code, files[0].nextSteps]).toEqual([0, undefined])
     })
 
-    it('refuses a step while the node runs', async () => {
-      const [{damage}] = scenarios.filter(one => one.size === size)
+    slow('refuses a step while the node runs', async () => {
+      const [{damage}] = ofSize
       const [step] = await damaged(damage)
       await damaged(() => {})
       await nodes.prepare(step)
@@ -160,9 +166,14 @@ export function describeRemedies({broker, scenarios, deploy, cases}: Suite): voi
       expect(existsSync(`${nodes.dirs[0]}.copy`)).toBe(false)
     })
 
-    it.each(
-      scenarios.filter(one => one.size === size).map(one => [`${one.steps.at(-1)}: ${one.name}`, one] as const),
-    )('%s', async (_, {name, steps, damage, lost = 0, losesLeader, staysReported}) => {
+    it.each(sampled(ofSize).map(one => [`${one.steps.at(-1)}: ${one.name}`, one] as const))('%s', async (_, {
+      name,
+      steps,
+      damage,
+      lost = 0,
+      losesLeader,
+      staysReported,
+    }) => {
       const printed = (await damaged(damage)).slice(0, steps.length)
       expect(printed.map(({id}) => id)).toEqual(steps)
       const found = await carryOut(printed[steps.length - 1], name, losesLeader)
@@ -174,29 +185,33 @@ export function describeRemedies({broker, scenarios, deploy, cases}: Suite): voi
 
     // A skipped test would make the part incomplete.
     if (!cases[size]) return
-    it('random damage', {timeout: 20 * MINUTES}, async () => {
-      const {CHRONIK_DAMAGE_SEED: seed = 'remedies', CHRONIK_DAMAGE_CASES: count = cases[size]} = process.env
-      const dirs = {intact: saved(nodes.dirs[0]), older: join(work, 'older')}
-      const tally = {cases: 0, 'without a step': 0, 'in words': 0, 'carried out': 0, failed: 0}
-      for (const one of damageCases(dirs, {seed, count: Number(count), kindOf: nodes.kindOf})) {
-        tally.cases++
-        const [step] = await damaged(dir => applyDamage(dir, dirs.older, one)).catch(error => {
-          if (error instanceof ChronikError) return []
-          throw error
-        })
-        // Damage can hide that a node is the only one. The step then names its condition, which does not hold here.
-        const needsPeers = size === 1 && step?.id === 'replace-node'
-        if (!step?.scripts.length || needsPeers) {
-          tally[step ? 'in words' : 'without a step']++
-          continue
+    slow(
+      'random damage',
+      async () => {
+        const {CHRONIK_DAMAGE_SEED: seed = 'remedies', CHRONIK_DAMAGE_CASES: count = cases[size]} = process.env
+        const dirs = {intact: saved(nodes.dirs[0]), older: join(work, 'older')}
+        const tally = {cases: 0, 'without a step': 0, 'in words': 0, 'carried out': 0, failed: 0}
+        for (const one of damageCases(dirs, {seed, count: Number(count), kindOf: nodes.kindOf})) {
+          tally.cases++
+          const [step] = await damaged(dir => applyDamage(dir, dirs.older, one)).catch(error => {
+            if (error instanceof ChronikError) return []
+            throw error
+          })
+          // Damage can hide that a node is the only one. The step then names its condition, which does not hold here.
+          const needsPeers = size === 1 && step?.id === 'replace-node'
+          if (!step?.scripts.length || needsPeers) {
+            tally[step ? 'in words' : 'without a step']++
+            continue
+          }
+          const failure = await carryOut(step, nameOf(one)).then(() => undefined, String)
+          tally[failure ? 'failed' : 'carried out']++
+          expect.soft(failure, `${nameOf(one)}: ${step.id}`).toBeUndefined()
         }
-        const failure = await carryOut(step, nameOf(one)).then(() => undefined, String)
-        tally[failure ? 'failed' : 'carried out']++
-        expect.soft(failure, `${nameOf(one)}: ${step.id}`).toBeUndefined()
-      }
-      console.log(`${broker}, ${title}: ${JSON.stringify(tally)}`)
-      expect(tally['carried out']).toBeGreaterThan(0)
-    })
+        console.log(`${broker}, ${title}: ${JSON.stringify(tally)}`)
+        expect(tally['carried out']).toBeGreaterThan(0)
+      },
+      20 * MINUTES,
+    )
   })
 }
 

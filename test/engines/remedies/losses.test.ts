@@ -1,4 +1,5 @@
 // `wal verify` does not exit 0 where a torn write or a warning stands for acknowledged data.
+
 import {cpSync, mkdirSync, readFileSync, renameSync, truncateSync, writeFileSync} from 'node:fs'
 import {dirname, join} from 'node:path'
 import {afterAll, describe, expect, it} from 'vitest'
@@ -8,8 +9,11 @@ import {tempDir} from '../../helpers/temp-dir.ts'
 import {orders, Volume} from '../kafka/disk/volume.ts'
 import type {Size} from './carry-out.ts'
 import {edit, empty, find, remove} from './files.ts'
+import {assumeNoUsers} from './no-users.ts'
 import {verified} from './printed.ts'
 import {NODE, unpack} from './recorded.ts'
+
+assumeNoUsers()
 
 type Case = [name: string, code: number, change: (dir: string) => unknown]
 

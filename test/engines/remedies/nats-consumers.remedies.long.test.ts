@@ -1,4 +1,5 @@
 // The remedy for a consumer's lost state, with each retention and deliver policy, on a real NATS server.
+
 import {readFileSync, truncateSync} from 'node:fs'
 import {join} from 'node:path'
 import {type ConsumerConfig, type JetStreamManager, jetstreamManager, type RetentionPolicy} from '@nats-io/jetstream'
@@ -7,6 +8,7 @@ import {afterAll, beforeAll, describe, expect, it} from 'vitest'
 import {takeAny} from '../../../src/cluster/supervisor/files/ports.ts'
 import {NATS_SERVER} from '../../../src/engines/nats/program.ts'
 import {Home} from '../../helpers/chronik.ts'
+import {sampled} from '../../helpers/sized.ts'
 import {tempDir} from '../../helpers/temp-dir.ts'
 import {whileRunning} from './carry-out.ts'
 import {edit, empty, remove} from './files.ts'
@@ -82,7 +84,7 @@ async function filledStore(retention: RetentionPolicy, policy: Partial<ConsumerC
   return store
 }
 
-describe.each(SETUPS)('$retention retention, deliver policy $policy.deliver_policy', ({retention, policy}) => {
+describe.each(sampled(SETUPS))('$retention retention, deliver policy $policy.deliver_policy', ({retention, policy}) => {
   it.each(Object.keys(DAMAGE))('keeps the backlog if o.dat is %s', async damage => {
     const store = await filledStore(retention, policy, ACKNOWLEDGED)
     DAMAGE[damage](streamFile(store, 'obs/worker/o.dat'))

@@ -1,4 +1,5 @@
 // Makes each command of a script fail in turn, pastes the script again, and compares with an undisturbed run.
+
 import {execFileSync} from 'node:child_process'
 import {readdirSync, readFileSync, rmSync, writeFileSync} from 'node:fs'
 import {dirname, join} from 'node:path'
@@ -8,6 +9,7 @@ import {sampled} from '../../helpers/sized.ts'
 import {tempDir} from '../../helpers/temp-dir.ts'
 import type {Scenario} from './carry-out.ts'
 import {contentsOf} from './files.ts'
+import {withoutSearch} from './no-users.ts'
 import {printedSteps} from './printed.ts'
 import {NODE, unpack} from './recorded.ts'
 import {Stubs} from './shell.ts'
@@ -58,7 +60,7 @@ export function expectRepeatable({stubs, scripts, env, reset, outcome}: Trial): 
   expect(disturbed(Number.MAX_SAFE_INTEGER, 'before')).toMatchObject({code: 0})
   const expected = outcome()
   const commands = readFileSync(counter, 'utf8').split('\n').slice(0, -1)
-  for (const [i, command] of commands.entries())
+  for (const [i, command] of sampled([...commands.entries()]))
     for (const when of ['before', 'after'] as const) {
       // The system call that makes the place of the copy, or ends the step, fails only if it has no effect.
       if (when === 'after' && (command === 'mkdir -m' || i === commands.length - 1)) continue
@@ -70,7 +72,7 @@ export function expectRepeatable({stubs, scripts, env, reset, outcome}: Trial): 
   return commands.length
 }
 
-/** For each step of the scenarios, on recorded directories. steps.test.ts covers the search for processes. */
+/** For each step of the scenarios, on recorded directories. */
 export function describeRepetition(broker: string, scenarios: readonly Scenario[]): void {
   const home = new Home()
   afterAll(() => home.remove())
@@ -89,7 +91,7 @@ export function describeRepetition(broker: string, scenarios: readonly Scenario[
       const cluster = new StubCluster(stubs, step.scripts.join(''))
       expectRepeatable({
         stubs,
-        scripts: step.scripts.map(script => script.replace(/users_of\(\) \{/, '$& return;')),
+        scripts: step.scripts.map(withoutSearch),
         env: variablesFor(broker, work),
         reset() {
           rmSync(dirname(dir), {recursive: true})

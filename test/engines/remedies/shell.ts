@@ -7,6 +7,9 @@ import {join} from 'node:path'
 export const NOBODY = 65_534
 export const isRoot = process.getuid?.() === 0
 
+/** The reason to skip a test that carries a script out. */
+export const SCRIPTS_NEED_LINUX = 'the scripts of remedies need Linux'
+
 export function give(...paths: string[]): void {
   execFileSync('chown', ['-R', `${NOBODY}:${NOBODY}`, ...paths])
 }

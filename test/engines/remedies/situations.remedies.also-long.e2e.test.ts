@@ -1,22 +1,27 @@
 // What an operator meets, for every remedy that has commands: real shells on recorded directories, with stubs for the
 // brokers' tools.
+
 import {chmodSync, chownSync, cpSync, existsSync, mkdirSync, readdirSync, rmSync, statSync} from 'node:fs'
 import {dirname, join} from 'node:path'
 import {afterAll, beforeAll, beforeEach, describe, expect, it} from 'vitest'
 import {ChronikError} from '../../../src/base/errors.ts'
 import {Home} from '../../helpers/chronik.ts'
-import {sized} from '../../helpers/sized.ts'
+import {skipUnlessLinux} from '../../helpers/linux.ts'
+import {sampled, sized} from '../../helpers/sized.ts'
 import {tempDir} from '../../helpers/temp-dir.ts'
 import type {Scenario} from './carry-out.ts'
 import {ETCD_SCENARIOS, OLD_ETCD_SCENARIOS, YOUNG_ETCD_SCENARIOS} from './etcd.ts'
 import {contentsOf, moveBehindLink} from './files.ts'
 import {KAFKA_SCENARIOS} from './kafka.ts'
 import {NATS_SCENARIOS} from './nats.ts'
+import {assumeNoUsers} from './no-users.ts'
 import {type PrintedStep, printedSteps} from './printed.ts'
 import {RABBITMQ_SCENARIOS} from './rabbitmq.ts'
 import {NODE, unpack} from './recorded.ts'
-import {give, isRoot, NOBODY, type Session, Stubs} from './shell.ts'
+import {give, isRoot, NOBODY, SCRIPTS_NEED_LINUX, type Session, Stubs} from './shell.ts'
 import {StubCluster, TOOL_NAMES, variablesFor} from './stub-clusters.ts'
+
+assumeNoUsers()
 
 const SCENARIOS = {
   etcd: ETCD_SCENARIOS,
@@ -30,15 +35,19 @@ const SCENARIOS = {
 const CHECKED_VARIABLES = ['BACKUP', 'FLAGS']
 
 /** One scenario for each broker and step. These steps have other commands or checks in a cluster. */
-const CASES = Object.entries(SCENARIOS).flatMap(([broker, scenarios]) => {
+const ALL_CASES = Object.entries(SCENARIOS).flatMap(([broker, scenarios]) => {
   const byStep = new Map<string, Scenario>()
   for (const one of scenarios.toReversed()) {
     const id = one.steps.at(-1)
     byStep.set(/^(restore-stream|remove-quorum-state|truncate-wal)$/.test(`${id}`) ? `${id} ${one.size}` : `${id}`, one)
   }
-  const chosen = [...byStep.values()].filter((_, at) => at % sized({ci: 4, long: 1, large: 1}) === 0)
-  return chosen.map(scenario => ({broker, ...scenario, id: scenario.steps.at(-1)}))
+  return [...byStep.values()].map(scenario => ({broker, ...scenario, id: scenario.steps.at(-1)}))
 })
+/** This step has two parts, a variable that it checks, and a tool that changes the cluster. */
+const RESTORE = ALL_CASES.filter(({id, size}) => id === 'restore-stream' && size === 3)
+const CASES = sized<readonly (typeof ALL_CASES)[number][]>({ci: RESTORE, long: sampled(ALL_CASES)})
+
+skipUnlessLinux(SCRIPTS_NEED_LINUX)
 
 const home = new Home()
 beforeAll(() => chmodSync(home.dir, 0o755))

@@ -5,6 +5,7 @@ import type {Commands} from '../../../src/engines/remedies/commands.ts'
 import {type Remedy, stepsOf} from '../../../src/engines/remedies/steps.ts'
 import {Home} from '../../helpers/chronik.ts'
 import {tempDir} from '../../helpers/temp-dir.ts'
+import {withoutSearch} from './no-users.ts'
 import {Stubs} from './shell.ts'
 
 export interface Damage {
@@ -39,5 +40,5 @@ export function stepWith(commands: Commands | undefined, damaged = file) {
 }
 
 export function scriptWith(commands: Commands): string {
-  return `${stepWith(commands).commands?.join('\n')}\n`
+  return withoutSearch(`${stepWith(commands).commands?.join('\n')}\n`)
 }

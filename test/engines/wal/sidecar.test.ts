@@ -111,48 +111,37 @@ describe('inspect: sidecars', () => {
     expect(found.some(c => c.lastIndex! > c.appliedIndex!)).toBe(true)
   })
 
-  const WRONG: ReadonlyArray<[what: string, change: (s: Sidecar) => void, why: RegExp]> = [
-    ['a term', s => s.entries.terms.fill(99, 2), /entry \d+ has term \d+ and/],
-    ['a length', s => void s.entries.lengths[3]--, /entry \d+ has term \d+ and \d+ bytes, expected/],
-    ['a place', s => void s.entries.ats[3]++, /are where it says|the batch of entry/],
-    [
-      'an entry less',
-      s => void [s.entries.terms, s.entries.ats, s.entries.lengths].map(c => c.pop()),
-      /expected entries/,
-    ],
-    ['another first index', s => void s.entries.first--, /expected entries|has term/],
-    ['an offset', s => void s.batches.baseOffsets[4]++, /the batch of entry \d+ begins at offset \d+/],
-    ['a time', s => void s.batches.maxTimestampsMs[4]--, /max timestamp/],
-    [
-      'a batch less',
-      s => void [s.batches.indexes, s.batches.baseOffsets, s.batches.maxTimestampsMs].map(c => c.pop()),
-      /batch/,
-    ],
-    ['a record more', s => void s.records++, /\d+ batches and \d+ records/],
-    ['another place of the seal', s => void s.sealAt--, /expected the seal at/],
-    ['another CRC of the segment', s => void s.crc32--, /the CRC of its segment does not match/],
-    ['a state of another entry', s => void s.state.metadata.index--, /batches|next offset/],
-    ['a state of another term', s => void s.state.metadata.term--, /not in its segment/],
-    ['a state with another next offset', s => void s.state.data[3]++, /next offset|does not parse/],
+  const WRONG: ReadonlyArray<[what: string, change: (s: Sidecar) => void]> = [
+    ['a term', s => s.entries.terms.fill(99, 2)],
+    ['a length', s => void s.entries.lengths[3]--],
+    ['a place', s => void s.entries.ats[3]++],
+    ['an entry less', s => void [s.entries.terms, s.entries.ats, s.entries.lengths].map(c => c.pop())],
+    ['another first index', s => void s.entries.first--],
+    ['an offset', s => void s.batches.baseOffsets[4]++],
+    ['a time', s => void s.batches.maxTimestampsMs[4]--],
+    ['a batch less', s => void [s.batches.indexes, s.batches.baseOffsets, s.batches.maxTimestampsMs].map(c => c.pop())],
+    ['a record more', s => void s.records++],
+    ['another place of the seal', s => void s.sealAt--],
+    ['another CRC of the segment', s => void s.crc32--],
+    ['a state of another entry', s => void s.state.metadata.index--],
+    ['a state of another term', s => void s.state.metadata.term--],
+    ['a state with another next offset', s => void s.state.data[3]++],
   ]
-  for (const [what, change, why] of WRONG)
+  for (const [what, change] of WRONG)
     it(`CORRUPT: it names ${what}, and its CRC is right`, () => {
       const found = changed(change)
       expect(found.verdict).toBe('CORRUPT')
-      expect(found.why).toMatch(why)
+      expect(found.why).toMatchSnapshot()
     })
 
   it('LEFT OVER: what a start does not take', () => {
-    for (const [make, why] of [
-      [d => d.put(sidecarAt(1), d.bytes(sidecarAt(1)).slice(0, -1)), /parse|CRC/],
-      [d => d.put(sidecarAt(1), d.bytes(sidecarAt(2)).slice()), /it belongs to segment 2/],
-      [d => d.put(sidecarAt(1), new Uint8Array(0)), /it has no CRC/],
-    ] as ReadonlyArray<[(d: MemoryDisk) => void, RegExp]>) {
+    const sidecars = [disk.bytes(sidecarAt(1)).slice(0, -1), disk.bytes(sidecarAt(2)).slice(), new Uint8Array(0)]
+    for (const bytes of sidecars) {
       const on = disk.copy()
-      make(on)
+      on.put(sidecarAt(1), bytes)
       const found = checks(on)[1]
       expect(found.verdict).toBe('LEFT OVER')
-      expect(found.why).toMatch(why)
+      expect(found.why).toMatchSnapshot()
     }
     const on = disk.copy()
     const last = checks(disk).length
@@ -162,11 +151,15 @@ describe('inspect: sidecars', () => {
       checks(on)
         .slice(-2)
         .map(c => c.why),
-    ).toEqual(['its segment is the last one', 'its segment is missing'])
-    expect(changed(s => s.logId.reverse())).toMatchObject({
-      verdict: 'LEFT OVER',
-      why: 'it belongs to another log',
-    })
+    ).toMatchInlineSnapshot(`
+      [
+        "its segment is the last one",
+        "its segment is missing",
+      ]
+    `)
+    const ofOtherLog = changed(s => s.logId.reverse())
+    expect(ofOtherLog.verdict).toBe('LEFT OVER')
+    expect(ofOtherLog.why).toMatchInlineSnapshot(`"it belongs to another log"`)
     expect(changed(s => void s.bytes++)).toMatchObject({verdict: 'LEFT OVER'})
   })
 

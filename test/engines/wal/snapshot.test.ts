@@ -72,7 +72,9 @@ describe('a snapshot file', () => {
       expect(seen(bytes.subarray(0, at)).why, `cut at ${at}`).toBeDefined()
     }
     expect(seen(new Uint8Array([...bytes, 0])).why).toBeDefined()
-    expect(seen(bytes, 'snapshot_9_4.snap').why).toBe('it has index 9 term 3, but its name has 9 and 4')
+    expect(seen(bytes, 'snapshot_9_4.snap').why).toMatchInlineSnapshot(
+      `"it has index 9 term 3, but its name has 9 and 4"`,
+    )
     expect(seen(bytes).why).toBeUndefined()
   })
 

@@ -1,8 +1,10 @@
 // The mistakes in test/fixtures/adapters/planted-store.c were written without knowledge of chronik's workload or plan.
+
 import {spawnSync} from 'node:child_process'
 import {join} from 'node:path'
 import {expect} from 'vitest'
-import {type Report, verdictsOf} from '../../../src/report/report.ts'
+import {verdictsOf} from '../../../src/report/report.ts'
+import type {StoredReport} from '../../../src/report/stored-form.ts'
 import {type Home, projectRoot} from '../chronik.ts'
 
 export const LIBRARY_MISTAKES = [
@@ -78,7 +80,7 @@ export function buildLibrary(home: Home) {
 async function crash(home: Home, store: string, mistake: string, flags: string[]) {
   const adapter = `STORE=${store} BUG=${mistake} ./store`
   const {code, stdout} = await home.run(['crash', '--adapter', adapter, '--fail-fast', '--json', ...flags])
-  const report: Report = JSON.parse(stdout)
+  const report: StoredReport = JSON.parse(stdout)
   return {code, report, others: verdictsOf(report).filter(verdict => verdict.result !== 'pass')}
 }
 

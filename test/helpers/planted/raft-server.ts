@@ -29,7 +29,7 @@ export function searchEvent(
   ...flags: string[]
 ): ReturnType<typeof verifyIn> {
   const source = `import {lab} from 'chronik/lab'
-export default lab({name: 'event', proves: 'It recovers.', damages: true}, async ({cluster, crashStates}) => {
+export default lab({name: 'event', proves: 'It recovers.', damages: true, skipsIdleTime: true}, async ({cluster, crashStates}) => {
   await cluster.act({do: 'kill', who: {role: 'all'}, timeoutMs: 0})
   await crashStates.check({script: '${event}'})
 })

@@ -222,6 +222,13 @@ describe('a restart', () => {
     expect(result('entries-recovered', parts)).toBe('not applicable')
   })
 
+  it('has no row if the engine reports no recovered state', () => {
+    const parts = {disks: [copy(2, log(TERM_3, '1:1'))], starts: [start(2)], readings: [reading(2, {groups: []})]}
+    const lacks = {...ENGINE.lacks, 'recovered-state': 'the engine has no `state`'}
+    expect(beforeAndAfter(evidence(parts), ENGINE, [])).toHaveLength(1)
+    expect(beforeAndAfter(evidence(parts), {...ENGINE, lacks}, [])).toEqual([])
+  })
+
   it('that has failed in a partition is the row of its node', () => {
     const first = (name: string, vote: number) =>
       group({group: name, recovery: undefined, firstObserved: {term: 3, vote, isBeforePeers: true}})

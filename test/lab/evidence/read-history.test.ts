@@ -3,6 +3,7 @@ import {join} from 'node:path'
 import {beforeEach, describe, expect, it} from 'vitest'
 import {HistoryDamaged, readHistoryFile} from '../../../src/lab/evidence/read-history.ts'
 import {HistoryFile} from '../../../src/workloads/history-file.ts'
+import {refusalOf} from '../../helpers/refusal.ts'
 import {tempDir} from '../../helpers/temp-dir.ts'
 
 let dir: string
@@ -57,14 +58,14 @@ describe('a stored history', () => {
   })
 
   it.each([
-    ['not json\n', /invalid history line/],
-    ['{"op":9,"at":1,"process":"p","do":"send","topic":"t","partition":0}\n', /operation 9 where 10 should begin/],
-    ['{"op":1,"at":1,"ok":{}}\n', /operation 1 ends and is not open/],
-    ['{"op":77,"at":1,"ok":{}}\n', /operation 77 ends and is not open/],
-  ])('a line that is none of ours is named: %s', (line, message) => {
+    'not json',
+    '{"op":9,"at":1,"process":"p","do":"send","topic":"t","partition":0}',
+    '{"op":1,"at":1,"ok":{}}',
+    '{"op":77,"at":1,"ok":{}}',
+  ])('a line that is none of ours is named: %s', line => {
     write()
-    appendFileSync(file, line)
+    appendFileSync(file, `${line}\n`)
     expect(() => readHistoryFile(file)).toThrow(HistoryDamaged)
-    expect(() => readHistoryFile(file)).toThrow(message)
+    expect(refusalOf(() => readHistoryFile(file), dir).message).toMatchSnapshot()
   })
 })

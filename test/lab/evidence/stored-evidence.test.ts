@@ -5,7 +5,6 @@ import {beforeEach, describe, expect, it} from 'vitest'
 import type {JournalEvent} from '../../../src/base/contracts/journal.ts'
 import {runCheck} from '../../../src/checks/check.ts'
 import {CHECKS} from '../../../src/checks/definitions/index.ts'
-import {exitWords, OVERLOADED, STALLED} from '../../../src/checks/excuses.ts'
 import type {Verdict} from '../../../src/checks/verdict.ts'
 import {
   asJudged,
@@ -19,6 +18,7 @@ import type {NumberedVerdict} from '../../../src/lab/results.ts'
 import type {Report} from '../../../src/report/report.ts'
 import {recheck} from '../../../src/run/recheck.ts'
 import {about, Book, disk, evidence, reading, start} from '../../checks/evidence.ts'
+import {refusalOf} from '../../helpers/refusal.ts'
 import {tempDir} from '../../helpers/temp-dir.ts'
 import {sample} from '../../report/sample-report.ts'
 
@@ -101,7 +101,9 @@ describe('stored evidence', () => {
     writeFileSync(join(dir, EVIDENCE_FILE), 'no gzip')
     expect(() => readEvidence(dir)).toThrow()
     writeFileSync(join(dir, EVIDENCE_FILE), gzipSync('{"of no kind":1}\n'))
-    expect(() => readEvidence(dir)).toThrow(/unknown line type/)
+    expect(refusalOf(() => readEvidence(dir), dir).message).toMatchInlineSnapshot(
+      `"DIR/evidence.jsonl.gz: unknown line type"`,
+    )
   })
 
   it('a verdict is judged again on what was there at its time, and on no more', () => {
@@ -133,25 +135,31 @@ describe('stored evidence', () => {
       {check: 'lab-assertion', result: 'pass', seen: 'a'},
       {check: 'one-leader-per-term', result: 'pass', seen: 'x'},
     ])
-    expect(recheck(r, stored).map(x => [x.same, x.now?.result, x.why])).toEqual([
-      [true, 'pass', undefined],
-      [true, undefined, 'asserted by the lab'],
-      [true, undefined, 'its evidence was not stored'],
+    expect(recheck(r, stored).map(x => [x.same, x.now?.result])).toEqual([
+      [true, 'pass'],
+      [true, undefined],
+      [true, undefined],
     ])
+    expect(recheck(r, stored).map(x => x.why)).toMatchInlineSnapshot(`
+      [
+        undefined,
+        "asserted by the lab",
+        "its evidence was not stored",
+      ]
+    `)
     const sameAs = (seen: string) => recheck(report([{...was, seen}]), stored)[0].same
-    expect(sameAs(was.seen.replace('acknowledged', 'worded by another release'))).toBe(true)
+    expect(sameAs(was.seen.replace(/[a-z]+/, 'worded by another release'))).toBe(true)
     expect(recheck(report([{...was, result: 'fail'}]), stored)[0].same).toBe(false)
     const lost = {...all, history: new Book().sent('a', 0).sent('b', 1).drained({1: 'b'}, 2).operations}
     expect(recheck(r, {...stored, evidence: lost})[0]).toMatchObject({same: false, now: {result: 'fail'}})
   })
 
   it.each([
-    [{because: OVERLOADED}, undefined],
-    [{because: `${OVERLOADED}; the machine was busy`, cause: OVERLOADED}, undefined],
-    [{because: exitWords([2, 3])}, undefined],
-    [{because: STALLED}, undefined],
-    [{because: 'no evidence was collected'}, 'fail'],
-  ])('an unknown result with %j becomes %s, although its check fails', (reason, now) => {
+    [{reason: 'overloaded'}, undefined],
+    [{reason: 'node exited'}, undefined],
+    [{reason: 'stalled'}, undefined],
+    [{reason: 'no evidence'}, 'fail'],
+  ] as const)('an unknown result with %j becomes %s, although its check fails', (reason, now) => {
     const lost = {...all, history: new Book().sent('a', 0).sent('b', 1).drained({1: 'b'}, 2).operations}
     const stored = {evidence: lost, judged: [judged('1.1', 'no-lost-write', 99)], cpuWaits: [], timeOf: Number}
     const was = {...runCheck(CHECKS.get('no-lost-write')!, lost, about, ''), result: 'unknown', ...reason} as const

@@ -43,6 +43,8 @@ function rapidFaults(checks = {}) {
     check() {},
     note() {},
     rapidRuns: [],
+    found() {},
+    hasBrokenInvariant: () => false,
     findFailures: () => [],
     reportFailures: () => false,
     ...checks,

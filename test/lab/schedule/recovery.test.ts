@@ -1,5 +1,6 @@
 import {expect, it, vi} from 'vitest'
 import {timeoutClock} from '../../../src/base/io/node/timeout-clock.ts'
+import type {Judgement} from '../../../src/checks/verdict.ts'
 import {CATCHES_UP, RECOVERS} from '../../../src/lab/schedule/model.ts'
 import {awaitRecovery} from '../../../src/lab/schedule/recovery.ts'
 
@@ -14,7 +15,7 @@ interface Case {
   damaged?: number[]
   hasUnfinishedChange?: boolean
   busy?: string
-  onSeen?(text: string): void
+  onFound?(nodes: number[]): void
 }
 
 /** Each wait looks once, when its limit is nearly over. */
@@ -28,9 +29,10 @@ async function recovered({catchesUp, acknowledged = 3, damaged, hasUnfinishedCha
     {id: 2, state: given.isDown ? 'CRASHED' : 'up', caughtUp},
   ]
   const verdicts: unknown[] = []
-  const that = (title: string, holds: boolean | undefined, details: {seen: string}) => {
-    verdicts.push([title, holds])
-    given.onSeen?.(details.seen)
+  const that = (title: string, holds: boolean | undefined) => verdicts.push([title, holds])
+  const found = (title: string, {result, nodes: named}: Judgement) => {
+    that(title, result === 'fail' ? false : undefined)
+    given.onFound?.(named)
   }
   const times = [0]
   const {acceptsWrites, reportProblem} = await awaitRecovery({
@@ -44,6 +46,8 @@ async function recovered({catchesUp, acknowledged = 3, damaged, hasUnfinishedCha
     },
     load: {acknowledged: async () => (throttle.isSuspended ? 0 : acknowledged)},
     check: Object.assign((name: string) => verdicts.push(name), {that}),
+    found,
+    readings: [],
     now: () => times.pop() ?? 1_900,
     throttle,
     damaged: new Set(damaged),
@@ -80,6 +84,6 @@ it.each<[string, Case, unknown[]]>([
 
 it('names only the node that is behind its leader', async () => {
   const named: unknown[] = []
-  await recovered({catchesUp: 'with writes', isCommitLost: true, onSeen: text => named.push(text.match(/n\d/g))})
-  expect(named).toEqual([['n2']])
+  await recovered({catchesUp: 'with writes', isCommitLost: true, onFound: nodes => named.push(nodes)})
+  expect(named).toEqual([[2]])
 })

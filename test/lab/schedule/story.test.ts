@@ -7,6 +7,7 @@ import {storyOfRequests} from '../../../src/lab/schedule/story/of-requests.ts'
 import {Timeline} from '../../../src/lab/schedule/timeline.ts'
 import {storyFigures} from '../../../src/report/html/raft-story.ts'
 import {RecordedCluster} from '../../checks/raft/recorded-cluster.ts'
+import {anomalyOf} from '../../helpers/anomalies.ts'
 import {tempDir} from '../../helpers/temp-dir.ts'
 
 const request = (number: number, invokedAtMs: number, node?: number) => ({
@@ -22,7 +23,7 @@ describe('a story without a broken rule', () => {
   function leaderTimes(verdict: object, requests = {}) {
     const leaderships = Array.from({length: 30}, (_, at) => ({node: 1, term: at + 1, atMs: 1_000 * (at + 1)}))
     const evidence = {...emptyEvidence(), ...requests}
-    const {story} = storyOfRequests({cites: [], ...verdict}, {group: 'g', evidence, leaderships})
+    const {story} = storyOfRequests({cites: [], ...verdict}, {group: 'g', evidence, leaderships, nowMs: 99_000})
     return story.events.filter(({source}) => source === 'state').map(({atMs}) => atMs / 1_000)
   }
 
@@ -38,7 +39,12 @@ describe('a story without a broken rule', () => {
   })
 
   it('has the last leaders if no request is cited', () => {
-    expect(leaderTimes({})).toEqual([27, 28, 29, 30])
+    expect(leaderTimes({})).toEqual([29, 30])
+  })
+
+  it('is anchored at the time of the anomaly, however much later that was found', () => {
+    const anomalies = [{...anomalyOf('term-monotonic'), atMs: 12_500}]
+    expect(leaderTimes({anomalies})).toEqual([11, 12, 12.5, 13])
   })
 
   function afterStaleRead(storedBy: number[], then?: (cluster: RecordedCluster) => unknown) {
@@ -46,7 +52,7 @@ describe('a story without a broken rule', () => {
     const calls = [request(1, cluster.nowMs - 1, 2), request(2, 100, 1)]
     then?.(cluster)
     const evidence = {...cluster.evidence, calls} as never
-    return storyOfRequests({cites: [], calls}, {group: 'g', evidence, leaderships: []})
+    return storyOfRequests({cites: [], calls}, {group: 'g', evidence, leaderships: [], nowMs: 99_000})
   }
 
   it('says what the node believed when it responded', () => {
@@ -80,7 +86,11 @@ describe('the story of a broken rule', () => {
     const log = join(tempDir(), 'n2.log')
     writeFileSync(log, `2027-01-01T00:00:00.000Z ${output}\n`.repeat(30))
     const sources = {group: 'g', evidence: cluster.evidence, leaderships: [], timeline, stackOf: () => undefined}
-    return explanationOf(cluster.verdict(), {...sources, logFiles: new Map([[2, log]]), timeOf: () => 3.5})
+    return explanationOf(cluster.verdict(), {
+      ...sources,
+      nowMs: 9,
+      output: {logFiles: new Map([[2, log]]), timeOf: () => 3.5},
+    })
   }
 
   it('has at most ten lines, with some output of its nodes', () => {

@@ -22,7 +22,7 @@ function flip(path: string, byte: number): void {
 }
 
 export default lab(
-  {name: 'kafka-damage', steps: 4, proves: 'Damage that Kafka goes on from is seen.'},
+  {name: 'kafka-damage', steps: 4, proves: 'Damage that Kafka goes on from is seen.', skipsIdleTime: true},
   async ({cluster, load, check, step}) => {
     const within = {withinMs: cluster.failoverTimeoutMs}
     const file = (id: number, path: string) =>

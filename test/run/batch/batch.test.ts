@@ -10,11 +10,13 @@ import {totalsLine} from '../../../src/run/batch/summary.ts'
 import {makeRunDir, readReport} from '../../../src/run/runs.ts'
 import {SUITES} from '../../../src/run/suites.ts'
 import {writeProgress} from '../../../src/search/crash/continuation/progress-file.ts'
+import {refusalOf} from '../../helpers/refusal.ts'
 import {tempDir} from '../../helpers/temp-dir.ts'
 import {summarySchema} from '../../report/report-schema.ts'
 import {sample} from '../../report/sample-report.ts'
 import {partialSearch, RECOVERED, searchReport} from '../../report/sample-search.ts'
 
+const USAGE = expect.objectContaining({code: 'CHRONIK_USAGE'})
 const GB = 2 ** 30
 const runsOf = (...names: string[]) => names.map(name => ({lab: SUITES.find(suite => suite.name === name) ?? {name}}))
 
@@ -32,7 +34,7 @@ describe('scheduling', () => {
       const shards = assignShards(runs, count)
       expect(new Set(runs.map((_, at) => shards[at]))).toEqual(new Set(Array.from({length: count}, (_, n) => n + 1)))
     }
-    expect(() => assignShards(runs, runs.length + 1)).toThrow('More shards')
+    expect(() => assignShards(runs, runs.length + 1)).toThrow(USAGE)
   })
 
   it('a long suite starts first, and gets a shard of its own', () => {
@@ -42,7 +44,7 @@ describe('scheduling', () => {
   })
 
   it.each(['', '2', '0/2', '3/2', '1/0', '-1/2', '1.5/2', '1/2/3'])('--shard "%s" is refused', text => {
-    expect(() => parseShard(text)).toThrow('Invalid --shard')
+    expect(() => parseShard(text)).toThrow(USAGE)
   })
 })
 
@@ -105,7 +107,8 @@ describe('merging shards', () => {
   ])('names a site that its own shard did not see; with %o, it exits %i', (flags, exitCode) => {
     const summary = mergeShards([searchShard(1, ['a'], ['rarefile'], flags), searchShard(2, ['b'], [], flags)], out)
     expect(summary).toMatchObject({result: 'unknown', exitCode, partial: 'for' in flags || undefined})
-    expect(totalsLine(summary)).toMatch(/^(PARTIAL|UNKNOWN).*open: 1 crash .* 2 of 3 sites/s)
+    expect(summary).toMatchObject({open: [{kind: 'state', name: 'rarefile'}], coverage: {covered: 2}})
+    expect(totalsLine(summary)).toMatchSnapshot()
     for (const name of ['report.md', 'report.html']) expect(readFileSync(join(out, name), 'utf8')).toContain('rarefile')
   })
 
@@ -146,7 +149,9 @@ describe('merging shards', () => {
     })
     const merged = mergeShards(shards, out, {isStrict: true})
     expect(merged).toMatchObject({result: 'pass', exitCode: 0, open: []})
-    expect(totalsLine(merged)).toContain('2 runs: 2 passed')
+    expect(totalsLine(merged)).toMatchInlineSnapshot(
+      `"PASS: 2 runs: 2 passed, 0 failed, 0 unknown; checked: no sites traced"`,
+    )
     expect(mergeShards(shards.slice(1), out)).toMatchObject({exitCode: 3, open: [{kind: 'state'}, {kind: 'run'}]})
   })
 
@@ -180,7 +185,10 @@ describe('merging shards', () => {
     const summary = mergeShards([shard(1), shard(2, {...sample('pass'), loss})], out)
     expect(summary).toMatchObject({exitCode: 0, loss})
     expect(summarySchema.safeParse(JSON.parse(readFileSync(join(out, 'report.json'), 'utf8'))).error).toBeUndefined()
-    expect(totalsLine(summary)).toBe('LOST: 3 runs: 1 LOST data (permitted), 2 passed, 0 failed, 0 unknown')
+    expect(totalsLine(summary)).toMatch(/^LOST/)
+    expect(totalsLine(summary)).toMatchInlineSnapshot(
+      `"LOST: 3 runs: 1 LOST data (permitted), 2 passed, 0 failed, 0 unknown"`,
+    )
     expect(readFileSync(join(out, 'report.md'), 'utf8')).toContain(loss.summary)
   })
 
@@ -194,6 +202,13 @@ describe('merging shards', () => {
     expect(mergeShards([shard(1)], out)).toMatchObject({result: 'unknown', exitCode: 3})
     for (const format of ['json', 'md', 'html'])
       expect(readFileSync(join(out, `report.${format}`), 'utf8')).toContain('2-raft (shard 2/2)')
+  })
+
+  it('can be repeated, also if a run has a file of the user', () => {
+    const shards = [shard(1), shard(2)]
+    writeFileSync(join(shards[0], 'runs/1-wal/notes.txt'), 'mine')
+    mergeShards(shards, out)
+    expect(mergeShards(shards, out).exitCode).toBe(0)
   })
 
   it('is unknown when a shard was killed, whose folder can then be reused', () => {
@@ -212,17 +227,20 @@ describe('merging shards', () => {
   })
 
   it.each([
-    [{index: 1}, 'both shard 1'],
-    [{count: 3}, 'the number of shards'],
-    [{chronik: '0.0.1'}, 'the version'],
-    [{flags: {nodes: 5}}, 'differ in --nodes'],
-    [{runs: PLAN.slice(1)}, 'their suites'],
-    [{runs: [{id: '../x', shard: 2}]}, 'corrupt'],
-  ])('refuses a shard with %j', (change, message) => {
+    {index: 1},
+    {count: 3},
+    {chronik: '0.0.1'},
+    {flags: {nodes: 5}},
+    {runs: PLAN.slice(1)},
+    {runs: [{id: '../x', shard: 2}]},
+  ])('refuses a shard with %j', change => {
     const other = shard(2)
     const file = join(other, 'shard.json')
     writeFileSync(file, JSON.stringify({...JSON.parse(readFileSync(file, 'utf8')), ...change}))
-    expect(() => mergeShards([shard(1), other], out)).toThrow(message)
+    const first = shard(1)
+    const {code, message} = refusalOf(() => mergeShards([first, other], out), other)
+    expect(code).toBe('CHRONIK_USAGE')
+    expect(message.replaceAll(first, 'FIRST')).toMatchSnapshot()
     expect(existsSync(out)).toBe(false)
   })
 
@@ -230,7 +248,7 @@ describe('merging shards', () => {
     const first = shard(1)
     symlinkSync(first, out)
     for (const target of [first, out, join(out, 'runs/1-wal'), join(first, 'new'), root])
-      expect(() => mergeShards([first], target)).toThrow('overlaps')
+      expect(() => mergeShards([first], target)).toThrow(USAGE)
     expect(readReport(join(first, 'runs/1-wal'))?.result).toBe('pass')
   })
 })

@@ -1,5 +1,6 @@
 import {expect, it} from 'vitest'
 import {distinctFailures} from '../../../src/report/distinct-failures.ts'
+import {failuresOf} from '../../../src/report/failure-groups.ts'
 import {Exploration} from '../../../src/run/batch/exploration.ts'
 import {Coverage} from '../../../src/run/explore/coverage.ts'
 import {featureRows} from '../../../src/run/explore/reach.ts'
@@ -74,7 +75,7 @@ it('a permitted loss in one of its runs is kept for the summary', () => {
   const coverage = new Coverage()
   const loss = {permitted: true, summary: 'LOST 1 of 9'}
   for (const report of [{...reportWith([]), loss}, reportWith([])]) {
-    const run = {report, symptoms: [], steps: [], states: []}
+    const run = {report, failures: [], steps: [], states: []}
     coverage.add({cluster: {}, incidents: []}, run, run)
   }
   expect([coverage.loss, coverage.runs.permittedLoss]).toEqual([loss, 1])
@@ -87,8 +88,14 @@ it('searches until the end, and then shrinks its findings for a limited time', a
 })
 
 it('two causes of one symptom are listed apart, and a suite that meets the symptom joins one', () => {
-  const report = {...reportWith([{check: 'workload-watch', anomalies: [{kind: 'gap', text: ''}]}]), suite: 'chaos'}
-  const explored = [['compact'], ['kill']].map(needs => ({verdict: report.steps[0].checks[0], report, runs: 1, needs}))
+  const report = {...reportWith([{check: 'workload-watch'}]), suite: 'chaos'}
+  const explored = [['compact'], ['kill']].map(needs => ({
+    failure: failuresOf(report.steps)[0],
+    report,
+    again: '',
+    runs: 1,
+    needs,
+  }))
   expect(distinctFailures([report], explored)).toMatchObject([
     {needs: ['compact'], runs: ['chaos', 'explore']},
     {needs: ['kill'], runs: ['explore']},

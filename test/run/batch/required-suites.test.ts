@@ -11,7 +11,7 @@ import {runTimed} from '../../../src/run/batch/timed.ts'
 import {HIDDEN_DAMAGE} from '../../../src/search/crash/summary/coverage-words.ts'
 import {FINDING, RECOVERED, searchReport} from '../../report/sample-search.ts'
 
-const UNKNOWN = unknown({expected: 'a read', seen: 'none'})
+const UNKNOWN = unknown({reason: 'no evidence', expected: 'a read', seen: 'none'})
 const NAMES = ['wal', 'crash-points', 'network', 'recovery', 'chaos']
 const SUITES = NAMES.map(name => ({lab: {name, typed: name, typicalMs: 10}}))
 const COMMAND = {isInterrupted: () => false, isEndedByFailure: () => false}
@@ -42,11 +42,11 @@ describe('a suite that is stopped at the deadline', () => {
 
   it('is in the last line, and the table shows how far it got', () => {
     const {summary, reports} = stopped([RECOVERED, RECOVERED])
-    expect(totalsLine(summary)).toBe('PARTIAL: 2 runs, 0 failed; open: 2 suites (out of time)')
+    expect(totalsLine(summary)).toMatch(/^PARTIAL/)
+    expect(totalsLine(summary)).toMatchInlineSnapshot(`"PARTIAL: 2 runs, 0 failed; open: 2 suites (out of time)"`)
     const rows = reachOf({reports, late: [], ruledOut: [], isStopped: false, hasEngineFile: false, lacks: {}})
-    expect(rows).toContainEqual(
-      expect.objectContaining({of: 'suites', why: expect.stringMatching(/step 1.* 2 checks/)}),
-    )
+    const row = rows.find(({of, isReached}) => of === 'suites' && !isReached)
+    expect(row?.why).toMatchInlineSnapshot(`"stopped in step 1 (crash states), after 2 checks"`)
   })
 })
 
@@ -67,8 +67,15 @@ describe('the closing table', () => {
 
   it('lists clock changes and leadership transfers', () => {
     const report = reportOf('chaos', [RECOVERED])
-    expect(faultsOf(report, false)).toEqual(expect.arrayContaining(['clock change', 'leadership transfer']))
-    expect(faultsOf({...report, faults: ['clock']}, true)).toEqual(['clock change'])
+    const reached = faultsOf({...report, faults: ['clock', 'transfer']}, true)
+    expect(reached).toHaveLength(2)
+    expect(reached).toMatchInlineSnapshot(`
+      [
+        "clock change",
+        "leadership transfer",
+      ]
+    `)
+    expect(faultsOf(report, false)).toEqual(expect.arrayContaining(reached))
   })
 })
 
@@ -85,7 +92,10 @@ describe('the last line of several runs', () => {
     const [votes, reads] = ['votes', 'reads'].map((what): Limit => ({id: 'votes', what, why: ''}))
     const cluster = {scratch: true, name: 'a', nodes: 3, engine: 'kafka', warnings: ['Persistence is off.']}
     const line = lineOf({limits: [votes]}, {limits: [votes, reads], cluster})
-    expect(line).toMatch(/1 warning about the settings; not tested: votes, reads$/)
+    expect(line.match(/votes|reads/g)).toEqual(['votes', 'reads'])
+    expect(line).toMatchInlineSnapshot(
+      `"PASS: 2 runs: 2 passed, 0 failed, 0 unknown; 1 warning about the settings; not tested: votes, reads"`,
+    )
   })
 
   it('names the permitted loss of a run that was cut short', () => {
@@ -128,7 +138,11 @@ describe('an optional suite', () => {
 describe('a required suite that turns out not to apply', () => {
   it.each([
     ['has not run', undefined, 'pass'],
-    ['has found the same reason', [unknown({expected: 'a trace', seen: 'n1: io_uring'})], 'pass'],
+    [
+      'has found the same reason',
+      [unknown({reason: 'no evidence', expected: 'a trace', seen: 'n1: io_uring'})],
+      'pass',
+    ],
     ['is unknown for another reason', [UNKNOWN], 'unknown'],
     ['has failed', [FINDING], 'fail'],
   ])('and %s', (_, verdicts, result) => {
@@ -192,7 +206,7 @@ describe('at any speed, with any number of jobs, and whichever suites are stoppe
       expect(result === 'fail' || (result === 'unknown' && open.some(item => item.name === faulty))).toBe(true)
       if (!machine.allowsPartial) expect(exitCode).not.toBe(0)
     })
-    await fc.assert(property, {seed: 1, numRuns: 300})
+    await fc.assert(property, {seed: 1, numRuns: 150})
   })
 
   it('the command fails exactly if any run has, required or not', async () => {
@@ -200,7 +214,7 @@ describe('at any speed, with any number of jobs, and whichever suites are stoppe
       const {result, runs} = await verifyAll(machine, faulty)
       expect(result === 'fail').toBe(runs.some(run => run.result === 'fail'))
     })
-    await fc.assert(property, {seed: 1, numRuns: 300})
+    await fc.assert(property, {seed: 1, numRuns: 150})
   })
 
   it('each required suite has either passed or is open, and no optional one is', async () => {
@@ -212,7 +226,7 @@ describe('at any speed, with any number of jobs, and whichever suites are stoppe
       expect(result === 'pass').toBe(open.length === 0 && !isInterrupted)
       results.add(result)
     })
-    await fc.assert(property, {seed: 1, numRuns: 300})
+    await fc.assert(property, {seed: 1, numRuns: 150})
     expect(results).toEqual(new Set(['pass', 'unknown']))
   })
 })

@@ -150,12 +150,12 @@ describe('what was reached', () => {
     reachOf(all).flatMap(row => (row.of === of && row.isReached === isReached ? row.what : []))
 
   it('separates the events, faults, sites, steps and suites that were from those that were not', () => {
-    expect([listed('events', true), listed('events', false)]).toEqual([['vote (3 states)'], ['snapshot']])
-    expect(listed('faults', true)).toEqual(['kill under load', 'kill at 2 of 3 sites'])
-    expect(listed('faults', false)).toEqual(expect.arrayContaining(['partition', 'I/O error at 1 site']))
-    expect(listed('sites', false)).toEqual(['1 site', 'a snapshot'])
+    expect([listed('events', true), listed('events', false)]).toEqual([[expect.stringMatching(/^vote/)], ['snapshot']])
+    expect([listed('faults', true).length, listed('sites', false).length]).toEqual([2, 2])
+    expect(listed('faults', false)).toContain('partition')
     expect(listed('steps', false)).toEqual(['recovery: an election'])
-    expect(listed('suites', false)).toEqual(['scenarios', 'raft', 'part of recovery'])
+    expect(listed('suites', false)).toEqual(['scenarios', 'raft', expect.stringContaining('recovery')])
+    expect(reachLines(reachOf(runs), 80).join('\n')).toMatchSnapshot()
   })
 
   it('names the fields that an engine file needs, and none for a built-in engine', () => {
@@ -172,7 +172,15 @@ describe('what was reached', () => {
       lacks: {'power-loss': 'io_uring'},
     } as unknown as TimedRuns
     const explained = reachOf(untracked).flatMap(row => (row.why === 'io_uring' && !row.isReached ? row.what : []))
-    expect(explained).toEqual(['power loss under load', 'all', 'crash-points', 'power-loss'])
+    expect(explained.slice(-2)).toEqual(['crash-points', 'power-loss'])
+    expect(explained).toMatchInlineSnapshot(`
+      [
+        "power loss under load",
+        "all",
+        "crash-points",
+        "power-loss",
+      ]
+    `)
     expect(listed('suites', true, untracked)).toEqual([])
   })
 

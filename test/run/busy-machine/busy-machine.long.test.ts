@@ -3,15 +3,17 @@ import {readFileSync} from 'node:fs'
 import {join} from 'node:path'
 import {execa} from 'execa'
 import {afterEach, beforeEach, expect, it} from 'vitest'
+import {describeCpuShare} from '../../../src/base/units.ts'
 import {type Report, verdictsOf} from '../../../src/report/report.ts'
 import {Home, projectRoot} from '../../helpers/chronik.ts'
-import {sized} from '../../helpers/sized.ts'
+import {sampled, sized} from '../../helpers/sized.ts'
 import {type CpuShare, createCpuShare} from './cpu-share.ts'
 import {inTurns} from './in-turns.ts'
 
 const CHRONIK = join(projectRoot, 'bin/run.js')
 const FIRST_CONSUMER = join(import.meta.dirname, 'first-consumer.mjs')
 const UP = ['cluster', 'up', '--new-ports', '--json']
+const [BUSY] = `${describeCpuShare(1, 1)}`.split(':')
 /** Each cluster starts twice: new, and then from its files. */
 const CLUSTERS = sized({long: 1, large: 3})
 
@@ -53,7 +55,7 @@ async function expectNoFalseFailure(): Promise<void> {
   const report: Report = JSON.parse(stdout)
   const unknown = verdictsOf(report).filter(({result}) => result === 'unknown')
   expect(unknown, all).not.toEqual([])
-  for (const {title, seen, because} of unknown) expect(`${title}: ${seen}: ${because}`).toContain('machine is busy')
+  for (const {title, seen, because} of unknown) expect(`${title}: ${seen}: ${because}`).toContain(BUSY)
 }
 
 function nodePids(): number[] {
@@ -66,11 +68,11 @@ function nodePids(): number[] {
   }
 }
 
-for (const {name, cpus, loops, verifies} of [
+for (const {name, cpus, loops, verifies} of sampled([
   // With a quarter of a CPU, the suite takes several minutes.
   {name: 'a quarter of a CPU', cpus: 0.25, loops: 0, verifies: sized({long: 0, large: 2})},
   {name: 'one CPU, 16 busy loops beside it', cpus: 1, loops: 16, verifies: sized({long: 1, large: 2})},
-])
+]))
   it(`a cluster starts and gives no false failure with ${name}`, async ({skip}) => {
     share = createCpuShare(cpus)
     if (!share) return skip('needs the right to limit a control group of Linux')

@@ -30,26 +30,30 @@ it('adds changes until the loss is gone, and reruns incidents with equal changes
     return {run: 'r', steps: [step('last-kill', 0), step('last-power', release ? 0 : 3)]}
   })
   expect(sizes).toEqual([2, 1])
-  expect(advice(steps)).toEqual([
-    '',
-    'min.insync.replicas=2 (rerun: lost 0 of 50)',
-    'min.insync.replicas=2, kafka@9 (rerun: lost 0 of 50)',
+  expect(steps.map(one => one.advice)).toMatchObject([
+    undefined,
+    {result: 'prevented', changes: ['min.insync.replicas=2']},
+    {result: 'prevented', changes: ['min.insync.replicas=2', 'kafka@9']},
   ])
+  expect(advice(steps)).toMatchInlineSnapshot(`
+    [
+      "",
+      "min.insync.replicas=2 (rerun: lost 0 of 50)",
+      "min.insync.replicas=2, kafka@9 (rerun: lost 0 of 50)",
+    ]
+  `)
 })
 
 it.each([
-  [
-    'still loses',
-    {run: 'r', steps: [step('all-power', 4)]},
-    'no known setting (rerun with flush=1, kafka@9: lost 4 of 50)',
-  ],
-  ['is unknown', {run: 'r', steps: [step('all-power', undefined)]}, 'flush=1 (untested: the rerun had no verdict)'],
-  ['does not start', {run: 'r', steps: []}, 'flush=1 (untested: the rerun had no verdict)'],
-  ['is not possible', 'not installed', 'flush=1 (untested: not installed)'],
+  ['still loses', {run: 'r', steps: [step('all-power', 4)]}, 'not prevented'],
+  ['is unknown', {run: 'r', steps: [step('all-power', undefined)]}, 'untested'],
+  ['does not start', {run: 'r', steps: []}, 'untested'],
+  ['is not possible', 'not installed', 'untested'],
 ])('claims nothing if the rerun %s', async (_, rerun, expected) => {
   const steps = [step('all-power', 5)]
   await addAdvice(steps, options, async () => rerun)
-  expect(advice(steps)).toEqual([expected])
+  expect(steps[0].advice?.result).toBe(expected)
+  expect(advice(steps)[0]).toMatchSnapshot()
 })
 
 it('the table fits 80 columns', async () => {
@@ -57,7 +61,7 @@ it('the table fits 80 columns', async () => {
   await addAdvice(steps, {...options, weakAcks: true}, async () => '--no-rerun')
   const lines = afterSteps({...sample('pass'), steps}, {paint: text => text, runPath: '.', columns: 80})
   expect(lines.filter(line => line.length > 80)).toEqual([])
-  expect(lines.join('\n')).toContain('\n  prevented by acks=all, offsets.topic.replication.factor=3')
+  expect(lines.join('\n')).toContain('acks=all, offsets.topic.replication.factor=3')
 })
 
 it.each([

@@ -1,15 +1,18 @@
 import type {NumberedVerdict} from '../../../src/lab/results.ts'
 import type {Report} from '../../../src/report/report.ts'
+import {failuresOfRun} from '../../../src/run/explore/failures.ts'
 import type {RunControl, Runner, RunResult} from '../../../src/run/explore/runner.ts'
-import {symptomsOf} from '../../../src/run/explore/symptoms.ts'
 import type {TestCase} from '../../../src/run/explore/test-case.ts'
+import {anomalyOf} from '../../helpers/anomalies.ts'
 
 export const WHO = {name: 'test', pid: 1}
 export const LOST: Partial<NumberedVerdict> = {check: 'no-lost-write', loss: {permitted: false, summary: 'LOST 3 of 9'}}
 
 /** A report with these checks, which fail unless they say otherwise. */
 export function reportWith(checks: ReadonlyArray<Partial<NumberedVerdict>>, withheldMs = 0): Report {
-  const verdicts = checks.map(check => ({
+  const verdicts = checks.map((check, at) => ({
+    number: `1.${at + 1}`,
+    anomalies: [anomalyOf(check.check ?? '')],
     result: 'fail',
     title: 'title',
     expected: 'a',
@@ -23,7 +26,7 @@ export function reportWith(checks: ReadonlyArray<Partial<NumberedVerdict>>, with
     interrupted: false,
     result: verdicts[0]?.result ?? 'pass',
     machine: {withheldMs},
-    steps: [{checks: verdicts}],
+    steps: [{number: 1, title: 'incident 1', checks: verdicts}],
   } as Report
 }
 
@@ -41,7 +44,7 @@ export class FakeRunner implements Runner {
   async run(testCase: TestCase, _seed: string, {keep}: RunControl = {}): Promise<RunResult> {
     const report = this.#judge(testCase, this.ran.push(testCase))
     const steps = testCase.incidents.flatMap((all, incident) => all.map((_, step) => ({incident, step, nodes: [1]})))
-    const result = {report, symptoms: symptomsOf(report), steps: report.error ? [] : steps, states: []}
+    const result = {report, failures: failuresOfRun(report), steps: report.error ? [] : steps, states: []}
     return keep?.(result) ? {...result, dir: `run-${++this.kept}`} : result
   }
 

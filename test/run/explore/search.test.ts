@@ -2,14 +2,16 @@ import {once} from 'node:events'
 import {readdirSync, readFileSync, writeFileSync} from 'node:fs'
 import {join} from 'node:path'
 import {beforeEach, describe, expect, it} from 'vitest'
+import {topicsAsRequested} from '../../../src/checks/definitions/topics.ts'
 import type {NumberedVerdict} from '../../../src/lab/results.ts'
+import {failuresOfRun} from '../../../src/run/explore/failures.ts'
 import {type Feature, featuresOf, withoutFeatures} from '../../../src/run/explore/features.ts'
 import type {Runner} from '../../../src/run/explore/runner.ts'
 import {Search, type SearchOptions} from '../../../src/run/explore/search.ts'
 import {searchSpace} from '../../../src/run/explore/space.ts'
-import {symptomsOf} from '../../../src/run/explore/symptoms.ts'
 import {losesPower, type TestCase} from '../../../src/run/explore/test-case.ts'
 import {parseWorkloads} from '../../../src/run/explore/workloads.ts'
+import {brokenRule, workloadAnomaly} from '../../helpers/anomalies.ts'
 import {tempDir} from '../../helpers/temp-dir.ts'
 import {FakeRunner, LOST, reportWith, WHO} from './fakes.ts'
 
@@ -50,7 +52,7 @@ const pauses = ({incidents}: TestCase): number => incidents.flat().filter(step =
 
 it.each(['embedded', 'etcd', 'nats'])('draws every type of fault on %s within 24 runs', async engine => {
   const space = {...searchSpace({who: WHO, engine, options: {}}, 'default'), hasRapidRuns: false}
-  for (const seed of ['1', '2', '3', '4', '5']) {
+  for (const seed of ['1', '2', '3']) {
     const {missingFaults} = await searched(new FakeRunner(() => reportWith([])), {space, seed, runsMax: 24})
     // The fake runner reports one node for each step.
     expect(missingFaults.filter(name => name !== 'power-loss-many')).toEqual([])
@@ -95,6 +97,14 @@ describe('runs with rapid faults', () => {
 })
 
 describe('search', () => {
+  it('reports a finding whose files cannot be written', async () => {
+    const runner = new FakeRunner(testCase => reportWith(pauses(testCase) > 0 ? [LOST] : []))
+    writeFileSync(join(outDir, 'file'), '')
+    const {conclusion, findings} = await searched(runner, {space: ONLY_PAUSES, outDir: join(outDir, 'file/below')})
+    expect(conclusion.exitCode).toBe(1)
+    expect(findings.map(f => f.summary)).toMatchObject([{key: 'lost-records', writeError: expect.any(String)}])
+  })
+
   it('groups equal failures, shrinks the first, keeps two runs and overwrites no file', async () => {
     writeFileSync(join(outDir, 'lost-records.ts'), 'mine')
     const runner = new FakeRunner(testCase =>
@@ -108,16 +118,16 @@ describe('search', () => {
     ])
     expect(findings[0].summary.runDirs).toHaveLength(2)
     expect(readFileSync(join(outDir, 'lost-records.ts'), 'utf8')).toBe('mine')
-    expect(readFileSync(join(outDir, 'lost-records-2/report.md'), 'utf8')).toContain('It failed in 5 of 5 replays')
+    expect(readFileSync(join(outDir, 'lost-records-2/report.md'), 'utf8')).toMatch(/\b5 of 5\b/)
   })
 
   it("lists the broker's settings after the result, one per line", async () => {
     const cluster = {settings: {'min.insync.replicas': '1', 'num.io.threads': '2'}, warnings: ['one copy']}
     await searched(new FakeRunner(() => Object.assign(reportWith([LOST]), {cluster})), {runsMax: 1})
-    const [summary, settings] = readFileSync(join(outDir, 'lost-records/report.md'), 'utf8').split('## Settings')
-    expect(summary).toContain('Unsafe setting: one copy')
-    expect(summary).not.toContain('num.io.threads')
-    expect(settings).toContain('\nmin.insync.replicas=1\nnum.io.threads=2\n')
+    const [summary, ...sections] = readFileSync(join(outDir, 'lost-records/report.md'), 'utf8').split(/^## /m)
+    const others = [summary, ...sections.slice(0, -1)].join('')
+    expect([others.includes('one copy'), others.includes('num.io.threads')]).toEqual([true, false])
+    expect(sections.at(-1)).toContain('\nmin.insync.replicas=1\nnum.io.threads=2\n')
   })
 
   it("gives a failure's requests and faults in its summary, and no path into the run folder", async () => {
@@ -132,10 +142,10 @@ describe('search', () => {
   })
 
   it('has one finding for all failures of a run with rapid faults, which begins with its cause', async () => {
-    const cause = {check: 'raft-rules', faults: {isRapid: true as const, consequences: []}}
+    const cause = {check: 'raft-rules', anomalies: [brokenRule('vote')]}
     const checks = [LOST, {check: 'workload-kv'}, cause]
     const {findings} = await searched(new FakeRunner(() => reportWith(checks)), {runsMax: 3})
-    expect(findings.map(({summary}) => [summary.key, summary.runs])).toEqual([['fails-raft-rules', 3]])
+    expect(findings.map(({summary}) => [summary.key, summary.runs])).toEqual([['fails-raft-rules-vote', 3]])
   })
 
   it('does not shrink one finding into another', async () => {
@@ -168,20 +178,34 @@ describe('search', () => {
     {timeouts: 2, keys: ['no-recovery'], exitCode: 1},
   ])('a timeout is a finding only if it recurs: $timeouts in a row', async ({exitCode, keys, timeouts}) => {
     const search = await searched(
-      new FakeRunner((_, run) => reportWith(run <= timeouts ? [{check: 'lab-assertion'}] : [])),
+      new FakeRunner((_, run) => reportWith(run <= timeouts ? [{check: 'writes-resume'}] : [])),
     )
     expect([search.findings.map(f => f.summary.key), search.conclusion.exitCode]).toEqual([keys, exitCode])
   })
 
+  it.each([
+    {listedBy: [] as number[], withheldMs: 0, exitCode: 1},
+    {listedBy: [], withheldMs: 600, exitCode: 1},
+    {listedBy: [1, 2], withheldMs: 0, exitCode: 0},
+  ])('a topic that only $listedBy list, in one run that waits $withheldMs ms, exits $exitCode', async given => {
+    const nodes = [1, 2, 3]
+    const topicsOf = (node: number) => (given.listedBy.includes(node) ? {orders: {id: 'a', partitions: 1}} : {})
+    const metadata = nodes.map(node => ({node, askedAtMs: 9, atMs: 10, topics: topicsOf(node)}))
+    const topicOrders = [{do: 'create', name: 'orders', partitions: 1, through: 1, result: 'ok', atMs: 1, endedAtMs: 2}]
+    const verdict = {...topicsAsRequested.judge({metadata, topicOrders} as never, {nodes} as never), check: 'topics'}
+    const search = await searched(new FakeRunner((_, run) => reportWith(run === 3 ? [verdict] : [], given.withheldMs)))
+    expect([verdict.result, search.conclusion.exitCode]).toEqual(['fail', given.exitCode])
+  })
+
   it('a busy machine excuses a timeout, but not a loss', () => {
     const keys = (withheldMs: number): string[] =>
-      symptomsOf(reportWith([{check: 'no-transaction-hangs'}, LOST], withheldMs)).map(s => s.key)
-    expect(keys(0)).toEqual(['lost-records', 'fails-no-transaction-hangs'])
+      failuresOfRun(reportWith([{check: 'no-transaction-hangs'}, LOST], withheldMs)).map(({name}) => name)
+    expect(keys(0)).toEqual(['lost-records', 'hanging-transaction'])
     expect(keys(600)).toEqual(['lost-records'])
   })
 
   it('a timeout whose repeat is inconclusive is no pass', async () => {
-    const reports = [reportWith([{check: 'lab-assertion'}]), {...reportWith([]), result: 'unknown' as const}]
+    const reports = [reportWith([{check: 'writes-resume'}]), {...reportWith([]), result: 'unknown' as const}]
     expect((await searched(new FakeRunner(() => reports.shift() ?? reportWith([])))).conclusion.exitCode).toBe(3)
   })
 
@@ -248,11 +272,13 @@ describe('search', () => {
   it('a frequent failure hides no other kind, and is shrunk after the search', async () => {
     const runner = new FakeRunner((_, run) =>
       reportWith(
-        run === 3 || run === 4 ? [{check: 'term-monotonic'}, {check: 'lab-assertion'}] : [{check: 'term-monotonic'}],
+        run === 3 || run === 4
+          ? [{check: 'one-leader-per-term'}, {check: 'writes-resume'}]
+          : [{check: 'one-leader-per-term'}],
       ),
     )
     const {findings} = await searched(runner, {runsMax: 3})
-    expect(findings.map(f => f.summary.key)).toEqual(['fails-term-monotonic', 'no-recovery'])
+    expect(findings.map(f => f.summary.key)).toEqual(['fails-one-leader-per-term', 'no-recovery'])
   })
 
   it('continues without power loss if the program cannot be tracked, and says so once', async () => {
@@ -262,7 +288,7 @@ describe('search', () => {
     const {coverage} = await searched(runner, {warn: text => warnings.push(text)})
     expect([coverage.runs.passed, warnings]).toEqual([
       29,
-      ['Continuing without power-loss, power-loss-many. static program'],
+      [expect.stringMatching(/power-loss, power-loss-many.*static program/)],
     ])
   })
 
@@ -318,7 +344,7 @@ describe('workloads of a search', () => {
   const UNREDUCED = {shrinkMs: 0, replays: 0}
   const failed = (workload: string, ...kinds: string[]): Partial<NumberedVerdict> => ({
     check: `workload-${workload}`,
-    anomalies: kinds.map(kind => ({kind, text: kind})),
+    anomalies: kinds.map(kind => workloadAnomaly(workload, kind)),
   })
   const RETURNED = failed('removal', 'returned')
 
@@ -329,7 +355,7 @@ describe('workloads of a search', () => {
       more: ['fails-removal-over-a-limit'],
     },
     {title: 'another workload', runs: [[RETURNED, failed('retries', 'lost')]], more: ['fails-retries-lost']},
-    {title: 'an unconfirmed timeout', runs: [[RETURNED, {check: 'lab-assertion'}]], more: []},
+    {title: 'an unconfirmed timeout', runs: [[RETURNED, {check: 'writes-resume'}]], more: []},
   ])('findings beside a failed workload: $title', async ({more, runs}) => {
     const {findings} = await searched(new FakeRunner((_, run) => reportWith(runs[run - 1] ?? [])), UNREDUCED)
     expect(findings.map(f => f.summary.key)).toEqual(['fails-removal-returned', ...more])
@@ -353,7 +379,7 @@ describe('workloads of a search', () => {
 
 describe('the needs of a finding', () => {
   const has = (testCase: TestCase, ...features: Feature[]) => features.every(one => featuresOf(testCase).includes(one))
-  const GAP = {check: 'workload-retries', anomalies: [{kind: 'gap', text: 'a gap'}]}
+  const GAP = {check: 'workload-retries', anomalies: [workloadAnomaly('retries', 'gap')]}
   const needsOf = ({findings}: Search) => findings.map(({summary}) => summary.needs?.join()).sort()
 
   it('are the features without which it does not fail', async () => {

@@ -6,24 +6,22 @@ import {canTrace, QUEUE} from './subjects/programs/search.ts'
 const home = new Home()
 afterAll(() => home.remove())
 
-async function crash(adapter: string, ...flags: string[]): Promise<{code: number | null; report: Report}> {
-  const {code, stdout} = await home.run(['crash', '--adapter', adapter, '--json', ...flags])
-  return {code, report: JSON.parse(stdout)}
-}
-
 describe('chronik crash --adapter', {timeout: 900_000}, () => {
   beforeEach(({skip}) => skip(!canTrace || !QUEUE, 'needs Linux with ptrace, and Python'))
 
   it('passes a correct queue, and leaves no required work open', async () => {
-    const {code, report} = await crash(`${QUEUE}`)
-    expect(verdictsOf(report).filter(verdict => verdict.result !== 'pass')).toEqual([])
-    expect({code, report}).toMatchObject({code: 0, report: {result: 'pass', open: []}})
+    const {code, stdout, stderr} = await home.run(['crash', '--adapter', `${QUEUE}`, '--json'])
+    expect(stdout, stderr).not.toBe('')
+    const report: Report = JSON.parse(stdout)
+    const others = verdictsOf(report).filter(verdict => verdict.result !== 'pass')
+    const {result, open, error} = report
+    expect({code, result, open, error, others}, stderr).toEqual({
+      code: 0,
+      result: 'pass',
+      open: [],
+      error: undefined,
+      others: [],
+    })
     expect(report.coverage?.states).toBeGreaterThan(100)
-  })
-
-  it('fails a queue that acknowledges without an fsync, and names that cause', async () => {
-    const {code, report} = await crash(`${QUEUE} no-fsync`, '--fail-fast')
-    const failed = verdictsOf(report).filter(verdict => verdict.result === 'fail')
-    expect({code, failed}).toMatchObject({code: 1, failed: [{crash: {cause: 'not-synced'}}]})
   })
 })

@@ -4,6 +4,7 @@ import {RAFT_EVENTS, type RaftEvent} from '../../../src/base/contracts/crash-sea
 import {Home} from '../../helpers/chronik.ts'
 import {verifyIn} from '../../helpers/crash-points.ts'
 import {expectEventFails, fileOf, searchEvent} from '../../helpers/planted/raft-server.ts'
+import {sampled} from '../../helpers/sized.ts'
 
 const CASES: Array<[RaftEvent, engine: string]> = [
   ...RAFT_EVENTS.map((event): [RaftEvent, string] => [event, 'with-snapshots']),
@@ -15,7 +16,8 @@ const home = new Home()
 afterAll(() => home.remove(), 60_000)
 
 describe.runIf(process.platform === 'linux')("Raft's events", {timeout: 900_000}, () => {
-  it.each(CASES)('%s finds its mistake in the server %s', (event, engine) => expectEventFails(home, event, engine))
+  it.each(sampled(CASES))('%s finds its mistake in the server %s', (event, engine) =>
+    expectEventFails(home, event, engine))
 
   // A search of one script also tries all its sites, so one whole search has fewer states than seven of those.
   it('are all reached on the correct server, which passes', async () => {

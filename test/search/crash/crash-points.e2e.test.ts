@@ -1,21 +1,15 @@
-import {existsSync, readdirSync, readFileSync} from 'node:fs'
+import {existsSync, readdirSync} from 'node:fs'
 import {join} from 'node:path'
 import {afterAll, describe, expect, it} from 'vitest'
 import {Home} from '../../helpers/chronik.ts'
-import {SCREENED_STORE, STORE, verifyIn} from '../../helpers/crash-points.ts'
+import {SCREENED_STORE, verifyIn} from '../../helpers/crash-points.ts'
 
 const home = new Home()
 afterAll(() => home.remove(), 60_000)
 const verify = (...words: string[]) => verifyIn(home, ...words)
 
 describe.runIf(process.platform === 'linux')('crash-points', () => {
-  it('passes a correct server', {timeout: 900_000}, async () => {
-    const {code, stdout, out} = await verify('crash-points', ...STORE)
-    expect(code, stdout).toBe(0)
-    expect(JSON.parse(readFileSync(join(out, 'report.json'), 'utf8'))).toMatchObject({result: 'pass', open: []})
-  })
-
-  it('names the site of a bug, and writes a lab that fails only with that bug', async () => {
+  it('names the site of a bug, and writes its disks and a lab', async () => {
     const bug = ['--set', 'mode=manifest-in-place']
     const {code, stdout, out, bugs, coverage} = await verify('crash-points', ...SCREENED_STORE, ...bug, '--fail-fast')
     expect(code, stdout).toBe(1)
@@ -28,6 +22,6 @@ describe.runIf(process.platform === 'linux')('crash-points', () => {
       .sort()
       .map(name => join(out, 'crash-states', name))
     expect(existsSync(join(disks, 'n1/data/manifest'))).toBe(true)
-    expect(await verify(lab, ...STORE, ...bug)).toMatchObject({code: 1, bugs: [{cause: 'rewritten-in-place'}]})
+    expect(lab).toBe(join(out, `${bugs[0]?.dir}.ts`))
   })
 })

@@ -1,13 +1,15 @@
 // A server that exits by itself while it is traced, and that also has a bug which only a crash shows.
+
 import {cpSync, readFileSync, writeFileSync} from 'node:fs'
 import {join} from 'node:path'
 import {afterEach, beforeEach, describe, expect, it} from 'vitest'
-import {type Report, verdictsOf} from '../../../src/report/report.ts'
+import {verdictsOf} from '../../../src/report/report.ts'
+import type {StoredReport} from '../../../src/report/stored-form.ts'
 import {Home, projectRoot} from '../../helpers/chronik.ts'
 import {verifyIn} from '../../helpers/crash-points.ts'
 
 const LAB = `import {lab} from 'chronik/lab'
-export default lab({name: 'truncations', proves: 'It recovers.', damages: true}, ({crashStates}) =>
+export default lab({name: 'truncations', proves: 'It recovers.', damages: true, skipsIdleTime: true}, ({crashStates}) =>
   crashStates.check({script: 'main', call: 'open(O_TRUNC)', fault: 'kill'}))
 `
 
@@ -33,7 +35,7 @@ process.getBuiltinModule('node:diagnostics_channel').subscribe('http.server.requ
 
 async function search(mode: string): Promise<{code: number | null; failed: string[]; openTraces: string[]}> {
   const {code, coverage, out, stdout} = await verifyIn(home, './lab.ts', '-e', './engine.ts', '--set', `mode=${mode}`)
-  const report: Report = JSON.parse(readFileSync(join(out, 'report.json'), 'utf8'))
+  const report: StoredReport = JSON.parse(readFileSync(join(out, 'report.json'), 'utf8'))
   expect(coverage?.states, stdout).toBeGreaterThan(0)
   expect(readFileSync(join(out, 'crash-states/exit-1-n1.log'), 'utf8')).toContain('a planted panic')
   return {

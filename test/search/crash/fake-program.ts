@@ -254,7 +254,12 @@ export const openOf = (search: SearchState) =>
   coverageOf(search).work!.flatMap(item => (item.result === 'open' ? `${item.kind} ${item.reason}` : []))
 
 /** A log with an id file, a manifest and a scratch file. Without `bugs`, it follows POSIX. */
-export function store(...bugs: string[]): FakeProgram {
+export const store = (...bugs: string[]): FakeProgram => storeWith(bugs, {hasOtherFiles: true})
+
+/** Only the log of that store. Its search is much shorter. */
+export const plainLog = (...bugs: string[]): FakeProgram => storeWith(bugs, {hasOtherFiles: false})
+
+function storeWith(bugs: string[], {hasOtherFiles}: {hasOtherFiles: boolean}): FakeProgram {
   const has = (bug: string) => bugs.includes(bug)
   const syncDirectory = (disk: FakeRun) => has('no directory fsync') || disk.call('fsync', '.')
   const replace = (disk: FakeRun, name: string, text: string) => {
@@ -265,11 +270,14 @@ export function store(...bugs: string[]): FakeProgram {
     if (path !== name) disk.call('rename', path, {to: name})
     syncDirectory(disk)
   }
+  const loadOtherFiles = (disk: FakeRun) => {
+    for (const name of ['id', 'manifest', 'notes']) if (disk.read(name) === undefined) replace(disk, name, 'valid')
+    if (disk.read('id') !== 'valid' || disk.read('manifest') !== 'valid' || disk.read('scratch') === '')
+      throw new Exit()
+  }
   return {
     start(disk) {
-      for (const name of ['id', 'manifest', 'notes']) if (disk.read(name) === undefined) replace(disk, name, 'valid')
-      if (disk.read('id') !== 'valid' || disk.read('manifest') !== 'valid' || disk.read('scratch') === '')
-        throw new Exit()
+      if (hasOtherFiles) loadOtherFiles(disk)
       if (disk.read('log') === undefined) disk.open('log')
       const [valid] = disk.read('log')!.match(has('no checksum') ? /^(>[^>\0]*)*/ : /^(>v\d{3})*/)!
       if (has('recovery rewrites') && valid) {
@@ -289,6 +297,7 @@ export function store(...bugs: string[]): FakeProgram {
         if (!has('ignores fsync error')) throw error
       }
       if (!has('responds first')) disk.acknowledge(value)
+      if (!hasOtherFiles) return
       if (count % 3 === 0) replace(disk, 'manifest', 'valid')
       if (count !== 5) return
       if (has('late scratch')) disk.phase('background work')

@@ -22,7 +22,8 @@ describe.runIf(canTrace && hasCompiler)('a library', {timeout: 900_000}, () => {
 
   it.each(sampled(['log', 'kv']))('passes as a correct %s store', store => expectLibraryPasses(home, store, FLAG))
 
-  it.each(sampled(LIBRARY_MISTAKES))('fails with $name', async mistake => {
+  // The other part already meets these mistakes, so a ninth of them is enough without --all-cases.
+  it.each(sampled(sampled(LIBRARY_MISTAKES)))('fails with $name', async mistake => {
     await expectLibraryFails(home, mistake, FLAG)
   })
 })

@@ -119,7 +119,9 @@ async function searched(program: Program, given: Partial<SearchHost> = {}, only?
     exitCode,
     open,
     verdicts,
-    findings: verdicts.flatMap(one => one.restart ?? []),
+    findings: verdicts.flatMap(({finding}) =>
+      finding?.of === 'restart' ? {...finding.details, dir: finding.dir} : [],
+    ),
     counts: verdicts.at(-1)?.restartCounts,
   }
 }
@@ -147,7 +149,7 @@ it.each([
   const found = {repeated: {case: one, failed, tried: 8}} as never
   const {test} = filesOf({name: 'sealed', found, similar: []}, 'fake')
   const check = vi.fn()
-  const source = test.replace(/^import .*$/m, '').replace('export default', 'return')
+  const source = test!.source.replace(/^import .*$/m, '').replace('export default', 'return')
   await new Function('lab', source)((_: object, run: (context: object) => unknown) => run({restarts: {check}}))
   expect(check.mock.calls).toEqual(new Array(rounds).fill([one]))
 })
@@ -256,11 +258,12 @@ it('is unknown if it has compared nothing, but leaves nothing open for verify al
 })
 
 it.each([
-  ['snapshot installed', []],
-  ['log replayed', ['absence in a cluster']],
-])('counts an absence only with a snapshot: %s', async (clusterPrints, names) => {
+  ['snapshot installed', 0],
+  ['log replayed', 1],
+])('counts an absence only with a snapshot: %s', async (clusterPrints, openItems) => {
   const {open} = await searched({clusterPrints, calls: {snapshotLine: /snapshot/}})
-  expect(open.map(({name}) => name)).toEqual(names)
+  expect(open).toHaveLength(openItems)
+  expect(open.map(({name}) => name)).toMatchSnapshot()
 })
 
 describe('with a field that changes by itself', () => {
@@ -337,7 +340,8 @@ describe('with an engine that shows replays', () => {
 
   it('is unknown if no start has replayed anything, also with a time limit', async () => {
     const {exitCode, open, counts} = await searched({calls: {replay: {hasHappened: () => false}}})
-    expect([exitCode, open.map(({name}) => name), counts?.starts?.withReplay]).toEqual([3, ['replay on one node'], 0])
+    expect([exitCode, open.length, counts?.starts?.withReplay]).toEqual([3, 1, 0])
+    expect(open[0].name).toMatchInlineSnapshot(`"replay on one node"`)
   })
 
   it('makes no checkpoint in some rounds before a crash', async () => {

@@ -32,6 +32,7 @@ export default defineEngine({
       raft_trailing_logs: 10,
     }),
   durability: {acknowledged: 'fsynced'},
+  skipsIdleTime: true,
   disk: 'hashicorp-raft',
   async state(node, {signal}) {
     const response = await fetch(`http://${node.listen.client}/v1/agent/self`, {signal})

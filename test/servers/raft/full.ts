@@ -18,6 +18,7 @@ export default defineEngine({
   // The shell stays the broker's parent, as a wrapper such as `go run` does.
   command: node => ['sh', '-c', '"$@"; exit', 'sh', process.execPath, './broker.mjs', node.configFile],
   durability: {acknowledged: 'fsynced'},
+  skipsIdleTime: true,
   maxNodes: 1,
   nodeId: number => `node-${number}`,
   ports: ['status'],

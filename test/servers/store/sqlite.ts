@@ -17,6 +17,7 @@ export default defineEngine({
   ],
   accepts: ['properties'],
   durability: {acknowledged: 'fsynced'},
+  skipsIdleTime: true,
   maxNodes: 1,
   client: httpClient,
 })

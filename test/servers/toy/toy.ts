@@ -12,6 +12,7 @@ export function toy(mode: 'sound' | 'forget' | 'nosync', damage?: string[]) {
       ...members.map(m => m.advertise.client.port),
     ],
     durability: {acknowledged: 'fsynced'},
+    skipsIdleTime: true,
     damage,
   })
 }

@@ -138,6 +138,8 @@ describe('a replica that lost its log', () => {
     expect((await node()).group?.state()).toMatchObject({rebuilding: true, term: 5, lastIndex: 0})
     disk = new MemoryDisk()
     await lost({...ORDER, group: 'orders/1'})
-    await expect(node()).rejects.toThrow('is not a request to rebuild orders/0')
+    await expect(node()).rejects.toThrowErrorMatchingInlineSnapshot(
+      `[ChronikError: wal/orders/0/rebuild.json is not a request to rebuild orders/0]`,
+    )
   })
 })

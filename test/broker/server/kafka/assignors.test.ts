@@ -62,10 +62,10 @@ describe('assignors', () => {
         expect(places).toHaveLength(readable.reduce((sum, [, count]) => sum + count, 0))
         expect(new Set(places).size).toBe(places.length)
         for (const [id, topics] of Object.entries(who))
-          for (const place of given.get(id) ?? []) {
-            expect(topics).toContain(place[0])
+          for (const topic of new Set([...(given.get(id) ?? [])].map(place => place[0]))) {
+            expect(topics).toContain(topic)
             for (const [other, theirs] of Object.entries(who))
-              if (theirs.includes(place[0]))
+              if (theirs.includes(topic))
                 expect(given.get(id)?.size ?? 0).toBeLessThanOrEqual((given.get(other)?.size ?? 0) + 1)
           }
       }

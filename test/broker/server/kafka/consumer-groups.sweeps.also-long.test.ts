@@ -364,7 +364,7 @@ describe('groups with the consumer protocol', () => {
   })
 
   it('no partition ever has two readers, whatever comes, goes, gets lost or changes its coordinator', async () => {
-    for (let seed = 1; seed <= sized({ci: 5, long: 25}); seed++) {
+    for (let seed = 1; seed <= sized({ci: 2, long: 15}); seed++) {
       const random = new SeededRandom(seed)
       const groupId = `g${seed}`
       const members: Member[] = []

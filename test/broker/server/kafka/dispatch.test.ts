@@ -127,7 +127,7 @@ describe('Kafka APIs', () => {
     expect(errorCode).toBe(0)
     expect(apiKeys.map(k => [k.apiKey, k.minVersion, k.maxVersion])).toEqual(
       // Produce 0 to 2 for librdkafka's sake (KAFKA-18659).
-      NAMES.map(n => [APIS[n].key, n === 'Produce' ? 0 : APIS[n].versions.first, APIS[n].versions.last]),
+      NAMES.map(n => [APIS[n].key, n === 'Produce' ? 0 : APIS[n].first, APIS[n].last]),
     )
   })
 
@@ -148,11 +148,11 @@ describe('Kafka APIs', () => {
   it('docs/internals/engines.md: names each API with its versions', () => {
     const page = readFileSync(join(projectRoot, 'docs/internals/engines.md'), 'utf8')
     const listed = page.match(/\b[A-Z]\w+ \d+-\d+\b/g)
-    expect(listed?.sort()).toEqual(NAMES.map(n => `${n} ${APIS[n].versions.first}-${APIS[n].versions.last}`).sort())
+    expect(listed?.sort()).toEqual(NAMES.map(n => `${n} ${APIS[n].first}-${APIS[n].last}`).sort())
   })
 
   for (const name of NAMES)
-    for (let version = APIS[name].versions.first; version <= APIS[name].versions.last; version++)
+    for (let version = APIS[name].first; version <= APIS[name].last; version++)
       it(`${name} v${version}: a request is read, its answer decodes to its last byte`, async () => {
         await client.ask(name, full(name), version)
       })
@@ -169,7 +169,7 @@ describe('Kafka APIs', () => {
 
   it('each prefix of each request, and one with any byte absurd, is answered or refused, never more', async () => {
     for (const name of NAMES) {
-      const version = APIS[name].versions.last
+      const version = APIS[name].last
       const frame = requestFrame(name, version, full(name))
       for (let cut = 0; cut < frame.length; cut++)
         await client.raw(frame.subarray(0, cut)).then(

@@ -60,7 +60,7 @@ function samplesOf(backend: FakeBackend): Uint8Array[] {
   }
   const samples: Uint8Array[] = []
   for (const name of NAMES)
-    for (let v = APIS[name].versions.first; v <= APIS[name].versions.last; v++)
+    for (let v = APIS[name].first; v <= APIS[name].last; v++)
       samples.push(requestFrame(name, v, (name === 'DescribeGroups' ? {groups: ['g']} : body) as never, 1_000))
   return samples
 }
@@ -78,7 +78,7 @@ describe('fuzz', () => {
     const samples = samplesOf(made())
     for (let n = 0; n < FUZZ_RUNS * 0.3; n++) {
       const name = NAMES[random.below(NAMES.length)]
-      const {first, last} = APIS[name].versions
+      const {first, last} = APIS[name]
       const frame = someFrame(random, samples)
       try {
         APIS[name].readRequest(

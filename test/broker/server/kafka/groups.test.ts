@@ -411,7 +411,9 @@ describe('consumer groups', () => {
   })
 
   it('only a join or a commit makes a group', async () => {
-    for (let n = 0; n < 10_500; n++) await committed(`g${n}`)
+    const topics = [{name: 'orders', partitionIndexes: [0]}]
+    const groups = Array.from({length: 10_500}, (_, n) => ({groupId: `g${n}`, topics}))
+    expect((await client.ask('OffsetFetch', {groups}, 9)).groups.filter(group => group.errorCode !== 0)).toEqual([])
     expect(await commit(1)).toBe(0)
   })
 
@@ -513,7 +515,7 @@ describe('consumer groups', () => {
     expect(await committed()).toBe(E.COORDINATOR_LOAD_IN_PROGRESS)
     await client.settled()
     expect(await committed()).toBe(E.COORDINATOR_LOAD_IN_PROGRESS)
-    expect(backend.lines.at(-1)).toMatch(/^ERROR __consumer_offsets\/\d cannot be loaded: EIO; it is tried again$/)
+    expect(backend.lines.at(-1)).toMatch(/^ERROR .*__consumer_offsets\/\d.*EIO/)
   })
 
   it('cut off from the quorum it answers nothing that may be old', async () => {

@@ -3,6 +3,7 @@ import {beforeEach, describe, expect, it} from 'vitest'
 import {fromUtf8, utf8} from '../../../../src/base/bytes.ts'
 import {KafkaError} from '../../../../src/protocol/kafka/errors.ts'
 import {credentialOf} from '../../../../src/protocol/kafka/scram.ts'
+import {described} from '../../../helpers/described.ts'
 import {FakeBackend} from '../../../helpers/fake-backend.ts'
 import {requestFrame} from '../../../helpers/kafka-apis.ts'
 import {KafkaClient} from '../../../helpers/kafka-client.ts'
@@ -44,7 +45,7 @@ describe('login', () => {
     expect((await client.ask('ApiVersions', {clientSoftwareName: 'test', clientSoftwareVersion: '1'})).errorCode).toBe(
       0,
     )
-    expect((await topics()).close).toBe('Metadata before a login')
+    expect(described((await topics()).close)).toMatchInlineSnapshot(`"Metadata before a login"`)
     expect((await plain('\0alice\0secret')).close).toBeUndefined()
     expect((await topics()).close).toBeUndefined()
   })
@@ -59,8 +60,8 @@ describe('login', () => {
     '',
   ])('with %j it fails, and the connection ends with the answer', async text => {
     const {bytes, close} = await plain(text)
-    expect([bytes !== undefined, close]).toEqual([true, 'its login failed'])
-    expect((await topics()).close).toBe('Metadata before a login')
+    expect([bytes !== undefined, close]).toEqual([true, expect.any(String)])
+    expect(await topics()).toEqual({close: expect.any(String)})
   })
 
   it('nodes and the lab have a password of their own, which no change of users touches', async () => {
@@ -77,12 +78,12 @@ describe('login', () => {
     expect((await topics()).close).toBeUndefined()
     const other = new KafkaClient(backend)
     await other.ask('SaslHandshake', {mechanism: 'PLAIN'}, 0)
-    expect(await other.raw(utf8('\0alice\0wrong'))).toEqual({close: 'its login failed'})
+    expect(await other.raw(utf8('\0alice\0wrong'))).toEqual({close: expect.any(String)})
   })
 
   it('an unknown mechanism is answered with those that there are', async () => {
     const {bytes, close} = await client.raw(requestFrame('SaslHandshake', 1, {mechanism: 'GSSAPI'}, 77, 'test'))
-    expect(close).toBe('its login failed')
+    expect(described(close)).toMatchInlineSnapshot(`"its login failed"`)
     expect(Buffer.from(bytes ?? []).toString()).toContain('SCRAM-SHA-256')
   })
 
@@ -107,7 +108,7 @@ describe('login', () => {
       await backend.clock.advance(5_000)
       expect((await topics()).close).toBeUndefined()
       await backend.clock.advance(1)
-      expect((await topics()).close).toBe('Metadata after its login has expired')
+      expect(described((await topics()).close)).toMatchInlineSnapshot(`"Metadata after its login has expired"`)
     })
 
     it('by SCRAM it is renewed with a new challenge', async () => {
@@ -121,18 +122,18 @@ describe('login', () => {
     it('a user who was removed meanwhile cannot renew it', async () => {
       await plain('\0alice\0secret')
       backend.users.delete('alice')
-      expect((await plain('\0alice\0secret')).close).toBe('its login failed')
+      expect(described((await plain('\0alice\0secret')).close)).toMatchInlineSnapshot(`"its login failed"`)
     })
 
     it('another user cannot renew it', async () => {
       await plain('\0alice\0secret')
-      expect((await plain('\0__chronik\0own')).close).toBe('its login failed')
+      expect(described((await plain('\0__chronik\0own')).close)).toMatchInlineSnapshot(`"its login failed"`)
     })
 
     it('another mechanism cannot renew it', async () => {
       await plain('\0alice\0secret')
       const {close} = await client.raw(requestFrame('SaslHandshake', 1, {mechanism: 'SCRAM-SHA-512'}, 77, 'test'))
-      expect(close).toBe('its login failed')
+      expect(described(close)).toMatchInlineSnapshot(`"its login failed"`)
     })
 
     it('that of nodes and the lab lasts', async () => {

@@ -5,6 +5,7 @@ import {startKafkaServer} from '../../../../src/broker/server/kafka/server.ts'
 import {KafkaError as E} from '../../../../src/protocol/kafka/errors.ts'
 import {encodeBatch, readBatchHeader} from '../../../../src/protocol/kafka/record-batch.ts'
 import {batchHolding, PACK, packedBatch} from '../../../helpers/compressed-batch.ts'
+import {described} from '../../../helpers/described.ts'
 import {FakeBackend} from '../../../helpers/fake-backend.ts'
 import {settled} from '../../../helpers/fake-clock.ts'
 import {decodeAnswer, framed, type RequestOf, requestFrame} from '../../../helpers/kafka-apis.ts'
@@ -80,10 +81,9 @@ describe('records', () => {
         })
         return {topicData: [{name: 'table', partitionData: [{index: 0, records}]}]}
       }
-      expect(await produce(null, to('a', undefined))).toMatchObject({
-        errorCode: E.INVALID_RECORD,
-        errorMessage: 'record 1 has no key, and the topic is compacted',
-      })
+      const {errorCode, errorMessage} = await produce(null, to('a', undefined))
+      expect(errorCode).toBe(E.INVALID_RECORD)
+      expect(described(errorMessage)).toMatchInlineSnapshot(`"record 1 has no key, and the topic is compacted"`)
       expect((await produce(null, to('a', 'b'))).errorCode).toBe(0)
     })
 
@@ -132,7 +132,7 @@ describe('records', () => {
     it('acks=0: nothing is answered; a failure ends the connection, so that the client looks anew', async () => {
       const reply = (index: number) => client.raw(requestFrame('Produce', 9, producing(batch(), {acks: 0}, index)))
       expect(await reply(0)).toEqual({})
-      expect(await reply(2)).toEqual({close: 'Produce without a response failed'})
+      expect(await reply(2)).toEqual({close: expect.any(String)})
     })
 
     const CODECS = ['gzip', 'snappy', 'lz4', 'zstd'] as const

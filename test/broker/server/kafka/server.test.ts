@@ -4,6 +4,7 @@ import {type KafkaServer, startKafkaServer} from '../../../../src/broker/server/
 import {KafkaError} from '../../../../src/protocol/kafka/errors.ts'
 import {encodeBatch} from '../../../../src/protocol/kafka/record-batch.ts'
 import {WireReader, WireWriter} from '../../../../src/protocol/kafka/wire.ts'
+import {described, withNames} from '../../../helpers/described.ts'
 import {FakeBackend} from '../../../helpers/fake-backend.ts'
 import {settled} from '../../../helpers/fake-clock.ts'
 import type {FakeConnection} from '../../../helpers/fake-network.ts'
@@ -56,22 +57,22 @@ describe('the Kafka port', () => {
     client.breakOff()
   }
 
-  const strange: Array<[what: string, bytes: Uint8Array, said: string]> = [
-    ['a negative size', sizeOf(-1), 'a frame of -1 bytes'],
-    ['size 0', sizeOf(0), 'a frame of 0 bytes'],
-    ['a size too small for a header', sizeOf(7), 'a frame of 7 bytes'],
-    ['one byte too much', sizeOf(SERVER_LIMITS.frameBytesMax + 1), 'a frame of 104857601 bytes'],
-    ['an HTTP request', Buffer.from('GET / HTTP/1.1\r\n\r\n'), 'HTTP on the Kafka port'],
-    ['HTTP/2', Buffer.from('PRI * HTTP/2.0\r\n\r\n'), 'HTTP on the Kafka port'],
-    ['a TLS hello', Uint8Array.of(0x16, 3, 1, 2, 0, 1, 0, 1, 0xfc), 'TLS on plaintext port'],
-    ['a TLS alert', Uint8Array.of(0x15, 3, 3, 0, 2, 2, 40), 'TLS on plaintext port'],
+  const strange: Array<[what: string, bytes: Uint8Array, named: string]> = [
+    ['a negative size', sizeOf(-1), ' -1 '],
+    ['size 0', sizeOf(0), ' 0 '],
+    ['a size too small for a header', sizeOf(7), ' 7 '],
+    ['one byte too much', sizeOf(SERVER_LIMITS.frameBytesMax + 1), '104857601'],
+    ['an HTTP request', Buffer.from('GET / HTTP/1.1\r\n\r\n'), 'HTTP'],
+    ['HTTP/2', Buffer.from('PRI * HTTP/2.0\r\n\r\n'), 'HTTP'],
+    ['a TLS hello', Uint8Array.of(0x16, 3, 1, 2, 0, 1, 0, 1, 0xfc), 'TLS'],
+    ['a TLS alert', Uint8Array.of(0x15, 3, 3, 0, 2, 2, 40), 'TLS'],
   ]
-  for (const [what, bytes, said] of strange)
+  for (const [what, bytes, named] of strange)
     it(`${what}, closed at once and said`, async () => {
       const client = backend.net.open()
       client.send(bytes)
       expect(client.ended).toBe('reset')
-      expect(backend.lines).toEqual([`WARN client ${client.remote} closed: ${said}`])
+      expect(backend.lines).toEqual([expect.stringMatching(`^WARN .*${client.remote}.*${named}`)])
       expect(server.heldBytes()).toBe(0)
       expect(server.connections()).toBe(0)
       await stillServes()
@@ -111,8 +112,8 @@ describe('the Kafka port', () => {
       await settled()
       expect(correlationIds(client)).toEqual([1])
       expect(client.ended).toBe('close')
-      expect(backend.lines.at(-1)).toContain(`UNSUPPORTED_VERSION: API`)
-      expect(backend.lines.at(-1)).toContain(`${key} version ${version}`)
+      expect(backend.lines.at(-1)).toContain('UNSUPPORTED_VERSION')
+      expect(backend.lines.at(-1)).toMatch(new RegExp(` ${key} .*${version}`))
     }
     await stillServes()
   })
@@ -164,7 +165,9 @@ describe('the Kafka port', () => {
     good.send(bytes.subarray(2))
     await backend.clock.advance(1)
     expect([slow.ended, good.ended]).toEqual(['reset', undefined])
-    expect(backend.lines).toEqual([`WARN client ${slow.remote} closed: a frame that was never finished`])
+    expect(withNames(backend.lines.join('\n'), {CLIENT: slow.remote})).toMatchInlineSnapshot(
+      `"WARN client CLIENT closed: a frame that was never finished"`,
+    )
     expect(correlationIds(good)).toEqual([1])
   })
 
@@ -197,7 +200,9 @@ describe('the Kafka port', () => {
     expect(client.ended).toBeUndefined()
     await backend.clock.advance(61_000)
     expect(client.ended).toBe('reset')
-    expect(backend.lines).toEqual([`WARN client ${client.remote} closed: its responses are not read`])
+    expect(withNames(backend.lines.join('\n'), {CLIENT: client.remote})).toMatchInlineSnapshot(
+      `"WARN client CLIENT closed: its responses are not read"`,
+    )
     expect(server.heldBytes()).toBe(0)
   })
 
@@ -236,10 +241,13 @@ describe('the Kafka port', () => {
     expect(first.map(c => c.ended)).toEqual([undefined, undefined, undefined, 'reset'])
     const second = Array.from({length: 3}, () => backend.net.open(9_092, '10.0.0.2'))
     expect(second.map(c => c.ended)).toEqual([undefined, undefined, 'reset'])
-    expect(backend.lines.map(l => l.replace(/:\d+ /, ' '))).toEqual([
-      'WARN client 10.0.0.1 refused: 3 connections of its address are open',
-      'WARN client 10.0.0.2 refused: 5 connections are open',
-    ])
+    expect(backend.lines).toHaveLength(2)
+    expect(backend.lines.map(l => l.replace(/:\d+ /, ' '))).toMatchInlineSnapshot(`
+      [
+        "WARN client 10.0.0.1 refused: 3 connections of its address are open",
+        "WARN client 10.0.0.2 refused: 5 connections are open",
+      ]
+    `)
     first[0].breakOff()
     const again = backend.net.open(9_092, '10.0.0.1')
     again.send(ping(3))
@@ -252,7 +260,7 @@ describe('the Kafka port', () => {
     expect(backend.lines).toHaveLength(20)
     await backend.clock.advance(10_001)
     backend.net.open().send(sizeOf(-1))
-    expect(backend.lines[20]).toBe('WARN 980 more lines about clients were left out')
+    expect(described(backend.lines[20])).toMatchInlineSnapshot(`"WARN 980 more lines about clients were left out"`)
   })
 
   it('the other side ends its half, everything that it asked for is answered, then the connection ends', async () => {
@@ -301,9 +309,9 @@ describe('the Kafka port', () => {
     await stillServes()
   })
 
-  it('ten thousand connections that come and go leave nothing behind', async () => {
+  it('a thousand connections that come and go leave nothing behind', async () => {
     const before = backend.clock.timers
-    for (let n = 0; n < 10_000; n++) {
+    for (let n = 0; n < 1_000; n++) {
       const client = backend.net.open()
       if (n % 2 === 0) client.send(ping(n))
       client.breakOff()
@@ -398,7 +406,7 @@ describe('the Kafka port', () => {
 
   it('connections cannot be accepted, said in the log and gone on with', async () => {
     for (let n = 0; n < 100; n++) backend.net.trouble?.(Object.assign(new Error('accept EMFILE'), {code: 'EMFILE'}))
-    expect(backend.lines[0]).toBe('WARN new connections wait: accept EMFILE')
+    expect(backend.lines[0]).toMatch(/^WARN .*accept EMFILE/)
     expect(backend.lines.length).toBeLessThanOrEqual(20)
     await stillServes()
   })

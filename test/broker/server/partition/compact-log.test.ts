@@ -21,6 +21,7 @@ import {
   encodePartitionState,
   type PartitionState,
 } from '../../../../src/protocol/wal/partition-state.ts'
+import {described} from '../../../helpers/described.ts'
 
 const AT = {topic: 'table', partition: 0}
 
@@ -216,13 +217,15 @@ describe('compaction', () => {
     put('a=1')
     const log: CompactableLog = {state: undefined, firstIndex: 1, applied: 1, read: async () => []}
     expect(
-      await compactLog(
-        AT,
-        log,
-        upTo(1),
-        async () => undefined,
-        (_, later) => later,
+      described(
+        await compactLog(
+          AT,
+          log,
+          upTo(1),
+          async () => undefined,
+          (_, later) => later,
+        ),
       ),
-    ).toMatch(/changed meanwhile/)
+    ).toMatchInlineSnapshot(`"the log has changed meanwhile"`)
   })
 })

@@ -14,6 +14,7 @@ import {openGroupsFile} from '../../../../src/broker/wal/groups-file.ts'
 import {NO_RESERVE} from '../../../../src/broker/wal/reserve.ts'
 import type {MetadataCommand} from '../../../../src/protocol/wal/metadata-command.ts'
 import {caseBlind} from '../../../helpers/case-blind-disk.ts'
+import {described} from '../../../helpers/described.ts'
 import {drained, failure, ManualClock, MemoryDisk} from '../../../helpers/memory-disk.ts'
 import {IDLE_HOST} from '../../../helpers/partition-host.ts'
 import {FLAGS_OFF} from '../metadata/flags-off.ts'
@@ -288,16 +289,16 @@ describe('topics', () => {
 
   const ID = 'wal/orders/topic.json'
 
-  it.each<[string, (disk: MemoryDisk) => void, RegExp]>([
-    ['is no JSON', disk => disk.put(ID, utf8('{"format')), /names no topic/],
-    ['names another topic', disk => disk.put(ID, utf8('{"formatVersion":1,"topic":"ordert","id":"x"}')), /names no/],
-    ['has another id', disk => disk.put(ID, utf8('{"formatVersion":1,"topic":"orders","id":"x"}')), /topic id x, the/],
-    ['is gone', disk => disk.files.delete(ID), /is gone/],
-  ])('topics: a topic.json that %s: every replica is refused by name, nothing is opened or touched', async (_, damage, why) => {
+  it.each<[string, (disk: MemoryDisk) => void]>([
+    ['is no JSON', disk => disk.put(ID, utf8('{"format'))],
+    ['names another topic', disk => disk.put(ID, utf8('{"formatVersion":1,"topic":"ordert","id":"x"}'))],
+    ['has another id', disk => disk.put(ID, utf8('{"formatVersion":1,"topic":"orders","id":"x"}'))],
+    ['is gone', disk => disk.files.delete(ID)],
+  ])('topics: a topic.json that %s: every replica is refused by name, nothing is opened or touched', async (_, damage) => {
     const {topics, groups, disk, exits} = await nextLife(damage)
     expect([...topics.replicas()]).toEqual([])
     expect(groups.refused.map(r => `${r.group} ${r.file}@${r.at}`)).toEqual([0, 1, 2].map(p => `orders/${p} ${ID}@0`))
-    for (const r of groups.refused) expect(r.why).toMatch(why)
+    expect([...new Set(groups.refused.map(r => described(r.why)))]).toMatchSnapshot()
     expect([...disk.files.keys()].filter(path => path.endsWith('.log') && path.startsWith('wal/orders/'))).toHaveLength(
       3,
     )

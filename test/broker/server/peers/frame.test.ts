@@ -83,7 +83,7 @@ test('peer frame: any byte of it changed, the stream is unusable', () => {
   for (let at = 4; at < bytes.length; at++) {
     const changed = bytes.slice()
     changed[at] ^= 0x10
-    expect(read(changed)).toEqual({messages: [], why: 'a frame whose CRC is wrong'})
+    expect(read(changed)).toEqual({messages: [], why: expect.stringContaining('CRC')})
   }
 })
 
@@ -91,6 +91,6 @@ test('peer frame: a length of 0 or above the limit, the stream is unusable', () 
   const frame = encodeFrame(FrameKind.Forward, new Uint8Array(3))
   for (const length of [0, FRAME_BYTES_MAX + 1]) {
     new DataView(frame.buffer, frame.byteOffset).setUint32(0, length)
-    expect(new FrameReader().push(frame, () => {})).toBe(`a frame of ${length} bytes`)
+    expect(new FrameReader().push(frame, () => {})).toMatch(new RegExp(`\\b${length}\\b`))
   }
 })

@@ -6,6 +6,7 @@ import {type Message, MessageType} from '../../../../src/broker/raft/types.ts'
 import {encodeFrame, FRAME_BYTES_MAX, FrameKind, RaftFrame} from '../../../../src/broker/server/peers/frame.ts'
 import {readBeat} from '../../../../src/broker/server/peers/heartbeat.ts'
 import {Peers} from '../../../../src/broker/server/peers/peers.ts'
+import {described} from '../../../helpers/described.ts'
 import {FakeClock} from '../../../helpers/fake-clock.ts'
 import {type FakeConnection, FakeNetwork} from '../../../helpers/fake-network.ts'
 
@@ -198,17 +199,17 @@ describe('the peer port of n1', () => {
     expect(heard).toHaveLength(2)
   })
 
-  const strangers: Array<[what: string, config: NodeConfig, said: RegExp]> = [
-    ['another cluster', configOf(2, {clusterId: 'b'.repeat(32)}), /closed: cluster b+, this is a+$/],
-    ['another secret', configOf(2, {secret: '0'}), /closed: its secret is another$/],
-    ['a node that is no member', {...configOf(2), node: 9}, /closed: n9 is not a member$/],
+  const strangers: Array<[what: string, config: NodeConfig]> = [
+    ['another cluster', configOf(2, {clusterId: 'b'.repeat(32)})],
+    ['another secret', configOf(2, {secret: '0'})],
+    ['a node that is no member', {...configOf(2), node: 9}],
   ]
-  for (const [what, config, said] of strangers)
+  for (const [what, config] of strangers)
     it(`${what}, refused with both values and not heard`, async () => {
       const connection = net.open(PORT)
       connection.send(await helloOf(config), raftFrame(message(2, 1)))
       expect(connection.ended).toBe('reset')
-      expect(lines.at(-1)).toMatch(said)
+      expect(described(lines.at(-1))).toMatchSnapshot()
       expect(heard).toEqual([])
     })
 
@@ -237,37 +238,37 @@ describe('the peer port of n1', () => {
     const connection = net.open(PORT)
     connection.send(outside.dialled[1].written())
     expect(connection.ended).toBe('reset')
-    expect(lines.at(-1)).toMatch(/meant for n3, this is n1$/)
+    expect(described(lines.at(-1))).toMatchInlineSnapshot(
+      `"peer connection from 127.0.0.1:40000 closed: meant for n3, this is n1"`,
+    )
   })
 
   it('a known node whose directory is another is refused', async () => {
     wiped = true
     const connection = await member()
     expect(connection.ended).toBe('reset')
-    expect(lines.at(-1)).toMatch(/its disk was replaced$/)
+    expect(described(lines.at(-1))).toMatchInlineSnapshot(
+      `"peer connection from 127.0.0.1:40000 closed: n2 comes with another directory (dddddddddddddddddddddddddddddddd): its disk was replaced"`,
+    )
   })
 
-  const firsts: Array<[what: string, bytes: Uint8Array, said: RegExp]> = [
-    ['no hello', encodeFrame(FrameKind.Heartbeat, utf8('[]')), /the first frame is not a hello/],
-    ['no JSON', encodeFrame(FrameKind.Hello, utf8('{')), /does not parse/],
-    ['JSON null', encodeFrame(FrameKind.Hello, utf8('null')), /no peer of ours/],
-    ['another magic', encodeFrame(FrameKind.Hello, utf8('{"magic":"other"}')), /no peer of ours/],
-    [
-      'another version',
-      encodeFrame(FrameKind.Hello, utf8('{"magic":"chronik-peer","version":99}')),
-      /protocol version 99, this is \d/,
-    ],
-    ['an empty frame', new Uint8Array(8), /a frame of 0 bytes/],
-    ['all bits set', new Uint8Array(8).fill(255), /a frame of 4294967295 bytes/],
-    ['HTTP', utf8('GET / HTTP/1.1\r\n\r\n'), /a frame of 1195725856 bytes/],
-    ['a frame larger than any hello', encodeFrame(FrameKind.Hello, new Uint8Array(5_000)), /a frame of 5001 bytes/],
+  const firsts: Array<[what: string, bytes: Uint8Array]> = [
+    ['no hello', encodeFrame(FrameKind.Heartbeat, utf8('[]'))],
+    ['no JSON', encodeFrame(FrameKind.Hello, utf8('{'))],
+    ['JSON null', encodeFrame(FrameKind.Hello, utf8('null'))],
+    ['another magic', encodeFrame(FrameKind.Hello, utf8('{"magic":"other"}'))],
+    ['another version', encodeFrame(FrameKind.Hello, utf8('{"magic":"chronik-peer","version":99}'))],
+    ['an empty frame', new Uint8Array(8)],
+    ['all bits set', new Uint8Array(8).fill(255)],
+    ['HTTP', utf8('GET / HTTP/1.1\r\n\r\n')],
+    ['a frame larger than any hello', encodeFrame(FrameKind.Hello, new Uint8Array(5_000))],
   ]
-  for (const [what, bytes, said] of firsts)
+  for (const [what, bytes] of firsts)
     it(`first comes ${what}, closed and said`, async () => {
       const connection = net.open(PORT)
       connection.send(bytes)
       expect(connection.ended).toBe('reset')
-      expect(lines.at(-1)).toMatch(said)
+      expect(described(lines.at(-1))).toMatchSnapshot()
       expect((await member()).ended).toBeUndefined()
     })
 
@@ -276,7 +277,11 @@ describe('the peer port of n1', () => {
     const peer = await member()
     await clock.advance(5_000)
     expect([silent.ended, peer.ended]).toEqual(['reset', undefined])
-    expect(lines.filter(l => l.endsWith('no hello'))).toHaveLength(1)
+    expect(lines.filter(line => line.includes(silent.remote))).toMatchInlineSnapshot(`
+      [
+        "peer connection from 127.0.0.1:40000 closed: no hello",
+      ]
+    `)
   })
 
   it('frames of a member: too large, wrong CRC, unknown kind, damaged, in the name of another', async () => {
@@ -284,31 +289,33 @@ describe('the peer port of n1', () => {
     new DataView(tooLarge.buffer).setUint32(0, FRAME_BYTES_MAX + 1)
     const flipped = raftFrame(message(2, 1)).slice()
     flipped[flipped.length - 1] ^= 1
-    const bad: Array<[Uint8Array, RegExp]> = [
-      [tooLarge, /a frame of 8388609 bytes/],
-      [flipped, /whose CRC is wrong/],
-      [encodeFrame(77 as FrameKind, utf8('x')), /a frame of kind 77/],
-      [encodeFrame(FrameKind.Raft, Uint8Array.of(0x0a, 0x7f, 1)), /a damaged frame/],
-      [encodeFrame(FrameKind.Heartbeat, utf8('{"a":1}')), /does not parse/],
+    const bad = [
+      tooLarge,
+      flipped,
+      encodeFrame(77 as FrameKind, utf8('x')),
+      encodeFrame(FrameKind.Raft, Uint8Array.of(0x0a, 0x7f, 1)),
       ...[
+        '{"a":1}',
         'null',
         '{"i":"1","n":-1,"e":0}',
         '{"i":"1","n":1,"e":0,"led":[["t/0",-1]]}',
         '{"i":"1","n":1,"e":0,"rest":[["t/0",1]]}',
         '{"i":"1","n":1,"e":0,"slept":{}}',
         '{"i":"1","n":1,"e":0,"wake":[7]}',
-      ].map((body): [Uint8Array, RegExp] => [encodeFrame(FrameKind.Heartbeat, utf8(body)), /does not parse/]),
-      [raftFrame(message(2, 1), message(3, 1)), /a message from 3 to 1/],
-      [raftFrame(message(2, 3)), /a message from 2 to 3/],
+      ].map(body => encodeFrame(FrameKind.Heartbeat, utf8(body))),
+      raftFrame(message(2, 1), message(3, 1)),
+      raftFrame(message(2, 3)),
     ]
-    for (const [bytes, said] of bad) {
+    const reasons: string[] = []
+    for (const bytes of bad) {
       const connection = await member()
       heard = []
       connection.send(bytes)
       expect(connection.ended).toBe('reset')
-      expect(lines.at(-1)).toMatch(said)
+      reasons.push(described(lines.at(-1)))
       expect(heard).toEqual([])
     }
+    expect(reasons).toMatchSnapshot()
   })
 
   it('connections of strangers are bounded', () => {

@@ -4,6 +4,7 @@ import {emptyMessage} from '../../../../src/broker/raft/messages.ts'
 import {type Message, MessageType} from '../../../../src/broker/raft/types.ts'
 import {FrameReader} from '../../../../src/broker/server/peers/frame.ts'
 import {IncomingSnapshot, SnapshotLink} from '../../../../src/broker/server/peers/snapshot-link.ts'
+import {described} from '../../../helpers/described.ts'
 import {FakeClock} from '../../../helpers/fake-clock.ts'
 import {FakeNetwork} from '../../../helpers/fake-network.ts'
 
@@ -73,11 +74,13 @@ describe('a snapshot on its way to a peer', () => {
       for (const n of order) last = incoming.take(frames[n])
       return last
     }
-    expect(taking(1)).toBe('a chunk of no snapshot')
-    expect(taking(0, 2)).toBe(`a chunk of byte ${2 * MIB}, the next is ${MIB}`)
-    expect(taking(0, 1, 1)).toBe(`a chunk of byte ${MIB}, the next is ${2 * MIB}`)
-    expect(taking(0, 0)).toBe('a snapshot inside another')
-    expect(new IncomingSnapshot().take(Uint8Array.of(0xff))).toMatch(/^a damaged frame/)
+    expect(described(taking(1))).toMatchInlineSnapshot(`"a chunk of no snapshot"`)
+    expect(described(taking(0, 2))).toMatchInlineSnapshot(`"a chunk of byte 2097152, the next is 1048576"`)
+    expect(described(taking(0, 1, 1))).toMatchInlineSnapshot(`"a chunk of byte 1048576, the next is 2097152"`)
+    expect(described(taking(0, 0))).toMatchInlineSnapshot(`"a snapshot inside another"`)
+    expect(described(new IncomingSnapshot().take(Uint8Array.of(0xff)))).toMatchInlineSnapshot(
+      `"a damaged frame (varint ends early at byte 0)"`,
+    )
   })
 
   it('peers: no more than two mebibytes wait in the connection; a receiver that takes nothing is given up after ten seconds', async () => {

@@ -86,9 +86,16 @@ describe('a node that the lab did not start', () => {
     vanish('its connection was lost')
     await controller.until(() => (controller.node(1).running ? undefined : true), 5_000)
     expect(controller.snapshot().faults).toEqual([])
-    expect(journal.from(0).map(e => e.text)).toContainEqual(
-      expect.stringMatching(/^f\d+ pause n1 by its command: it stopped responding$/),
-    )
+    expect(
+      journal
+        .from(0)
+        .filter(({kind}) => kind === 'healed')
+        .map(({text}) => text),
+    ).toMatchInlineSnapshot(`
+      [
+        "f1 pause n1 by its command: it stopped responding",
+      ]
+    `)
     await controller.end('stop', 'the test is over')
   })
 
@@ -154,8 +161,9 @@ function follower(synced: number): NodeLive {
     },
   )
   const at = {commit: synced, applied: synced, firstIndex: 0, lastIndex: synced, synced}
-  return incarnation.live(
+  const live = incarnation.live(
     {group: METADATA_GROUP, role: 'follower', leader: 2, term: 3, voters: [1, 2, 3], serving: false, ...at},
     [],
   )
+  return {...live, clusterId: 'the same cluster', incarnation: 'the same process'}
 }

@@ -116,7 +116,7 @@ describe.for(['preload', 'ptrace'] as const)('an external broker under %s', mech
     await node.start()
     await disk({eio: {on: 'sync'}})
     await node.exited
-    expect([node.state, node.failure?.diskError]).toEqual(['CRASHED', 'fdatasync 1.log fails with EIO'])
+    expect([node.state, node.failure?.diskError]).toEqual(['CRASHED', expect.stringMatching(/fdatasync 1\.log.*EIO/)])
     expect(await kill('after:fsync:*.log:3')).toMatchObject([{wasStarted: true}])
     await node.start()
     if (node.id) process.kill(node.id.pid, 'SIGKILL')

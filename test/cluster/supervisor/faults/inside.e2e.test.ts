@@ -30,7 +30,7 @@ it('a node that refuses keeps nobody else’s fault unproven', async () => {
   const faults = new InsideFaults(list, node)
   const full = {do: 'disk' as const, who: {nodes: [1, 2]}, trouble: {roomBytes: 0}}
   await expect(faults.begin([node(1), node(2)], full, {name: 'test', pid: 7})).rejects.toThrow('n1 does not run')
-  expect(list.all()).toMatchObject([{nodes: [2], state: 'in force', proof: '0 bytes free'}])
+  expect(list.all()).toMatchObject([{nodes: [2], state: 'in force', proof: expect.stringMatching(/\b0\b/)}])
 })
 
 it('a node that cannot be told that a fault is over keeps it: it is still in force, and can be healed later', async () => {

@@ -13,6 +13,7 @@ import type {Definition} from '../../../../src/engines/defined/definition.ts'
 import {nodeOf} from '../../../../src/engines/defined/node.ts'
 import {engineOf} from '../../../../src/engines/index.ts'
 import {startCluster} from '../../../../src/library/index.ts'
+import {messageThrown} from '../../../helpers/described.ts'
 
 const host = '127.0.0.2'
 const specOf = async (more: Partial<SpecRequest>) =>
@@ -40,23 +41,25 @@ it("keeps another engine's own listeners and its peer address on 127.0.0.1", asy
 })
 
 it.each([
-  [{host: ''}, /IPv4 address/],
-  [{host: '0.0.0.0'}, /--advertised-host/],
-  [{advertisedHost: 'localhost:9092'}, /without a port/],
-  [{advertisedHost: 'a\nb=c'}, /Invalid advertised host/],
-])('rejects %j', (request, message) => {
-  expect(() => requestedHost(request)).toThrow(message)
+  {host: ''},
+  {host: '0.0.0.0'},
+  {advertisedHost: 'localhost:9092'},
+  {advertisedHost: 'a\nb=c'},
+])('rejects %j', async request => {
+  expect(await messageThrown(() => requestedHost(request), {exitCode: 2})).toMatchSnapshot()
 })
 
 it('rejects an advertised host that leads elsewhere, and a cluster without proxies', async () => {
-  await expect(checkClientHost(await specOf({advertisedHost: 'localhost'}))).rejects.toThrow(`listen on ${host}`)
+  await expect(checkClientHost(await specOf({advertisedHost: 'localhost'}))).rejects.toThrow(host)
   await expect(checkClientHost(await specOf({settings: {links: 'direct'}}))).rejects.toThrow('links=direct')
 })
 
 it('moves a TLS cluster only to hosts in its certificate', async () => {
   const closed = withRequestedHost(await specOf({security: 'tls'}), {host: '127.0.0.1'})
   expect(withRequestedHost(closed, {host}).clientHost).toEqual({listen: host, advertised: host})
-  expect(() => withRequestedHost(closed, {advertisedHost: 'other'})).toThrow('not valid for other')
+  expect(() => withRequestedHost(closed, {advertisedHost: 'other'})).toThrowErrorMatchingInlineSnapshot(
+    `[ChronikError: The TLS certificate of a is not valid for other. Create a new cluster.]`,
+  )
 })
 
 it('warns about a host beyond loopback unless clients must log in', () => {

@@ -16,6 +16,7 @@ import {ownFolder, removeSockets, socketFolder, whyNotDeleted} from '../../../..
 import {checkFolders, create, newSpec} from '../../../../src/cluster/supervisor/files/plan.ts'
 import {removeCluster} from '../../../../src/cluster/supervisor/files/remove.ts'
 import {type ClusterSpec, readSpec} from '../../../../src/cluster/supervisor/files/spec.ts'
+import {described, messageThrown, withNames} from '../../../helpers/described.ts'
 import {tempDir} from '../../../helpers/temp-dir.ts'
 
 let root: string
@@ -30,15 +31,18 @@ const made = async (dir: string): Promise<ClusterSpec> => {
 }
 
 describe("a cluster's folder", () => {
-  it('is made for its owner alone, and refused when it is somebody else’s', () => {
+  it('is made for its owner alone, and refused when it is somebody else’s', async () => {
     const dir = ownFolder(join(root, 'a', 'b'))
     expect(statSync(dir).mode & 0o777).toBe(0o700)
     const {uid} = statSync(dir)
     vi.spyOn(process, 'getuid').mockReturnValue(uid + 1)
-    expect(() => ownFolder(dir)).toThrow(`${dir} belongs to user ${uid}; you are ${uid + 1}.`)
+    const message = withNames(await messageThrown(() => ownFolder(dir)), {DIR: dir})
+    expect(message.match(/\d+/g)).toEqual([`${uid}`, `${uid + 1}`])
   })
 
   it('sockets lie where nobody else can look in, and where their path is short enough', () => {
+    // The temporary folder of macOS has too long a path.
+    const root = tempDir('/tmp')
     vi.stubEnv('XDG_RUNTIME_DIR', join(root, 'run'))
     mkdirSync(join(root, 'run'))
     const own = join(root, 'own')
@@ -89,24 +93,32 @@ describe("a cluster's folder", () => {
     rmSync(join(real, 'node2'), {recursive: true})
     mkdirSync(join(root, 'elsewhere'))
     symlinkSync(join(root, 'elsewhere'), join(real, 'node2'))
-    expect(() => checkFolders(real, spec)).toThrow(/node2 is a link; the data of n2 must be stored directly in/)
+    expect(withNames(await messageThrown(() => checkFolders(real, spec)), {DIR: real})).toMatchInlineSnapshot(
+      `"DIR/node2 is a link; the data of n2 must be stored directly in the cluster directory."`,
+    )
     rmSync(join(real, 'cluster.json'))
     for (const node of ['node1', 'node3']) rmSync(join(real, node), {recursive: true})
-    expect(() => create(real, spec)).toThrow(/node2 is not a directory and does not belong to this cluster/)
+    expect(withNames(await messageThrown(() => create(real, spec)), {DIR: real})).toMatchInlineSnapshot(
+      `"DIR/node2 is not a directory and does not belong to this cluster."`,
+    )
     expect(readdirSync(join(root, 'elsewhere'))).toEqual([])
   })
 })
 
 describe('purge', () => {
   it('takes the root, the home and where one stands from nobody', () => {
-    expect(whyNotDeleted('/')).toBe('it is the root of the file system')
+    expect(described(whyNotDeleted('/'))).toMatchInlineSnapshot(`"it is the root of the file system"`)
     vi.stubEnv('HOME', join(root, 'home'))
     mkdirSync(join(root, 'home', 'here', 'deep'), {recursive: true})
     symlinkSync(join(root, 'home'), join(root, 'link'))
-    expect(whyNotDeleted(join(root, 'link'))).toBe('it is your home directory')
+    expect(described(whyNotDeleted(join(root, 'link')))).toMatchInlineSnapshot(`"it is your home directory"`)
     vi.spyOn(process, 'cwd').mockReturnValue(join(root, 'home', 'here', 'deep'))
-    expect(whyNotDeleted(join(root, 'home', 'here'))).toBe('it contains the current directory')
-    expect(whyNotDeleted(join(root, 'home', 'here', 'deep'))).toBe('it contains the current directory')
+    expect(described(whyNotDeleted(join(root, 'home', 'here')))).toMatchInlineSnapshot(
+      `"it contains the current directory"`,
+    )
+    expect(described(whyNotDeleted(join(root, 'home', 'here', 'deep')))).toMatchInlineSnapshot(
+      `"it contains the current directory"`,
+    )
     mkdirSync(join(root, 'home', 'her'))
     expect(whyNotDeleted(join(root, 'home', 'her'))).toBeUndefined()
   })
@@ -171,8 +183,9 @@ describe('creating a cluster', () => {
     rmSync(join(dir, 'cluster.json'))
     writeFileSync(join(dir, 'node1', 'data'), 'x')
     const {spec} = await newSpec({name: 'default', newPorts: true})
-    expect(() => create(dir, spec)).toThrow(
-      `${join(dir, 'node1')} is not empty and does not belong to this cluster (its cluster id is ${clusterId}, expected ${spec.clusterId}).`,
+    const message = await messageThrown(() => create(dir, spec))
+    expect(withNames(message, {DIR: dir, OLD: clusterId, NEW: spec.clusterId})).toMatchInlineSnapshot(
+      `"DIR/node1 is not empty and does not belong to this cluster (its cluster id is OLD, expected NEW)."`,
     )
     expect(existsSync(join(dir, 'node1', 'data'))).toBe(true)
     expect(existsSync(join(dir, 'cluster.json.tmp'))).toBe(false)

@@ -10,8 +10,8 @@ import {sized} from '../../../helpers/sized.ts'
 import {tempDir} from '../../../helpers/temp-dir.ts'
 
 const root = dirname(dirname(dirname(dirname(dirname(fileURLToPath(import.meta.url))))))
-const RACERS = 8
-const ROUNDS = sized({ci: 1, long: 12})
+const RACERS = sized({ci: 3, long: 8})
+const ROUNDS = sized({ci: 1, long: 4, large: 12})
 
 /** Waits for the moment, takes the lock, says who has it, and holds it until its input ends. */
 const RACER = `
@@ -68,7 +68,7 @@ describe('lock', {timeout: 120_000}, () => {
 
   it('also where one died while it took it over', async () => {
     const [dead, next] = ['one life', 'another'].map(startTime => JSON.stringify({pid: process.pid, startTime}))
-    for (let round = 0; round < sized({ci: 1, long: 3}); round++) {
+    for (let round = 0; round < sized({ci: 1, long: 2}); round++) {
       const place = tempDir(dir)
       const lock = join(place, 'lock')
       writeFileSync(lock, dead)

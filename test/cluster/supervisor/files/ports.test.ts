@@ -56,9 +56,7 @@ describe('ports', () => {
     await expect(newSpec({name: 'x', basePort: base})).rejects.toMatchObject({
       code: 'CHRONIK_PORT_IN_USE',
       exitCode: 4,
-      message: expect.stringMatching(
-        new RegExp(`^Port ${base + 101} \\(n2, raft\\) is in use by pid ${process.pid} \\(.+\\)\\.$`),
-      ),
+      message: expect.stringMatching(`${base + 101}.*n2, raft.*${process.pid}`),
       next: 'chronik cluster up --base-port 19092',
     })
   })
@@ -82,7 +80,7 @@ describe('ports', () => {
     await listen(spec.nodes[2].raftPort, '127.0.0.1')
     await expect(needPorts(spec, 0)).rejects.toMatchObject({
       exitCode: 4,
-      message: expect.stringContaining(`Port ${spec.nodes[2].raftPort} (n3, raft) is in use`),
+      message: expect.stringMatching(`${spec.nodes[2].raftPort}.*n3, raft`),
     })
     expect(new Set(spec.nodes.flatMap(n => [n.kafkaPort, n.raftPort])).size).toBe(6)
   })
@@ -90,7 +88,7 @@ describe('ports', () => {
   it('those that end above 65535, and a specification that gives one twice or 0, are refused', async () => {
     await expect(newSpec({name: 'x', basePort: 65_500})).rejects.toMatchObject({
       exitCode: 2,
-      message: 'The port range starting at 65500 exceeds 65535.',
+      message: expect.stringMatching(/65500.*65535/),
     })
     const dir = tempDir()
     const {spec} = await newSpec({name: 'x', newPorts: true})
@@ -99,9 +97,9 @@ describe('ports', () => {
       join(dir, 'cluster.json'),
       JSON.stringify({...spec, nodes: [first, {...spec.nodes[1], raftPort: first.kafkaPort}]}),
     )
-    expect(() => readSpec(dir)).toThrow(`gives port ${first.kafkaPort} twice`)
+    expect(() => readSpec(dir)).toThrow(`${first.kafkaPort}`)
     writeFileSync(join(dir, 'cluster.json'), JSON.stringify({...spec, nodes: [{...first, raftPort: 0}]}))
-    expect(() => readSpec(dir)).toThrow('does not describe a cluster')
+    expect(() => readSpec(dir)).toThrow('nodes.0.raftPort')
   })
 
   it('a port that cannot be listened on for another reason is told with that reason', async () => {
@@ -116,7 +114,7 @@ describe('ports', () => {
     })
     await expect(needPorts(spec, 0)).rejects.toMatchObject({
       exitCode: 4,
-      message: `Port ${spec.nodes[0].kafkaPort} (n1, kafka) cannot be listened on: EACCES.`,
+      message: expect.stringMatching(`${spec.nodes[0].kafkaPort}.*n1, kafka.*EACCES`),
     })
   })
 

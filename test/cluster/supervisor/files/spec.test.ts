@@ -36,5 +36,5 @@ it.each([
   ['engineOptions.attached.nodes.0.host', attachedTo('a; b')],
   ['nodes', attachedTo('localhost', 'localhost')],
 ])('an error in cluster.json names the field %s', (field, changes) => {
-  expect(() => read(changes)).toThrow(`does not describe a cluster: ${field} is missing or invalid`)
+  expect(() => read(changes)).toThrow(` ${field} `)
 })

@@ -9,6 +9,8 @@ import {until} from '../../../helpers/nodes.ts'
 import {READY, scripted, scriptedConfig} from '../../../helpers/scripted-node.ts'
 import {tempDir} from '../../../helpers/temp-dir.ts'
 
+const NOT_READY = {failed: {code: 'CHRONIK_NODE_SILENT'}}
+
 let dir: string
 let handle: NodeHandle | undefined
 const flooded: number[] = []
@@ -76,9 +78,9 @@ describe("a node's process", () => {
 
   it('a first word that never ends, or is no word, is a failed start', async () => {
     const endless = running(`fs.writeSync(3, 'x'.repeat(66000)); setInterval(() => undefined, 1000)`)
-    expect(await endless.start()).toMatchObject({failed: {message: 'it did not report being ready'}})
+    expect(await endless.start()).toMatchObject(NOT_READY)
     const binary = running(`fs.writeSync(3, Buffer.from([0xff, 0xfe, 0, 10])); setInterval(() => undefined, 1000)`)
-    expect(await binary.start()).toMatchObject({failed: {message: 'it did not report being ready'}})
+    expect(await binary.start()).toMatchObject(NOT_READY)
     expect(binary.state).toBe('killed')
   })
 
@@ -91,12 +93,12 @@ describe("a node's process", () => {
     await deaf.start()
     await deaf.pause()
     expect(await deaf.stop('by the test')).toEqual({forced: true})
-    expect([deaf.state, deaf.detail]).toEqual(['killed', 'by the test: SIGTERM was not enough for 0.1 s'])
+    expect([deaf.state, deaf.detail]).toEqual(['killed', expect.stringMatching(/^by the test.*SIGTERM/)])
   })
 
   it('one that lives and never says that it is ready keeps nobody waiting for ever', async () => {
     const silent = running('setInterval(() => undefined, 1000)', {readyMs: 100})
-    expect(await silent.start()).toMatchObject({failed: {message: 'it did not report being ready'}})
+    expect(await silent.start()).toMatchObject(NOT_READY)
     expect(silent).toMatchObject({running: false, state: 'killed', failure: {notStarted: expect.any(String)}})
     expect(diedStarting(silent).message).not.toContain('CRASHED')
   })

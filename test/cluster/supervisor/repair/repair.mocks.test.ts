@@ -1,15 +1,23 @@
 import {spawn} from 'node:child_process'
 import {once} from 'node:events'
-import {existsSync, readdirSync, readFileSync} from 'node:fs'
+import {existsSync, readdirSync, readFileSync, writeFileSync} from 'node:fs'
+import {join} from 'node:path'
 import {describe, expect, it, onTestFinished, vi} from 'vitest'
 import {utf8} from '../../../../src/base/bytes.ts'
+import {describeFact} from '../../../../src/base/contracts/describe-facts.ts'
+import type {Fact} from '../../../../src/base/contracts/fact.ts'
 import type {GroupState} from '../../../../src/base/contracts/node-state.ts'
 import type {NodeHandle} from '../../../../src/cluster/supervisor/processes/node-handle.ts'
 import {listing, SegmentBuilder} from '../../../engines/wal/fixtures.ts'
+import {messageThrown} from '../../../helpers/described.ts'
+import {tempDir} from '../../../helpers/temp-dir.ts'
 import {disk} from './failing-fs.ts'
 import {BY, DIR, folder, follower, GROUP, leader, others, repair, type Said, world} from './repair.setup.ts'
 
 vi.mock('node:fs', async original => (await import('./failing-fs.ts')).failingFs(await original()))
+const printed = ({facts}: {facts: Fact[]}): string =>
+  facts.flatMap(describeFact).join('\n').replaceAll(folder.dir, 'DIR')
+const kinds = ({facts}: {facts: Fact[]}): string[] => facts.map(({fact}) => fact)
 const files = (): string[] => readdirSync(folder.path(DIR))
 
 describe('repair', () => {
@@ -39,27 +47,29 @@ describe('repair', () => {
     expect(files()).toEqual(['rebuild.json'])
     const aside = folder.path('aside/n2-1-__raft_metadata-0')
     expect(readdirSync(`${aside}/log`)).toEqual(['wal_0_0.log'])
-    expect(done.lines[0]).toMatch(/^n2 __raft_metadata\/0: wal_0_0\.log@\d+ CRC /)
-    expect(done.lines[1]).toBe(`  moved to ${aside}`)
-    expect(done.lines[2]).toBe('n2 __raft_metadata/0: rebuilt up to index 9 at term 4, voting again')
+    expect(done.facts).toMatchObject([
+      {fact: 'moved aside', node: 2, group: GROUP, damage: {why: expect.stringContaining('CRC')}, to: aside},
+      {fact: 'rebuilt', node: 2, group: GROUP, synced: 9, term: 4},
+    ])
+    expect(printed(done)).toMatchInlineSnapshot(`
+      "n2 __raft_metadata/0: wal_0_0.log@512 CRC ebc38290 should be 44171e27; a valid batch mark follows at 1024
+        moved to DIR/aside/n2-1-__raft_metadata-0
+      n2 __raft_metadata/0: rebuilt up to index 9 at term 4, voting again"
+    `)
     expect(done.effect).toMatchObject({node: 2, effect: 'repaired'})
     expect(w.journal.from(1).map(e => e.kind)).toEqual(['healed', 'healed'])
   })
 
-  it.each<[string, Record<number, Said>, string]>([
-    ['one of the others is down: it may hold a vote', {3: leader}, 'n1 is killed'],
-    ['one of them is also being rebuilt', {1: {...follower, rebuilding: true}, 3: leader}, 'n1 is also being rebuilt'],
-    [
-      'a higher term is known than the leader’s',
-      {1: {...follower, term: 5}, 3: leader},
-      'there is no leader at term 5',
-    ],
-    ['the leader hears no quorum', {1: follower, 3: {...leader, serving: false}}, 'there is no leader at term 4'],
-    ['nobody else runs', {}, 'no other running node has this group'],
-  ])('repair: not when %s; nothing is touched then', async (_, said, why) => {
+  it.each<[string, Record<number, Said>]>([
+    ['one of the others is down: it may hold a vote', {3: leader}],
+    ['one of them is also being rebuilt', {1: {...follower, rebuilding: true}, 3: leader}],
+    ['a higher term is known than the leader’s', {1: {...follower, term: 5}, 3: leader}],
+    ['the leader hears no quorum', {1: follower, 3: {...leader, serving: false}}],
+    ['nobody else runs', {}],
+  ])('repair: not when %s; nothing is touched then', async (_, said) => {
     const w = world(said)
     const before = files()
-    await expect(repair(w.nodes[1], BY, w)).rejects.toMatchObject({exitCode: 5, message: expect.stringContaining(why)})
+    expect(await messageThrown(repair(w.nodes[1], BY, w), {exitCode: 5})).toMatchSnapshot()
     expect(w.calls).toEqual(['stop', 'start false'])
     expect(files()).toEqual(before)
   })
@@ -91,15 +101,15 @@ describe('repair', () => {
     }
     const done = await repair(w.nodes[1], BY, w)
     expect(done.effect).toMatchObject({effect: 'repaired'})
-    expect(done.lines.join('\n')).not.toMatch(/rebuilt:|caught up/)
+    expect(kinds(done)).toEqual(['moved aside', 'started after repair'])
   })
 
   it('repair: a node that refuses nothing is left alone; one that is not done in time says so', async () => {
     const w = world({1: follower, 3: leader}, {rebuilding: true, synced: 2, term: 4})
     const sound = {...w.nodes[0], running: true} as NodeHandle
-    expect((await repair(sound, BY, w)).lines).toEqual(['n1 reports no corrupt logs: nothing to repair'])
+    expect((await repair(sound, BY, w)).facts).toEqual([{fact: 'nothing to repair', node: 1, running: true}])
     expect(w.calls).toEqual([])
-    expect((await repair(w.nodes[1], BY, w)).lines.at(-1)).toMatch(/not caught up after \d+ ms, not voting yet$/)
+    expect((await repair(w.nodes[1], BY, w)).facts.at(-1)).toMatchObject({fact: 'still rebuilding', node: 2})
   })
 })
 
@@ -114,10 +124,12 @@ describe('repair of a damaged topic.json', () => {
     const w = others(groups)
     const done = await repair(w.nodes[1], BY, w)
     expect(done.effect).toMatchObject({effect: 'repaired'})
-    expect(done.lines.slice(0, 2)).toEqual([
-      'n2 orders/0: topic.json@0 it has no valid topic ID',
-      `  moved to ${folder.path('aside/n2-1-orders-0')}`,
-    ])
+    expect(done.facts[0]).toMatchObject({
+      fact: 'moved aside',
+      group: 'orders/0',
+      damage: {file: expect.stringContaining('topic.json'), at: 0},
+      to: folder.path('aside/n2-1-orders-0'),
+    })
     expect(readdirSync(folder.path('aside/n2-1-orders-0')).sort()).toEqual(['log', 'topic.json'])
     expect(readdirSync(folder.path('node2/wal/orders')).sort()).toEqual(['0', '1'])
     expect(files()).toEqual(['wal_0_0.log'])
@@ -149,9 +161,7 @@ describe('repair of a damaged groups.log', () => {
     const done = await repair(w.nodes[1], BY, w)
     expect(logs()).toEqual([`+ 0102030405060708 ${GROUP}`, '+ 0102030405060708 orders/0'])
     expect(done.effect).toMatchObject({node: 2, effect: 'repaired'})
-    expect(done.lines[0]).toMatch(
-      /^n2 groups\.log@\d+ malformed line before the end of the file: rewritten with 2 groups, 0 of them lost$/,
-    )
+    expect(done.facts[0]).toMatchObject({fact: 'listing renewed', node: 2, groups: 2, lost: 0})
     expect(w.calls).toEqual(['start false'])
     const [kept] = readdirSync(folder.path('aside'))
     expect(readFileSync(folder.path(`aside/${kept}`))).toEqual(before)
@@ -167,7 +177,7 @@ describe('repair of a damaged groups.log', () => {
       term: 4,
       vote: 3,
     })
-    expect(done.lines.join('\n')).toContain('1 of them lost')
+    expect(done.facts[0]).toMatchObject({fact: 'listing renewed', lost: 1})
     // A topic that nobody knows was deleted: its line is the one that was wrong.
     expect(logs().join()).not.toContain('last/0')
   })
@@ -178,7 +188,7 @@ describe('repair of a damaged groups.log', () => {
     const w = others([GROUP, 'orders/0'], ['orders'], 1)
     await expect(repair(w.nodes[1], BY, w)).rejects.toMatchObject({
       exitCode: 5,
-      message: expect.stringContaining('n1 is not running'),
+      message: expect.stringContaining('n1'),
     })
     expect(readFileSync(folder.path('node2/groups.log'))).toEqual(before)
     expect(w.calls).toEqual([])
@@ -190,8 +200,8 @@ describe('repair of a damaged groups.log', () => {
     const w = others([GROUP, 'orders/0'])
     const done = await repair(w.nodes[1], BY, w)
     expect(logs()).toEqual([`+ 0102030405060708 ${GROUP}`, '+ 0102030405060708 orders/0'])
-    expect(done.lines[0]).toBe('n2 groups.log listed old/0, whose topic was deleted: rewritten')
-    expect(done.lines.at(-1)).toMatch(/rebuilt up to index 9/)
+    expect(done.facts[0]).toMatchObject({fact: 'deleted groups unlisted', node: 2, groups: ['old/0']})
+    expect(done.facts.at(-1)).toMatchObject({fact: 'rebuilt', synced: 9})
   })
 
   it('not while the metadata has no leader: a topic may exist that the others do not know yet', async () => {
@@ -203,32 +213,42 @@ describe('repair of a damaged groups.log', () => {
       const response = await ask()
       return {...response, live: {...response.live, groups: response.live.groups.map(g => ({...g, serving: false}))}}
     }
-    await expect(repair(w.nodes[1], BY, w)).rejects.toThrow('__raft_metadata/0 has no leader')
+    await expect(await messageThrown(repair(w.nodes[1], BY, w))).toMatchInlineSnapshot(
+      `"n2 cannot be repaired: __raft_metadata/0 has no leader. Rebuilding its groups.log requires all other nodes"`,
+    )
   })
 
   it('a last line that was not finished is none of this: the node cuts it', async () => {
     damaged()
     const w = others([GROUP, 'orders/0'])
     const done = await repair(w.nodes[1], BY, w)
-    expect(done.lines.join()).not.toContain('rewritten')
+    expect(kinds(done)).not.toContain('listing renewed')
+    expect(kinds(done)).not.toContain('deleted groups unlisted')
   })
 })
 
 describe('a repair that cannot be done now', () => {
-  it.skipIf(process.platform !== 'linux')(
-    'changes nothing while another process has a file open (skipped unless Linux)',
-    async () => {
-      const user = spawn('sh', ['-c', 'exec 3>> "$0"; echo; read _', folder.path(`${DIR}/wal_0_0.log`)])
-      onTestFinished(() => void user.kill())
-      await once(user.stdout, 'data')
-      const w = world({1: follower, 3: leader})
-      await expect(repair(w.nodes[1], BY, w)).rejects.toMatchObject({
-        exitCode: 5,
-        message: expect.stringContaining(`${user.pid}`),
-      })
-      expect([files(), w.calls]).toEqual([['wal_0_0.log'], ['stop', 'start false']])
-    },
-  )
+  it('changes nothing while another process has a file open', async () => {
+    const user = spawn('sh', ['-c', 'exec 3>> "$0"; echo; read _', folder.path(`${DIR}/wal_0_0.log`)])
+    onTestFinished(() => void user.kill())
+    await once(user.stdout, 'data')
+    const w = world({1: follower, 3: leader})
+    await expect(repair(w.nodes[1], BY, w)).rejects.toMatchObject({
+      exitCode: 5,
+      message: expect.stringContaining(`${user.pid}`),
+    })
+    expect([files(), w.calls]).toEqual([['wal_0_0.log'], ['stop', 'start false']])
+  })
+
+  it('changes nothing if the processes cannot be listed', async () => {
+    const bin = tempDir()
+    for (const name of ['stat', 'lsof'])
+      writeFileSync(join(bin, name), '#!/bin/sh\necho failed >&2; exit 1\n', {mode: 0o755})
+    vi.stubEnv('PATH', `${bin}:${process.env.PATH}`)
+    const w = world({1: follower, 3: leader})
+    await expect(repair(w.nodes[1], BY, w)).rejects.toMatchObject({exitCode: 4})
+    expect([files(), w.calls]).toEqual([['wal_0_0.log'], ['stop', 'start false']])
+  })
 
   it('changes nothing without room for the rebuilt log', async () => {
     disk.isFull = true

@@ -1,6 +1,5 @@
 import {existsSync, mkdirSync} from 'node:fs'
 import {afterEach, beforeEach} from 'vitest'
-import {describeFact} from '../../../../src/base/contracts/describe-facts.ts'
 import type {GroupState} from '../../../../src/base/contracts/node-state.ts'
 import {Journal} from '../../../../src/cluster/supervisor/journal.ts'
 import type {NodeHandle} from '../../../../src/cluster/supervisor/processes/node-handle.ts'
@@ -89,7 +88,4 @@ export function others(groups: string[], topics = ['orders'], silent?: number): 
   return w
 }
 
-export async function repair(...of: Parameters<typeof repairNode>) {
-  const {effect, facts} = await repairNode(...of)
-  return {effect, lines: facts.flatMap(describeFact)}
-}
+export {repairNode as repair}

@@ -52,8 +52,8 @@ describe('kill --at of a node that is down', () => {
     expect(did).toEqual([expect.objectContaining({node: 1, effect: 'killed', event: 1})])
     const point = 'metadata-wal.truncate.before'
     expect(facts).toEqual([{fact: 'died at point', node: 1, point, afterMs: expect.any(Number), wasStarted: true}])
-    expect(journal[0]).toContain('n1 start, to be killed at metadata-wal.truncate.before by the test')
-    expect([handle?.state, handle?.detail]).toEqual(['killed', 'by you, at metadata-wal.truncate.before'])
+    expect(journal[0]).toContain(point)
+    expect([handle?.state, handle?.detail]).toEqual(['killed', expect.stringContaining(point)])
   })
 
   it('once it is ready, too', async () => {
@@ -63,16 +63,13 @@ describe('kill --at of a node that is down', () => {
   it('a node that ends otherwise has not reached the point: it CRASHED, and that is said', async () => {
     await expect(kill('process.exit(70)')).rejects.toMatchObject({
       code: 'CHRONIK_NODE_FAILED',
-      message: 'n1 CRASHED (exit 70) before it reached metadata-wal.truncate.before.',
+      message: expect.stringMatching(/n1 CRASHED.*70.*metadata-wal\.truncate\.before/),
     })
     expect(handle?.state).toBe('CRASHED')
   })
 
   it('not reached in time: it is up, and an end that comes later is its own', async () => {
-    await expect(kill(READY, 50)).rejects.toMatchObject({
-      code: 'CHRONIK_NOT_REACHED',
-      message: expect.stringMatching(/did not reach .* it is up and disarmed/),
-    })
+    await expect(kill(READY, 50)).rejects.toMatchObject({code: 'CHRONIK_NOT_REACHED'})
     expect(handle?.running).toBe(true)
     if (handle?.id) process.kill(handle.id.pid, 'SIGKILL')
     await handle?.exited

@@ -24,7 +24,7 @@ it('a signal that does not end a node keeps no other order waiting, and is no en
   const hangUp = kill.run({do: 'kill', who: {nodes: [1]}, signal: 'SIGHUP', waitMs: 100}, cluster, order)
   await expect(hangUp).rejects.toMatchObject({
     code: 'CHRONIK_LIVES_ON',
-    message: 'n1 received SIGHUP but is still running after 100 ms.',
+    message: expect.stringMatching(/n1.*SIGHUP.*100 ms/),
   })
   if (node.id) process.kill(node.id.pid, 'SIGKILL')
   await node.exited

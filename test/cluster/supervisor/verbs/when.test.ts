@@ -32,6 +32,6 @@ describe('kill --when', () => {
     'role=boss',
     'constructor=1',
   ])('refused: %j', text => {
-    expect(() => whenHolds(text)).toThrow('such as hardstate.term>=3, entry.index=120 or role=candidate')
+    expect(() => whenHolds(text)).toThrow('hardstate.term>=3')
   })
 })

@@ -6,7 +6,7 @@ import {execa} from 'execa'
 import {beforeEach, describe, expect, it} from 'vitest'
 import {onPath} from '../../../../src/base/io/node/on-path.ts'
 import {losableSteps} from '../../../../src/disk/power-loss/states/loss.ts'
-import {sized} from '../../../helpers/sized.ts'
+import {sampled, sized} from '../../../helpers/sized.ts'
 import {tempDir} from '../../../helpers/temp-dir.ts'
 import {type Tree, UNAVAILABLE} from '../undo/machine.ts'
 import {allows, summary, traced, treeOf} from './model.ts'
@@ -135,7 +135,7 @@ describe.each(BOTH)('real %s', fileSystem => {
     skip(!onPath(`mkfs.${fileSystem}`), `needs mkfs.${fileSystem}`)
   })
 
-  it.each(LOSSES.filter(([, , , where]) => where.includes(fileSystem)))('%s', async (_, program, [
+  it.each(sampled(LOSSES.filter(([, , , where]) => where.includes(fileSystem))))('%s', async (_, program, [
     path,
     runs,
   ], where) => {
@@ -148,7 +148,7 @@ describe.each(BOTH)('real %s', fileSystem => {
     expect(BOTH.filter(model => allows(history, model, tree!))).toEqual(where)
   })
 
-  it.each(GUARANTEES.filter(([, , where]) => where.includes(fileSystem)))('%s', async (_, program, where) => {
+  it.each(sampled(GUARANTEES.filter(([, , where]) => where.includes(fileSystem))))('%s', async (_, program, where) => {
     const {history} = await traced(program, 'preload')
     const expected = treeOf(history.current)
     expect(await observe(fileSystem, Array(4).fill(program))).toEqual(Array(4).fill(expected))

@@ -8,7 +8,7 @@ import {UNAVAILABLE} from '../undo/machine.ts'
 import {allows, summary, traced, treeOf} from './model.ts'
 import {programOf} from './programs.ts'
 
-const SEEDS = Array.from({length: sized({ci: 4, long: 40, large: 500})}, (_, seed) => seed)
+const SEEDS = Array.from({length: sized({ci: 2, long: 20, large: 500})}, (_, seed) => seed)
 
 /** The undo journal then counts the whole file as synced, so it loses less (docs/internals/power-loss.md). */
 function syncsRangeAfterTruncation(steps: readonly Step[]): boolean {

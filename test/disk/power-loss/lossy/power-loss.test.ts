@@ -1,4 +1,4 @@
-import {cpSync, existsSync, readdirSync, readFileSync, statSync} from 'node:fs'
+import {existsSync, mkdirSync, readdirSync, readFileSync, statSync, writeFileSync} from 'node:fs'
 import {join} from 'node:path'
 import {beforeEach, describe, expect, it} from 'vitest'
 import {nodeClock} from '../../../../src/base/io/node/clock.ts'
@@ -49,10 +49,18 @@ async function leftBy<T>(
 ): Promise<T[]> {
   const origin = new Machine()
   await work(origin)
+  // This is several times as fast as `cpSync`.
+  const entries = (['root', 'side'] as const).flatMap(part =>
+    ['', ...readdirSync(origin[part], {recursive: true}).map(String).sort()].map(name => {
+      const path = join(origin[part], name)
+      return {part, name, bytes: statSync(path).isFile() ? readFileSync(path) : undefined}
+    }),
+  )
   return Array.from({length: count}, (_, seed) => {
     const copy = new Machine()
-    cpSync(origin.root, copy.root, {recursive: true})
-    cpSync(origin.side, copy.side, {recursive: true})
+    for (const {part, name, bytes} of entries)
+      if (bytes) writeFileSync(join(copy[part], name), bytes)
+      else mkdirSync(join(copy[part], name), {recursive: true})
     return look(copy, copy.cut(seed * 7_919))
   })
 }

@@ -4,6 +4,7 @@ import {describe, expect, it, onTestFinished} from 'vitest'
 import {ROOT} from '../../../../src/disk/power-loss/states/image.ts'
 import {differenceOnDisk, readImage, writeImage} from '../../../../src/disk/power-loss/states/image-files.ts'
 import {RestoredFiles} from '../../../../src/disk/power-loss/states/restored-files.ts'
+import {isLinux} from '../../../helpers/linux.ts'
 import {tempDir} from '../../../helpers/temp-dir.ts'
 
 const SPARSE_BYTES = 1 << 20
@@ -41,7 +42,7 @@ function removed(path: string): string {
 }
 
 describe('an image in a real directory', () => {
-  it.each<[string, string | undefined, (root: string) => void]>([
+  it.for<[string, string | undefined, (root: string) => void]>([
     ['a write that keeps the size and the time', 'a', root => writeAt(`${root}/a`, 1, 'x')],
     ['zeros over the data', 'a', root => writeAt(`${root}/a`, 0, '\0\0\0\0')],
     ['zeros after the data', 'a', root => fs.truncateSync(`${root}/a`, 9)],
@@ -55,7 +56,8 @@ describe('an image in a real directory', () => {
     ['a copy in place of a hard link', undefined, root => fs.writeFileSync(removed(`${root}/linked2`), 'data')],
     ['a name that is not UTF-8', 'caf\udce9', root => fs.mkdirSync(Buffer.from(`${root}/caf\xe9`, 'latin1'))],
     ['another mode', undefined, root => fs.chmodSync(`${root}/a`, 0o400)],
-  ])('is restored after %s', (_, difference, change) => {
+  ])('is restored after %s', ([, difference, change], {skip}) => {
+    skip(!isLinux && difference === 'caf\udce9', 'APFS refuses a name that is not UTF-8')
     const root = newDirectory()
     const [image, before] = [readImage(root), listing(root)]
     const restored = new RestoredFiles()

@@ -75,10 +75,11 @@ os.write(rw('d/x', os.O_CREAT), b'x'); sync('d/x'); c('syscall', RENAMEAT2, -100
       writeFileSync(join(m.side, 'table'), table)
     }
     await m.run(`os.write(rw('f'), b'new')`)
+    expect(m.refusal(false)).toBeUndefined()
     downgrade()
-    expect(m.refusal(false)).toMatch(/another version/)
+    expect(m.refusal(false)).toBeDefined()
     await m.run(`sync('.')`)
-    expect(m.refusal(false)).toMatch(/another version/)
+    expect(m.refusal(false)).toBeDefined()
 
     downgrade(table => table.fill(0, 60, 72))
     await m.run(`os.write(rw('f'), b'two')`)

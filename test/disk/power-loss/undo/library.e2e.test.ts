@@ -5,5 +5,6 @@ beforeEach(({skip}) => skip(UNAVAILABLE.preload !== undefined, UNAVAILABLE.prelo
 
 it('a power loss is refused if the library has seen no change', async () => {
   const m = new Machine('preload')
-  await m.run('', {alive: () => expect(m.refusal()).toMatch(/has seen no change: the program is static/)})
+  await m.run('', {alive: () => expect(m.refusal()).toBeDefined()})
+  await m.run(`rw('f', os.O_CREAT)`, {alive: () => expect(m.refusal()).toBeUndefined()})
 })

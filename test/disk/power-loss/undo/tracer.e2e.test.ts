@@ -26,13 +26,13 @@ it('keeps its pid, signal handlers and exit status', async () => {
 it('says why it cannot run or trace a program', async () => {
   expect(await execa(tracerPath(), ['/no/program'], {reject: false})).toMatchObject({
     exitCode: 127,
-    stderr: 'chronik-tracer: /no/program: No such file or directory',
+    stderr: expect.stringMatching(/\/no\/program.*No such file or directory/),
   })
   // A process can have only one tracer.
   expect(await execa(tracerPath(), [tracerPath(), 'echo', 'ran'], {reject: false})).toMatchObject({
     exitCode: 125,
     stdout: '',
-    stderr: 'chronik-tracer: ptrace: Operation not permitted',
+    stderr: expect.stringMatching(/ptrace.*Operation not permitted/),
   })
 })
 

@@ -4,7 +4,7 @@ import {afterAll, beforeAll, describe, expect, it, onTestFinished, vi} from 'vit
 import {METADATA_LOG} from '../../../../src/engines/kafka/disk/names.ts'
 import {expectAgreement, runTrials, tally, tallyText} from '../../../helpers/damage-agreement.ts'
 import {installedKafka} from '../../../helpers/installed-kafka.ts'
-import {sized} from '../../../helpers/sized.ts'
+import {sampled, sized} from '../../../helpers/sized.ts'
 import {tempDir} from '../../../helpers/temp-dir.ts'
 import {verified} from '../../remedies/printed.ts'
 import {type Broker, RealKafka} from './broker.ts'
@@ -76,10 +76,12 @@ describe.skipIf(!install)(`wal verify agrees with Apache Kafka${skipped}`, OPTIO
     expect(failed).toBe(false)
   })
 
-  it.each([
-    ['clean', 'crashed'],
-    ['crashed', 'crashed-older'],
-  ])('random damage: %s', {timeout: 20 * 60_000}, async (state, older) => {
+  it.each(
+    sampled([
+      ['clean', 'crashed'],
+      ['crashed', 'crashed-older'],
+    ]),
+  )('random damage: %s', {timeout: 20 * 60_000}, async (state, older) => {
     const dirs = {intact: join(work, state), older: join(work, older)}
     const trials = await runTrials(dirs, await trialOn(kafka, () => copy(state).dir), {
       seed: state,
@@ -96,7 +98,7 @@ describe.skipIf(!install)(`wal verify agrees with Apache Kafka${skipped}`, OPTIO
     expect(findings.filter(finding => finding.verdict !== 'TORN')).toEqual([])
   })
 
-  it.each(Object.entries(HARMLESS))('harmless: %s', async (_, apply) => {
+  it.each(sampled(Object.entries(HARMLESS)))('harmless: %s', async (_, apply) => {
     const volume = copy()
     apply(volume)
     expect(await findingsIn(volume.dir)).toEqual([])
@@ -105,7 +107,7 @@ describe.skipIf(!install)(`wal verify agrees with Apache Kafka${skipped}`, OPTIO
     expect(await findingsIn(volume.dir), 'while Kafka runs').toEqual([])
   })
 
-  it.each(DAMAGE)('%s: %s, Kafka: %s', async (name, verdict, action, apply) => {
+  it.each(sampled(DAMAGE))('%s: %s, Kafka: %s', async (name, verdict, action, apply) => {
     const volume = copy()
     const file = apply(volume)
     const finding = (await findingsIn(volume.dir)).find(f => f.file === file)

@@ -3,6 +3,7 @@ import {join} from 'node:path'
 import {afterAll, beforeAll, expect, it} from 'vitest'
 import {encodeBatch, stampBatch} from '../../../../src/protocol/kafka/record-batch.ts'
 import {Home} from '../../../helpers/chronik.ts'
+import {sampled} from '../../../helpers/sized.ts'
 import {fileName} from './volume.ts'
 
 const home = new Home()
@@ -25,11 +26,9 @@ beforeAll(() => {
   }
 })
 
-it.each([
-  'verify DIR',
-  'diff DIR DIR',
-  'dump DIR --open-transactions',
-])('the memory of wal %s stays flat at ten times the size', async command => {
+it.each(
+  sampled(['verify DIR', 'diff DIR DIR', 'dump DIR --open-transactions']),
+)('the memory of wal %s stays flat at ten times the size', async command => {
   const env = {NODE_OPTIONS: `--import=data:text/javascript,${encodeURIComponent(REPORT)}`}
   const peaks: number[] = []
   for (const size of SIZES_MB) {

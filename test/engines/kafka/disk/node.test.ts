@@ -137,9 +137,10 @@ describe('the metadata logs of two Kafka nodes', () => {
     const log = readFileSync(join(dir, 'data', LOG))
     stampAppendTime(log.subarray(0, readBatchHeader(log).bytes), 1)
     writeFileSync(join(dir, 'data', LOG), log)
-    expect(judged('static/n1', dir)).toMatchObject({
-      result: 'fail',
-      seen: expect.stringContaining('different contents'),
-    })
+    const {result, seen} = judged('static/n1', dir)
+    expect(result).toBe('fail')
+    expect(seen).toMatchInlineSnapshot(
+      `"the logs of n1 and n2 differ at index 0, which has term 1 and different contents"`,
+    )
   })
 })

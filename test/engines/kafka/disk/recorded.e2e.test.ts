@@ -10,7 +10,10 @@ import {expectAgreement, recordedTrials, tally} from '../../../helpers/damage-ag
 import {unpackRecord} from '../../../helpers/damage-record.ts'
 import {inspectionOf} from '../../../helpers/inspection.ts'
 import {tempDir} from '../../../helpers/temp-dir.ts'
+import {assumeNoUsers} from '../../remedies/no-users.ts'
 import {orders, Volume} from './volume.ts'
+
+assumeNoUsers()
 
 const root = tempDir()
 beforeAll(() => unpackRecord('kafka', root))

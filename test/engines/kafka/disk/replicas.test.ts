@@ -88,6 +88,6 @@ describe('compressed batches', () => {
 
   it('are listed as undecoded when their codec is missing', () => {
     const {undecoded} = kafkaEvidence.logsAndRecords(directory([packedBatch('lz4', ['a', 'b'])]), () => 0)
-    expect(undecoded).toContainEqual({why: 'no decompressor for lz4', batch: {group: 't/0', from: 0, to: 1}})
+    expect(undecoded).toContainEqual({why: expect.stringContaining('lz4'), batch: {group: 't/0', from: 0, to: 1}})
   })
 })

@@ -12,6 +12,9 @@ import {expectAgreement, recordedTrials, tally} from '../../../helpers/damage-ag
 import {unpackRecord} from '../../../helpers/damage-record.ts'
 import {inspectionOf} from '../../../helpers/inspection.ts'
 import {tempDir} from '../../../helpers/temp-dir.ts'
+import {assumeNoUsers} from '../../remedies/no-users.ts'
+
+assumeNoUsers()
 
 const NODE = 'n1@localhost'
 const QUORUM = `${NODE}/quorum/${NODE}`

@@ -8,6 +8,7 @@ import {
   FakeSubject,
   failedWith,
   openOf,
+  plainLog,
   resultOf,
   searchOn,
   store,
@@ -73,7 +74,7 @@ it('injects each error once, although two workers have its trace', async () => {
 })
 
 it('reports a bug from the run with its error alone', async () => {
-  const {findings} = await search([new SeriesSubject(store('ignores fsync error'))])
+  const {findings} = await search([new SeriesSubject(plainLog('ignores fsync error'))])
   const found = findings.all.map(({culprit, state}) => [culprit?.pattern, state.timeline.injected?.isInSeries])
   expect(found).toEqual([['fsync-error-ignored', undefined]])
 })
@@ -96,6 +97,6 @@ it('quotes the error of a node that has exited only in the series', async () => 
 })
 
 it('makes no series with --no-shortcuts', async () => {
-  const subject = new SeriesSubject(store())
+  const subject = new SeriesSubject(plainLog())
   expect([resultOf(await search([subject], {noShortcuts: true})), subject.series]).toEqual(['pass', []])
 })

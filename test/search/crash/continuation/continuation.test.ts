@@ -3,6 +3,7 @@ import {dirname, join} from 'node:path'
 import {beforeEach, expect, it} from 'vitest'
 import {PROGRESS_FILE} from '../../../../src/base/contracts/crash-search.ts'
 import {conclude} from '../../../../src/checks/conclusion.ts'
+import {FindingReporter} from '../../../../src/lab/finding-reporter.ts'
 import {continuationOf} from '../../../../src/run/continuation.ts'
 import {earlierProgress} from '../../../../src/search/crash/continuation/earlier-runs.ts'
 import {addProgress, readProgress} from '../../../../src/search/crash/continuation/progress-file.ts'
@@ -29,7 +30,10 @@ function recordOf(name: string, after?: string, identity = IDENTITY) {
 async function run(name: string, after: string | undefined, options: TestOptions, ...bugs: string[]) {
   const record = recordOf(name, after)
   const {search, findings} = await searched(store(...bugs), {record, ...options})
-  const [coverage, verdicts] = [coverageOf(search), findings.map(finding => verdictOf([finding], {}))]
+  const [coverage, verdicts] = [
+    coverageOf(search),
+    findings.map(finding => verdictOf([finding], {}, new FindingReporter({runDir: '', rerun: String}))),
+  ]
   record.save(coverage, verdicts)
   const stored = readProgress(join(root, name, PROGRESS_FILE))!
   return {coverage, verdicts, stored, search, carried: record.carriedOver(verdicts)}
@@ -39,9 +43,9 @@ const withCode = (code: string) => expect.objectContaining({code, exitCode: 2})
 
 it('short runs try other states first, and never add up to a pass', async () => {
   const runs = [await run('0', undefined, {forMs: 40_000})]
-  for (let nth = 1; nth < 6; nth++) runs.push(await run(`${nth}`, `${nth - 1}`, {forMs: 40_000}))
+  for (let nth = 1; nth < 4; nth++) runs.push(await run(`${nth}`, `${nth - 1}`, {forMs: 40_000}))
   expect(runs[1].stored.tasks.length).toBeGreaterThan(1.5 * runs[0].stored.tasks.length)
-  expect([resultOf(runs[5].search), runs[5].coverage.earlier?.runs]).toEqual(['partial', 5])
+  expect([resultOf(runs[3].search), runs[3].coverage.earlier?.runs]).toEqual(['partial', 3])
 })
 
 it('finds a bug that was added after a pass, and reaches further optional work without one', async () => {

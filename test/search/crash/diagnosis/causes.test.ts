@@ -1,8 +1,11 @@
 // For each cause, a program that makes this mistake, and one whose trace only resembles it.
+
 import {describe, expect, it} from 'vitest'
 import type {CrashSelector} from '../../../../src/base/contracts/crash-search.ts'
 import {covers} from '../../../../src/checks/accepted-findings.ts'
+import {crashOf} from '../../../../src/checks/verdict.ts'
 import type {OperationKind} from '../../../../src/disk/tracer/records.ts'
+import {FindingReporter} from '../../../../src/lab/finding-reporter.ts'
 import {Checker} from '../../../../src/search/crash/check/checker.ts'
 import {CAUSES, type CauseName} from '../../../../src/search/crash/diagnosis/causes.ts'
 import {diagnose, withCause} from '../../../../src/search/crash/diagnosis/diagnose.ts'
@@ -331,9 +334,9 @@ describe('a finding whose predictions have failed', () => {
   const example = EXAMPLES['acknowledged-before-write'].resembles
 
   it('has no cause and no advice', async () => {
-    const {judgement} = verdictOf([await findingOf(example)], {})
+    const {judgement} = verdictOf([await findingOf(example)], {}, new FindingReporter({runDir: '', rerun: String}))
     const labels = judgement.lines.map(({label}) => label)
-    expect([judgement.result, judgement.crash?.cause, labels.includes('trace')]).toEqual(['fail', undefined, true])
+    expect([judgement.result, crashOf(judgement)?.cause, labels.includes('trace')]).toEqual(['fail', undefined, true])
     expect(labels.filter(label => label === 'cause' || label === 'fix')).toEqual([])
   })
 

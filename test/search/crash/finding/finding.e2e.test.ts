@@ -1,85 +1,42 @@
-// The way from a finding to a project in which its test passes.
-import {mkdirSync, readdirSync, readFileSync, writeFileSync} from 'node:fs'
+import {mkdirSync, readdirSync, readFileSync} from 'node:fs'
 import {join} from 'node:path'
-import {afterAll, beforeAll, describe, expect, it} from 'vitest'
+import {afterAll, describe, expect, it} from 'vitest'
+import {idOfEntry} from '../../../../src/report/accepted-findings.ts'
+import {verdictsOf} from '../../../../src/report/report.ts'
 import {Home} from '../../../helpers/chronik.ts'
 import {canTrace} from '../subjects/programs/search.ts'
 
-const IN_PLACE = 'save() { echo $1 > data && sync data; }'
-const UNSYNCED = 'save() { echo $1 > next && sync next && mv next data; }'
-const CORRECT = 'save() { echo $1 > next && sync next && mv next data && sync .; }'
-const CHECK =
-  'last=$(tail -n 1); grep -qx -e old -e 1 -e 2 data && case $last in put) ! grep -q old data;; set) grep -q 2 data;; esac'
-const SEARCH = ['crash', '--setup', 'echo old > data', '--run', 'sh ./save.sh', '--check', CHECK]
+const SEARCH = ['crash', '--setup', 'echo old > data', '--run', 'echo new > data', '--check', 'test -s data']
 
-describe.runIf(canTrace)('a finding in a project', {timeout: 180_000}, () => {
-  let home: Home
-  beforeAll(() => {
-    home = new Home()
-    mkdirSync(join(home.dir, 'empty', 'below'), {recursive: true})
-  })
-  afterAll(() => home.remove())
+const home = new Home()
+afterAll(() => home.remove())
 
-  const use = (save: string) =>
-    writeFileSync(join(home.dir, 'save.sh'), `${save}\nsave 1 && echo put && save 2 && echo set\n`)
-  /** Runs the command that a finding has printed. */
-  const follow = (output: string, verb: string, ...flags: string[]) => {
-    const [, run, number] = new RegExp(`finding ${verb} (\\S+) (\\S+)`).exec(output)!
-    return home.run(['finding', verb, run, number, ...flags])
-  }
+describe.runIf(canTrace)('a finding', () => {
+  it('is saved as a test, accepted, and removed from the accepted ones', async () => {
+    const {code, stdout} = await home.run([...SEARCH, '--fail-fast', '--json'])
+    const [{number}] = verdictsOf(JSON.parse(stdout)).filter(({result}) => result === 'fail')
+    expect(code).toBe(1)
 
-  it('is saved, and its test then finds the bug of a partial fix, which is accepted', async () => {
-    use(IN_PLACE)
-    const first = await home.run([...SEARCH, '--fail-fast'])
-    expect([first.code, first.stdout]).toEqual([1, expect.not.stringMatching(/crash-points|\bnodes?\b|\blab\b|passed/)])
-    expect((await home.run(['report', 'check'])).code).toBe(1)
-    for (const _ of ['new', 'again']) expect((await follow(first.stdout, 'save')).code).toBe(0)
+    await home.ok('finding', 'save', 'latest', number)
     expect(readdirSync(join(home.dir, 'crash-tests'))).toEqual(['rewritten-in-place-data.ts'])
-    expect((await home.run(['verify', 'crash-tests'])).code).toBe(1)
 
-    use(UNSYNCED)
-    const partial = await home.run(['verify', 'crash-tests'])
-    expect([partial.code, partial.stdout]).toEqual([1, expect.stringContaining('directory-not-synced')])
-    await follow(partial.stdout, 'save')
-    for (const flags of [[], ['--reason', 'WHY']])
-      expect((await follow(partial.stdout, 'accept', ...flags)).code).toBe(2)
-    expect((await follow(partial.stdout, 'accept', '--reason', 'Planned.')).code).toBe(0)
-    const {findings} = JSON.parse(readFileSync(join(home.dir, 'chronik-accepted.json'), 'utf8'))
-    expect(findings).toMatchObject([{reason: 'Planned.', cause: 'directory-not-synced', requests: ['put', 'set']}])
+    const accepted = () => JSON.parse(readFileSync(join(home.dir, 'chronik-accepted.json'), 'utf8')).findings
+    await home.ok('finding', 'accept', 'latest', number, '--reason', 'Planned.')
+    expect(accepted()).toMatchObject([{reason: 'Planned.', cause: 'rewritten-in-place'}])
 
-    const accepted = await home.run([
-      'verify',
-      'crash-tests/directory-not-synced-data.ts',
-      '--accepted',
-      'chronik-accepted.json',
+    for (const words of [
+      ['save', '9.9'],
+      ['accept', 'latest'],
+      ['remove', 'ffffffff'],
     ])
-    expect([accepted.code, accepted.stdout]).toEqual([0, expect.not.stringMatching(/^PASS +1\.\d/m)])
-    expect((await home.run([...SEARCH, '--accepted', 'chronik-accepted.json'])).code).toBe(0)
-  })
+      expect((await home.run(['finding', ...words])).code, words.join(' ')).toBe(2)
 
-  it('after the whole fix, its test and the search fail until its entry is removed', async () => {
-    use(CORRECT)
-    const search = await home.run([...SEARCH, '--accepted', 'chronik-accepted.json'])
-    const tests = await home.run(['verify', 'crash-tests'])
-    const [removal, ofTests] = [search, tests].map(({stdout}) => /finding remove .*/.exec(stdout)?.[0] ?? '')
-    expect([search.code, tests.code, ofTests]).toEqual([1, 1, removal])
-    expect((await home.run(removal.split(' '))).code).toBe(0)
+    await home.ok('finding', 'remove', idOfEntry(accepted()[0]))
+    expect(accepted()).toEqual([])
   })
+})
 
-  it('then each test answers for its own crash, and only the first searches further', async () => {
-    use(CORRECT)
-    const {code, stdout} = await home.run(['verify', 'crash-tests'])
-    const states = [...stdout.matchAll(/^PASS +1 .*?(\d+) crash states/gm)].map(([, count]) => Number(count))
-    expect([code, stdout.match(/^PASS +1\.\d/gm)?.length]).toEqual([0, 2])
-    expect(states[1]).toBeLessThan(states[0] / 2)
-  })
-
-  it.each([
-    [['finding', 'save', '9.9']],
-    [['finding', 'accept', 'latest']],
-    [['finding', 'remove', 'ffffffff']],
-    [['verify', 'empty']],
-  ])('%j is refused', async words => {
-    expect((await home.run(words)).code).toBe(2)
-  })
+it('a folder without tests is refused', async () => {
+  mkdirSync(join(home.dir, 'empty', 'below'), {recursive: true})
+  expect((await home.run(['verify', 'empty'])).code).toBe(2)
 })

@@ -3,6 +3,7 @@ import {join} from 'node:path'
 import {beforeEach, expect, it, vi} from 'vitest'
 import type {CrashSelector} from '../../../../src/base/contracts/crash-search.ts'
 import type {Judgement} from '../../../../src/checks/verdict.ts'
+import {crashOf} from '../../../../src/checks/verdict.ts'
 import {CrashSearch, type SearchHost} from '../../../../src/search/crash/search.ts'
 import {tempDir} from '../../../helpers/temp-dir.ts'
 import {type FakeProgram, FakeSubject, store} from '../fake-program.ts'
@@ -27,14 +28,16 @@ async function verdictsOf(program: FakeProgram, host: Partial<SearchHost> = {}, 
 }
 
 it('writes the disk, the output, a report, a script and a lab', async () => {
-  const [{result, crash}, ...others] = await verdictsOf(store('manifest unsynced'), {failFast: true})
+  const [first, ...others] = await verdictsOf(store('manifest unsynced'), {failFast: true})
+  const [{result}, crash] = [first, crashOf(first)]
   expect([result, others]).toEqual(['fail', []])
-  expect(crash).toMatchObject({dir: 'crash-states/1-renamed-before-fsync', harm: 'exit', isPossibleOnExt4: true})
+  expect(first.finding?.dir).toBe('crash-states/1-renamed-before-fsync')
+  expect(crash).toMatchObject({harm: 'exit', isPossibleOnExt4: true})
   expect(crash?.operations?.filter(one => one.isCause)).toMatchObject([{call: 'rename'}])
   expect(crash?.operations?.filter(one => ['discarded', 'torn'].includes(one.outcome))).toMatchObject([
     {call: 'write', path: 'manifest.tmp'},
   ])
-  const dir = join(runDir, crash!.dir!)
+  const dir = join(runDir, first.finding!.dir!)
   expect(readdirSync(dir).sort()).toEqual(['n1', 'n1.log', 'report.md', 'start.sh'])
   expect(readFileSync(join(dir, 'n1/manifest'), 'utf8')).not.toBe('valid')
   expect(readFileSync(`${dir}.ts`, 'utf8')).toContain("file: 'manifest'")
@@ -52,11 +55,11 @@ it('shows a finding while the search goes on, and reports it under the same numb
     {...store('manifest unsynced'), outcome},
     {
       jobs: 1,
-      show: (_title, {crash}) => {
-        events.push(`show ${crash?.dir}`)
+      show: (_title, {finding}) => {
+        events.push(`show ${finding?.dir}`)
         return '2.7'
       },
-      judged: (_title, {crash}, number) => crash && events.push(`verdict ${number} ${crash.dir}`),
+      judged: (_title, {finding}, number) => finding && events.push(`verdict ${number} ${finding.dir}`),
     },
   )
   const dir = 'crash-states/1-renamed-before-fsync'
@@ -72,12 +75,13 @@ it('prints a failure before its diagnosis, and counts it in the progress', async
     {
       jobs: 1,
       failFast: true,
-      emit: line => events.push(line.say === 'progress' ? line.text.replace(/.* findings?/, 'progress') : line.say),
+      emit: line => events.push(line.say === 'progress' ? line.text : line.say),
       show: () => void events.push('show'),
     },
   )
   expect(events.find(event => event === 'suspect' || event === 'show')).toBe('suspect')
-  expect(events).toContain('progress, 1 suspected')
+  const firstAfterSuspect = events.slice(events.indexOf('suspect')).find(event => event.includes(' '))
+  expect(firstAfterSuspect?.replace(/.*, /, '')).toMatchInlineSnapshot(`"1 suspected"`)
 })
 
 it('gives a warning no loss', async () => {
@@ -103,6 +107,6 @@ it('keeps an undiagnosed failure when it is interrupted', async () => {
     outcome: (_, __, checks) => void (checks === 6 && abort.abort()),
   }
   expect(await verdictsOf(program, {signal: abort.signal, jobs: 1})).toMatchObject([
-    {result: 'fail', crash: {cause: undefined}},
+    {result: 'fail', finding: {details: {cause: undefined}}},
   ])
 })

@@ -33,5 +33,5 @@ it.each([
   const [{signature}] = await verdictsOf([])
   const {harm, ...site} = signature as Required<CrashSignature>
   const known = [{id: 'listed', text: '', signature: {...site, harms: [harm], callPath: 'save', file}}]
-  expect(await verdictsOf(known)).toMatchObject([{result: 'fail', crash: {known: id}}])
+  expect(await verdictsOf(known)).toMatchObject([{result: 'fail', finding: {details: {known: id}}}])
 })

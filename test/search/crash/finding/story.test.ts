@@ -11,13 +11,16 @@ import {historyOf} from '../trace.ts'
 const timelineOf = (...commands: string[]) =>
   Object.assign(new CommandTimeline(new Image()), {disks: new Map([[1, historyOf(...commands)]])})
 
-it.each([
-  ['00000001', 'a numbered file'],
-  ['wal/00000001', 'a numbered file in wal'],
-  ['tmpqz_xwvbn', 'a file with a generated name'],
-  ['00000001.log', '*.log'],
-])('%s is called %s', (path, words) => {
-  expect(fileWords(historyOf('mkdir wal', `create ${path}`).steps[1])).toBe(words)
+it('calls a file by its pattern, or else by the kind of its name', () => {
+  const wordsFor = (path: string) => fileWords(historyOf('mkdir wal', `create ${path}`).steps[1])
+  expect(wordsFor('00000001.log')).toBe('*.log')
+  expect(['00000001', 'wal/00000001', 'tmpqz_xwvbn'].map(wordsFor)).toMatchInlineSnapshot(`
+    [
+      "a numbered file",
+      "a numbered file in wal",
+      "a file with a generated name",
+    ]
+  `)
 })
 
 it.each([

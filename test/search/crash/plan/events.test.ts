@@ -5,18 +5,29 @@ import {type Failed, SearchTimeOver, Untraceable} from '../../../../src/search/c
 import {coverageOf, judgeCoverage} from '../../../../src/search/crash/summary/summary.ts'
 import type {TracedEvent} from '../../../../src/search/crash/trace/event.ts'
 import {snapshotWrite} from '../../../../src/search/crash/trace/snapshot.ts'
-import {FakeRun, FakeSubject, failedWith, openOf, resultOf, searchOn, store, type TestOptions} from '../fake-program.ts'
+import {
+  FakeRun,
+  FakeSubject,
+  failedWith,
+  openOf,
+  plainLog,
+  resultOf,
+  searchOn,
+  store,
+  type TestOptions,
+} from '../fake-program.ts'
 
 const PLAN = {powerLoss: 'all-nodes', replicas: 1, fileSystem: 'ext4'} as const
 const REACHED = {isReached: true, detail: 'seen', moments: []}
 
 /** Only the script of the event has the bugs. Without `event`, it cannot be traced. */
 async function searchWith(event?: Partial<TracedEvent>, bugs: string[] = [], only?: TestOptions['only']) {
-  const subject = Object.assign(new FakeSubject(store(), 3), {
+  const program = bugs.length > 0 ? store : plainLog
+  const subject = Object.assign(new FakeSubject(program(), 3), {
     async trace(script?: string) {
-      if (script === undefined) return new FakeSubject(store(), 3).trace()
+      if (script === undefined) return new FakeSubject(program(), 3).trace()
       if (!event) throw new Untraceable('inexact')
-      return Object.assign(await new FakeSubject(store(...bugs), 3).trace(), {script, event: {...REACHED, ...event}})
+      return Object.assign(await new FakeSubject(program(...bugs), 3).trace(), {script, event: {...REACHED, ...event}})
     },
   })
   const events = only ? [] : [{name: 'snapshot'}, {name: 'vote', whyUnreachable: 'no state', isUntested: true}]
@@ -79,9 +90,9 @@ it('starts a replica first more often while it has not led', async () => {
 /** Each run of an event takes ten checks' time, and reaches it from its `reachedFrom`th run on. */
 async function timedSearch(options: TestOptions, reachedFrom = 1) {
   const checksAtEvents: number[] = []
-  const subject: FakeSubject = Object.assign(new FakeSubject(store(), 3), {
+  const subject: FakeSubject = Object.assign(new FakeSubject(plainLog(), 3), {
     async trace(script?: string) {
-      const run = await new FakeSubject(store(), 3).trace()
+      const run = await new FakeSubject(plainLog(), 3).trace()
       if (script !== 'vote') return run
       const isReached = checksAtEvents.push(subject.checked.length) >= reachedFrom
       return Object.assign(run, {script, event: {...REACHED, isReached}})
@@ -99,13 +110,13 @@ it('runs an event before the states of the sites', async () => {
 it('gives a missed event three attempts', async () => {
   expect((await timedSearch({}, 3)).result).toBe('pass')
   expect(await timedSearch({}, 4)).toMatchObject({result: 'unknown', checksAtEvents: {length: 3}})
-  expect((await timedSearch({forMs: 500_000}, Infinity)).result).toBe('partial')
+  expect((await timedSearch({forMs: 200_000}, Infinity)).result).toBe('partial')
 })
 
 it('passes without an optional event, and tries it after the required work if it has a time limit', async () => {
   const events = [{name: 'vote', isOptional: true}]
   expect(await timedSearch({events}, Infinity)).toEqual({result: 'pass', checksAtEvents: []})
-  const {result, checksAtEvents} = await timedSearch({events, forMs: 600_000}, Infinity)
+  const {result, checksAtEvents} = await timedSearch({events, forMs: 200_000}, Infinity)
   expect([result, checksAtEvents.length, checksAtEvents[0] > 4]).toEqual(['pass', 3, true])
 })
 
@@ -114,9 +125,9 @@ it.each([
   ['the time ends during it', undefined, 'event out of time'],
 ])('does not try an event again if %s', async (_, event, open) => {
   let runs = 0
-  const subject = Object.assign(new FakeSubject(store(), 3), {
+  const subject = Object.assign(new FakeSubject(plainLog(), 3), {
     async trace(script?: string) {
-      const run = await new FakeSubject(store(), 3).trace()
+      const run = await new FakeSubject(plainLog(), 3).trace()
       if (script === undefined) return run
       runs++
       if (!event) throw new SearchTimeOver()

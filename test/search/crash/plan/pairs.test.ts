@@ -11,7 +11,7 @@ import type {SearchState} from '../../../../src/search/crash/search-state.ts'
 import {addShards} from '../../../../src/search/crash/summary/site-results.ts'
 import {coverageOf} from '../../../../src/search/crash/summary/summary.ts'
 import {pairOf} from '../../../../src/search/crash/trace/call-paths.ts'
-import {type FakeProgram, FakeRun, FakeSubject, failedWith, resultOf, searchOn, store} from '../fake-program.ts'
+import {type FakeProgram, FakeRun, FakeSubject, failedWith, plainLog, resultOf, searchOn} from '../fake-program.ts'
 import {plansOf} from '../trace.ts'
 
 /** `libc.so.6+1 store+2` */
@@ -51,7 +51,7 @@ const RARE = stack('store+23')
 /** Every write has the same context, and one of 40 callers. */
 function manyCallers(hasBug: boolean): FakeProgram {
   return {
-    start: store().start,
+    start: plainLog().start,
     put(disk, value, count) {
       const data = Buffer.from(`>${value}`)
       const fields = {at: disk.read('log')!.length, length: data.length, data}
@@ -74,7 +74,7 @@ describe('on a cluster', () => {
   }
 
   it('each pair gets a kill and a power loss before any other optional state', async () => {
-    const {state, subject, coverage} = await search({forMs: 400_000}, 1_000)
+    const {state, subject, coverage} = await search({forMs: 200_000}, 1_000)
     expect([resultOf(state), coverage.stacks]).toEqual(['pass', {pairs: CALLERS + 1, tried: CALLERS + 1}])
     expect(coverage.limits).toBeUndefined()
     const required = state.budget.requiredDoneMs! / 1_000
@@ -86,7 +86,7 @@ describe('on a cluster', () => {
   })
 
   it('a bug of one caller is found', async () => {
-    expect(resultOf((await search({forMs: 400_000}, 1_000, true)).state)).toBe('fail')
+    expect(resultOf((await search({forMs: 200_000}, 1_000, true)).state)).toBe('fail')
   })
 
   it('pairs are not required, and extend a long search by at most a fifth', async () => {
@@ -126,7 +126,7 @@ describe('on a cluster', () => {
   })
 
   it('the pairs of shards add up', async () => {
-    const shards = await Promise.all([1, 2].map(index => search({forMs: 400_000, shard: {index, count: 2}}, 1_000)))
+    const shards = await Promise.all([1, 2].map(index => search({forMs: 200_000, shard: {index, count: 2}}, 1_000)))
     const {stacks} = addShards(
       shards.map(({coverage}) => coverage),
       2,

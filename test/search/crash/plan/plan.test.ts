@@ -4,14 +4,14 @@ import {CLUSTER_PLAN} from '../../../../src/search/crash/plan/cluster-plan.ts'
 import {CONTEXTS_MAX, contextsOf} from '../../../../src/search/crash/plan/contexts.ts'
 import {coverageOf, judgeCoverage} from '../../../../src/search/crash/summary/summary.ts'
 import {fileSystemsAllowing} from '../../../../src/search/crash/trace/state-losses.ts'
-import {FakeRun, FakeSubject, failedWith, openOf, resultOf, searched, store} from '../fake-program.ts'
+import {FakeRun, FakeSubject, failedWith, openOf, plainLog, resultOf, searched, store} from '../fake-program.ts'
 import {plansOf} from '../trace.ts'
 
 it.each([
   'ext4',
   'posix',
 ] as const)('passes a correct program on %s, with every fault at every site', async fileSystem => {
-  const {search, causes, subject} = await searched(store(), {fileSystem, forMs: 500_000})
+  const {search, causes, subject} = await searched(store(), {fileSystem, forMs: 250_000})
   expect([causes, judgeCoverage(search).result]).toEqual([[], 'pass'])
   for (const site of coverageOf(search).sites)
     expect(site.faults, siteName(site)).toEqual({kill: 'passed', 'power-loss': 'passed', error: 'passed'})
@@ -64,7 +64,7 @@ it('does not count an unknown check as a recovery', async () => {
 
 it('is unknown if the trace of no recovery is exact', async () => {
   const {search} = await searched({
-    ...store(),
+    ...plainLog(),
     outcome: (state, {wantsTrace}) => {
       const recovery = new FakeRun(state)
       recovery.open('new')
@@ -76,7 +76,7 @@ it('is unknown if the trace of no recovery is exact', async () => {
 
 it('reports a timeout only if the whole time limit is not enough', async () => {
   const slow = await searched({
-    ...store(),
+    ...plainLog(),
     outcome: (_, __, checks) => (checks === 3 ? failedWith({harm: 'unavailable'}) : undefined),
   })
   expect([slow.causes, slow.search.results.counts.slow]).toEqual([[], 1])

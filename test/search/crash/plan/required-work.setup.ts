@@ -4,7 +4,7 @@ import {CLUSTER_PLAN} from '../../../../src/search/crash/plan/cluster-plan.ts'
 import {COMMAND_PLAN} from '../../../../src/search/crash/plan/command-plan.ts'
 import type {SearchState} from '../../../../src/search/crash/search-state.ts'
 import {type Subject, Untraceable} from '../../../../src/search/crash/subject.ts'
-import {FakeSubject, resultOf, searchOn, store} from '../fake-program.ts'
+import {FakeSubject, plainLog, resultOf, searchOn, store} from '../fake-program.ts'
 
 export const SEED = 20_270_101
 const BUGS = ['manifest in place', 'manifest unsynced', 'no checksum', 'log unsynced', 'responds first']
@@ -36,7 +36,7 @@ export async function searchedOn(machine: Machine, planner: Subject['planner'], 
     return mishap === 'drop'
   }
   const subjects = Array.from({length: machine.workers}, (): Subject => {
-    const subject = new FakeSubject(store(...bugs), bugs.length > 0 ? 3 : 1)
+    const subject = bugs.length > 0 ? new FakeSubject(store(...bugs), 3) : new FakeSubject(plainLog(), 1)
     return {
       planner,
       promise: subject.promise,

@@ -56,7 +56,7 @@ it.each(FILE_SYSTEM_MODELS)('recoveries of one shape have the same required work
   let compared = 0
   const kinds = fc.array(fc.constantFrom(...KINDS), {minLength: 2, maxLength: 4})
   const sizes = fc.array(fc.constantFrom(...SIZES), {minLength: 4, maxLength: 4})
-  const numRuns = sized({ci: 1_000, long: 20_000})
+  const numRuns = sized({ci: 300, long: 5_000, large: 20_000})
   for (const operations of fc.sample(fc.tuple(kinds, sizes), {seed: 1, numRuns})) {
     const recovery = recoveryOf(...operations)
     const [shape, keys] = [shapeOf(recovery, fileSystem), requiredKeys(recovery, fileSystem)]
@@ -64,5 +64,5 @@ it.each(FILE_SYSTEM_MODELS)('recoveries of one shape have the same required work
     else keysByShape.set(shape, keys)
     expect(keys, JSON.stringify(operations)).toEqual(keysByShape.get(shape))
   }
-  expect(compared).toBeGreaterThan(100)
+  expect(compared).toBeGreaterThan(numRuns / 20)
 })

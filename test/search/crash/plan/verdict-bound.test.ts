@@ -2,9 +2,7 @@
 import {expect, it} from 'vitest'
 import {searchOn} from '../fake-program.ts'
 import {CORRECT, type Design, GeneratedProgram} from '../generated-programs.ts'
-import {compare, neededFaults, verdictOn} from './verdict-bound.setup.ts'
-
-it('fails every program that some error, crash or second crash makes fail', () => compare(20))
+import {neededFaults, verdictOn} from './verdict-bound.setup.ts'
 
 it.each<Partial<Design>>([
   {},

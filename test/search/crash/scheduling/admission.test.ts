@@ -1,14 +1,14 @@
 import {setImmediate} from 'node:timers/promises'
 import {expect, it} from 'vitest'
 import type {WorkerPool} from '../../../../src/search/crash/scheduling/worker-pool.ts'
-import {FakeSubject, resultOf, searchOn, store} from '../fake-program.ts'
+import {FakeSubject, plainLog, resultOf, searchOn} from '../fake-program.ts'
 
 it('completes a search although only one of its workers may be busy at once', async () => {
   let pool: WorkerPool
   let busy = 0
   const checks: Array<{subject: FakeSubject; busy: number}> = []
   const subjects: FakeSubject[] = [1, 2, 3].map(() => {
-    const subject = new FakeSubject(store())
+    const subject = new FakeSubject(plainLog())
     const check = subject.check.bind(subject)
     subject.check = async (...args) => {
       // A worker that has to take turns makes no trace of its own, so the limit begins once each has its trace.

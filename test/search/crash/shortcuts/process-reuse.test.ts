@@ -10,7 +10,7 @@ import {ProcessReuse} from '../../../../src/search/crash/shortcuts/process-reuse
 import {reusingProcesses} from '../../../../src/search/crash/shortcuts/reused-checks.ts'
 import type {CheckOptions, CheckOutcome, Subject} from '../../../../src/search/crash/subject.ts'
 import {type CrashState, endOf} from '../../../../src/search/crash/trace/timeline.ts'
-import {FakeRun, FakeSubject, failedWith, resultOf, searchOn, store} from '../fake-program.ts'
+import {FakeRun, FakeSubject, failedWith, plainLog, resultOf, searchOn, store} from '../fake-program.ts'
 
 const PASS: CheckOutcome = {result: 'pass'}
 const LOSS = failedWith({harm: 'loss'})
@@ -24,7 +24,7 @@ class ReusingSubject extends FakeSubject {
   readonly #inReusedProcess: (checks: number) => CheckOutcome | undefined
 
   constructor(bugs: string[], inReusedProcess: (checks: number) => CheckOutcome | undefined) {
-    super(store(...bugs), 3)
+    super(bugs.length > 0 ? store(...bugs) : plainLog(), 3)
     this.#inReusedProcess = inReusedProcess
   }
 
@@ -219,10 +219,10 @@ describe('a search', () => {
   })
 
   it('repeats the earlier passes of a reused process after its first disagreement', async () => {
-    const subject = new ReusingSubject([], checks => (checks === 100 ? LOSS : undefined))
+    const subject = new ReusingSubject([], checks => (checks === 30 ? LOSS : undefined))
     const search = await searched(subject)
     expect([resultOf(search), search.reuse.isTrusted]).toEqual(['pass', false])
-    expect(subject.passedIn.reused).toHaveLength(100)
+    expect(subject.passedIn.reused).toHaveLength(30)
     const withoutReuse = new ReusingSubject([], () => LOSS)
     await searched(withoutReuse)
     const confirmed = new Set(subject.passedIn.new)

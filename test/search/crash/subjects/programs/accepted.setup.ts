@@ -2,6 +2,12 @@ import type {AcceptedList} from '../../../../../src/base/contracts/accepted-find
 import type {CrashCommand} from '../../../../../src/base/contracts/crash-search.ts'
 import {searched} from './search.ts'
 
+export const SAVE = {
+  setup: 'echo old > f',
+  check: 'read -r v < f; if read -r _; then [ "$v" = new ]; else [ "$v" = new ] || [ "$v" = old ]; fi',
+}
+export const IN_PLACE = {...SAVE, run: 'set -e; echo new > f; sync f; echo saved'}
+
 const lists = new Map<CrashCommand, AcceptedList>()
 
 /** Accepts all that this command has. */

@@ -41,6 +41,11 @@ describe.runIf(canTrace)('a command', () => {
     expect([result, verdicts[0].seen]).toEqual(['unknown', expect.stringContaining(out)])
   })
 
+  it('is unknown if its check accepts every state', async () => {
+    const {result, coverage} = await searched(WRITES)
+    expect([result, coverage?.sensitivity]).toEqual(['unknown', {emptied: 'passes', withoutChanges: 'passes'}])
+  })
+
   it('leaves the files of the user as they are, and lists those that it has written', async () => {
     const dir = tempDir()
     for (const name of ['linked', 'kept']) writeFileSync(join(dir, name), name)

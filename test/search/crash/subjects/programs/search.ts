@@ -38,7 +38,9 @@ export async function searched(command: CrashProgram, options: Partial<CommandCo
     ...options,
   })
   await states.check(options.only).finally(() => states.close())
-  const findings = verdicts.flatMap(one => (one.result === 'fail' && one.crash) || [])
+  const findings = verdicts.flatMap(({finding, result}) =>
+    result === 'fail' && finding?.of === 'crash' ? {...finding.details, dir: finding.dir} : [],
+  )
   const causes = findings.map(({cause, file}) => `${cause} ${file}`)
   return {
     result: conclude(workOf(verdicts)).result,

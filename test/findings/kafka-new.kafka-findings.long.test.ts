@@ -1,3 +1,0 @@
-import {testFindings} from './test-findings.ts'
-
-testFindings('kafka-new')

@@ -1,0 +1,3 @@
+import {testFindings} from './test-findings.ts'
+
+testFindings('kafka-unfixed')
