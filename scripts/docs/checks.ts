@@ -1,5 +1,7 @@
+import {ANOMALY_HARMS} from '../../src/base/contracts/anomaly.ts'
 import {NEEDS} from '../../src/base/contracts/capabilities.ts'
 import {SIM_CHECKS} from '../../src/broker/sim/checks.ts'
+import {ANOMALY_KINDS} from '../../src/checks/anomalies/index.ts'
 import type {EvidenceSource} from '../../src/checks/check.ts'
 import {CHECKS} from '../../src/checks/definitions/index.ts'
 import {SUITES} from '../../src/run/suites.ts'
@@ -17,7 +19,7 @@ const HEADINGS: Record<EvidenceSource, string> = {
 
 export function checksPage(): string {
   return generatedPage('Suites and checks', [
-    'A suite or check is [n/a](verdicts.md) on a cluster that lacks a [capability](#capabilities) it needs.',
+    'A suite or check is [n/a](verdicts.md#anomalies-and-findings) on a cluster that lacks a [capability](#capabilities) it needs.',
     '## Suites',
     '`chronik verify ls --engine NAME` shows which of these apply to an engine. [How the suites work](internals/suites.md) has their methods.',
     table(
@@ -44,6 +46,15 @@ export function checksPage(): string {
       ['Name', 'Passes if'],
       SIM_CHECKS.filter(({id}) => !CHECKS.has(id)).map(({id, holds}) => [code(id), prose(holds)]),
     ),
+    '## Anomalies',
+    "A failure has `anomalies`, each with a `kind`, a `harm`, its `nodes` and its `facts`. Only a `timeout` can be [put down to a busy machine](verdicts.md). The checks of a client history, the workloads, the searches and `verify app` add kinds of their own. `broken-rule` is a broken rule of Raft, and `assertion` a lab's own assertion.",
+    table(
+      ['Harm', 'Kinds'],
+      ANOMALY_HARMS.map(harm => [
+        code(harm),
+        codeList(Object.entries(ANOMALY_KINDS).flatMap(([name, kind]) => (kind.harm === harm ? name : []))),
+      ]),
+    ),
     '## Capabilities',
     'A lab or step lists these in its `needs`. They include faults and workloads.',
     capabilityTable(),
@@ -65,15 +76,9 @@ function capabilityTable(): string {
 
 function checkTable(source: string): string {
   return table(
-    ['Name', 'Title in reports', 'Passes if', 'A failure means', 'Needs'],
+    ['Name', 'Title in reports', 'Passes if', 'Needs'],
     [...CHECKS.values()]
       .filter(check => check.source === source)
-      .map(check => [
-        code(check.name),
-        prose(check.title),
-        check.description,
-        check.failureMeans,
-        codeList(check.needs),
-      ]),
+      .map(check => [code(check.name), prose(check.title), check.description, codeList(check.needs)]),
   )
 }

@@ -19,6 +19,7 @@ const IN_REPORT: Described = [
   [RESULTS, 'ClusterReport', ['cluster']],
   [RESULTS, 'StepReport', ['steps']],
   [RESULTS, 'Verdict', ['steps', 'checks']],
+  ['src/report/stored-form.ts', 'StoredVerdict', ['steps', 'checks']],
 ]
 
 const IN_SUMMARY: Described = [
