@@ -10,6 +10,7 @@ import {connect} from '../cluster/supervisor/registry.ts'
 import {contractOf} from '../engines/index.ts'
 import {engineClientsOf} from '../lab/engine-clients.ts'
 import {CREATE_TOPICS, makeTopic, type TopicSpec} from '../protocol/client/admin.ts'
+import {autoCreate} from '../protocol/client/auto-create.ts'
 import type {Failed} from '../protocol/client/batches.ts'
 import {KafkaCluster, type TopicSeen} from '../protocol/client/metadata.ts'
 import {nameOf} from '../protocol/client/producer.ts'
@@ -21,7 +22,6 @@ import {needsKafka, OwnClient} from './own-client.ts'
 /** A healthy broker responds to a Metadata request within this time. */
 const RESPONSE_TIMEOUT_MS = 2_000
 const RETRY_MS = 50
-const CREATED_MS = 5_000
 const EXIT_MS = 500
 
 /** A cluster's addresses and credentials. */
@@ -78,13 +78,10 @@ export abstract class KafkaCommand extends BaseCommand {
 
   /** A topic that the broker creates automatically, if it is configured to. */
   protected async autoCreated(cluster: KafkaCluster, name: string): Promise<TopicSeen> {
-    const untilMs = performance.now() + Math.min(CREATED_MS, this.timeoutMs)
-    let [topic] = await this.topics(cluster, [name])
-    while (!topic && performance.now() < untilMs) {
-      ;[topic] = await cluster.refresh([name], RESPONSE_TIMEOUT_MS, cluster.any(), true).catch(() => [])
-      if (topic) this.note(`Created topic ${name}.`)
-      else await cluster.pause(RETRY_MS)
-    }
+    const [existing] = await this.topics(cluster, [name])
+    if (existing) return existing
+    const topic = await autoCreate(cluster, name, this.timeoutMs)
+    if (topic) this.note(`Created topic ${name}.`)
     return topic ?? this.topic(cluster, name)
   }
 
