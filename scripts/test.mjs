@@ -10,8 +10,11 @@ const STAGES = {
     check('types', 'npm', ['run', '--silent', 'types']),
     tests('quick'),
   ],
-  // These mostly wait for the brokers' timers, so all three run at once.
-  brokers: () => [tests('brokers', ['--maxWorkers=3'])],
+  brokers: () => {
+    // Kafka's brokers fence each other when they get too little CPU time, so they do not run beside the others.
+    const others = tests('brokers', ['--exclude=test/engines/kafka/**'])
+    return [others, others.then(() => tests('brokers', ['test/engines/kafka/']))]
+  },
   e2e: () => [check('unused code', 'knip', ['--no-progress']), endToEndTests()],
 }
 
