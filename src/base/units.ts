@@ -23,6 +23,9 @@ export function formatDuration(ms: number): string {
   return `${Math.floor(ms / 3_600_000)} h ${Math.floor((ms % 3_600_000) / 60_000)} min`
 }
 
+/** Our limits exclude the wait for a CPU, but a broker's own timeouts do not. They matter below this share. */
+export const STARVED_PERCENT = 50
+
 /** Describes the share of the time in which runnable processes got a CPU; undefined if that was enough. */
 export function describeCpuShare(tookMs: number, withheldMs: number, enoughPercent = 80): string | undefined {
   const percent = Math.max(0, Math.round((1 - withheldMs / tookMs) * 100))

@@ -26,7 +26,8 @@ export function afterwardsOf(node: NodeId, sinceMs: number, evidence: Observed):
   if (caughtUpAtMs !== undefined) return `${later(caughtUpAtMs)} has all that was committed at the failure`
   if (lastSeenMs - sinceMs >= OBSERVED_MS_MIN) return `${later(lastSeenMs)} has still not caught up`
   const served = calls.find(({result}) => result === 'ok')
-  if (served) return `${later(served.endedAtMs)} serves requests`
+  const hasIndex = evidence.readings.some(one => one.node === node && one.live?.groups.some(hasCommitIndex))
+  if (served) return `${later(served.endedAtMs)} serves requests${hasIndex ? ', but was not seen catching up' : ''}`
   const exits = evidence.exits.filter(exit => exit.node === node && !exit.asked && (exit.atMs ?? 0) > sinceMs)
   return exits.length > 0 ? `${later(exits[0].atMs ?? sinceMs)} exits again` : undefined
 }

@@ -1,11 +1,9 @@
 import {holdRealTimeAfter} from '../base/io/node/real-time.ts'
 import {timeoutClock} from '../base/io/node/timeout-clock.ts'
-import {describeCpuShare} from '../base/units.ts'
+import {describeCpuShare, STARVED_PERCENT} from '../base/units.ts'
 
 /** A condition has to stay impossible for this long before its wait ends: the lab may be about to start a node. */
 const IMPOSSIBLE_FOR_MS = 2_000
-/** Limits exclude the wait for a CPU, but a broker's own timeouts do not. They matter below this share of CPU time. */
-const STARVED_BELOW = 0.5
 /** Shares of the time that an election may take. */
 const SHORT_WAIT = 0.04
 const SHORT_READ = 0.25
@@ -101,7 +99,7 @@ export class WaitLimits {
       },
     }).finally(release)
     const [countedMs, tookMs] = [timeoutClock.countedSince(beganMs), performance.now() - beganMs]
-    const wasStarved = countedMs >= limitMs && countedMs < STARVED_BELOW * tookMs
+    const wasStarved = countedMs >= limitMs && countedMs < (STARVED_PERCENT / 100) * tookMs
     if (!isMet(result) && limitMs > 0)
       this.#busy = wasStarved ? describeCpuShare(tookMs, tookMs - countedMs) : undefined
     if (!isMet(result) && limitMs > 0 && !this.#isStalled) await this.onTimeout?.({wasSlow})

@@ -21,6 +21,7 @@ it('says what has become of a node, and nothing without evidence', () => {
     'still behind': {readings: [before, at(2, 10, 4_000)]},
     'caught up, but refusing': {readings: [before, at(2, 50, 1_500)], calls: [call('fail', 4_000, 'sealed')]},
     'serving without a state': {calls: [call('fail', 1_200, 'sealed'), call('ok', 4_000)]},
+    'serving while behind': {readings: [before, at(2, 10, 950)], calls: [call('ok', 4_000)]},
     'crashed again': {exits: [exit(2, {asked: false, atMs: 4_000})]},
     'seen too briefly': {readings: [before, at(2, 10, 1_500)]},
     'seen only before': {readings: [at(2, 50, 900)], calls: [call('ok', 900)]},
@@ -36,6 +37,7 @@ it('says what has become of a node, and nothing without evidence', () => {
       "crashed again": "after 3.0 s, n2 exits again",
       "seen only before": undefined,
       "seen too briefly": undefined,
+      "serving while behind": "after 3.0 s, n2 serves requests, but was not seen catching up",
       "serving without a state": "after 3.0 s, n2 serves requests",
       "still behind": "after 3.0 s, n2 has still not caught up",
     }

@@ -5,6 +5,7 @@ import type {RapidPattern} from '../../base/contracts/rapid-faults.ts'
 import type {NodeId} from '../../base/ids.ts'
 import {timeoutClock} from '../../base/io/node/timeout-clock.ts'
 import type {Random} from '../../base/random.ts'
+import {STARVED_PERCENT} from '../../base/units.ts'
 import {excused} from '../../checks/timeouts.ts'
 import {fail} from '../../checks/verdict.ts'
 import {changesNodes} from '../../cluster/faults/catalogue.ts'
@@ -21,8 +22,6 @@ import type {RapidRequests} from './requests.ts'
 const POLLS = {perElection: 50, everyMsMin: 10}
 /** In failover timeouts: what a change of the members may take. */
 const CHANGE_FAILOVERS = 10
-/** A pattern falls short only after many attempts, so only less CPU time than this explains that all have failed. */
-const STARVED_PERCENT = 50
 
 export interface StepsContext extends Pick<IncidentContext, 'cluster' | 'evidence' | 'extendLimit' | 'run'> {
   watch: LeaderWatch
@@ -67,6 +66,7 @@ export class RapidSteps {
           yield* this.#stepsOf(next.value)
           if (isOver()) return
         }
+        // A pattern falls short only after many attempts, so only a starved machine explains that all have failed.
         if (next.value)
           this.#shortfall = {...next.value, busy: timeoutClock.describeBusySince(beganMs, STARVED_PERCENT)}
       }

@@ -3,7 +3,7 @@
 import {isDown, type NodeReading} from '../../base/contracts/supervisor-protocol.ts'
 import type {NodeId} from '../../base/ids.ts'
 import {timeoutClock} from '../../base/io/node/timeout-clock.ts'
-import {formatDuration} from '../../base/units.ts'
+import {formatDuration, STARVED_PERCENT} from '../../base/units.ts'
 import {anomaly, type KnownAnomaly} from '../../checks/anomalies/index.ts'
 import {notCaughtUp} from '../../checks/catch-up.ts'
 import {excused} from '../../checks/timeouts.ts'
@@ -148,7 +148,9 @@ class RecoveryWait {
     const {cluster, damaged, found} = this.#context
     const failed = fail({expected: recoveryWords(cluster), anomalies})
     const because = damaged.size > 0 ? 'files were damaged' : doubt
-    const busy = timeoutClock.describeBusySince(this.#beganMs)
+    // A slow node still advances. One that repeats a step without end may itself keep the machine busy.
+    const isStuck = anomalies.some(({facts}) => facts.stuckSince !== undefined)
+    const busy = timeoutClock.describeBusySince(this.#beganMs, isStuck ? STARVED_PERCENT : undefined)
     const decided = busy === undefined ? failed : excused(failed, 'busy machine', busy)
     const judgement = because === undefined ? decided : unknown({...failed, reason: 'undecided', because})
     return {acceptsWrites: true, reportProblem: () => found(title, judgement)}

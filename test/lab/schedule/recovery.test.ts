@@ -1,8 +1,10 @@
 import {expect, it, vi} from 'vitest'
 import {timeoutClock} from '../../../src/base/io/node/timeout-clock.ts'
+import {describeCpuShare} from '../../../src/base/units.ts'
 import type {Judgement} from '../../../src/checks/verdict.ts'
 import {CATCHES_UP, RECOVERS} from '../../../src/lab/schedule/model.ts'
 import {awaitRecovery} from '../../../src/lab/schedule/recovery.ts'
+import {group, reading} from '../../checks/evidence.ts'
 
 interface Case {
   /** When n2 catches up. */
@@ -14,14 +16,21 @@ interface Case {
   isDown?: boolean
   damaged?: number[]
   hasUnfinishedChange?: boolean
-  busy?: string
+  cpuPercent?: number
+  /** What n2 reports during the wait, while n1 has committed 900. */
+  indexes?: number[]
   onFound?(nodes: number[]): void
 }
+
+const at = (node: number, index: number) =>
+  reading(node, {groups: [group({synced: index, commit: index, applied: index})]}, 1_000)
 
 /** Each wait looks once, when its limit is nearly over. */
 async function recovered({catchesUp, acknowledged = 3, damaged, hasUnfinishedChange = false, ...given}: Case) {
   vi.spyOn(timeoutClock, 'countedSince').mockImplementation(sinceMs => 1_900 - sinceMs)
-  vi.spyOn(timeoutClock, 'describeBusySince').mockReturnValue(given.busy)
+  vi.spyOn(timeoutClock, 'describeBusySince').mockImplementation((_, enough) =>
+    describeCpuShare(100, 100 - (given.cpuPercent ?? 100), enough),
+  )
   const throttle = {isSuspended: true}
   const caughtUp = () => catchesUp === 'at once' || (catchesUp === 'with writes' && !throttle.isSuspended)
   const nodes = [
@@ -47,7 +56,7 @@ async function recovered({catchesUp, acknowledged = 3, damaged, hasUnfinishedCha
     load: {acknowledged: async () => (throttle.isSuspended ? 0 : acknowledged)},
     check: Object.assign((name: string) => verdicts.push(name), {that}),
     found,
-    readings: [],
+    readings: [...(given.indexes ?? []).map(index => at(2, index)), at(1, 900)],
     now: () => times.pop() ?? 1_900,
     throttle,
     damaged: new Set(damaged),
@@ -67,7 +76,9 @@ it.each<[string, Case, unknown[]]>([
     [[RECOVERS, false]],
   ],
   ['a node stays behind', {catchesUp: 'never'}, [[RECOVERS, false]]],
-  ['a node is slow on a busy machine', {catchesUp: 'never', busy: 'busy'}, [[RECOVERS, undefined]]],
+  ['a node is slow on a busy machine', {catchesUp: 'never', cpuPercent: 60, indexes: [7, 8]}, [[RECOVERS, undefined]]],
+  ['a node is stuck on a busy machine', {catchesUp: 'never', cpuPercent: 60, indexes: [7, 7]}, [[RECOVERS, false]]],
+  ['a node is stuck on a starved one', {catchesUp: 'never', cpuPercent: 40, indexes: [7, 7]}, [[RECOVERS, undefined]]],
   ['a node may be no member', {catchesUp: 'never', hasUnfinishedChange: true}, [[RECOVERS, undefined]]],
   ['a damaged node stays down', {catchesUp: 'never', isDown: true, damaged: [2]}, []],
 ])('a cluster that accepts writes: %s', async (_, given, verdicts) => {
