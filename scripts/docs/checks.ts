@@ -47,7 +47,7 @@ export function checksPage(): string {
       SIM_CHECKS.filter(({id}) => !CHECKS.has(id)).map(({id, holds}) => [code(id), prose(holds)]),
     ),
     '## Anomalies',
-    "A failure has `anomalies`, each with a `kind`, a `harm`, its `nodes` and its `facts`. Only a `timeout` can be [put down to a busy machine](verdicts.md). The checks of a client history, the workloads, the searches and `verify app` add kinds of their own. `broken-rule` is a broken rule of Raft, and `assertion` a lab's own assertion.",
+    "A failure has `anomalies`, each with a `kind`, a `harm`, its `nodes` and its `facts`. Only a `timeout` can be [put down to a busy machine](verdicts.md). The workloads, the searches and `verify app` add kinds of their own. `broken-rule` is a broken rule of Raft, and `assertion` a lab's own assertion.",
     table(
       ['Harm', 'Kinds'],
       ANOMALY_HARMS.map(harm => [

@@ -1,4 +1,4 @@
-import type {Offset} from '../base/ids.ts'
+import type {GroupName, Offset} from '../base/ids.ts'
 import type {Operation} from './evidence.ts'
 import {Anomalies, type Anomaly, type AnomalyKind, KEPT} from './history/anomaly.ts'
 import {type Columns, eachShown, type PartitionColumns, toColumns} from './history/columns.ts'
@@ -8,7 +8,6 @@ import {groupOffsets} from './history/groups.ts'
 import {type Found, lostWrites, vanished} from './history/losses.ts'
 import {pollOrder, refusedRetries, sendOrder} from './history/order.ts'
 import {type Lag, realTime} from './history/real-time.ts'
-import {valueWords} from './words.ts'
 
 export type {Anomaly, AnomalyKind, Lag}
 
@@ -25,7 +24,7 @@ export interface HistoryReading {
   readBack: number
   /** Partitions that were written to, but not read to their end: `topic/partition`. */
   undrained: string[]
-  /** The first anomalies of each kind, with descriptions. */
+  /** The first anomalies of each kind. */
   anomalies: Anomaly[]
   /** The number of anomalies of each kind. */
   counts: Partial<Record<AnomalyKind, number>>
@@ -165,8 +164,7 @@ function inconsistentOffsets(p: PartitionColumns, c: Columns, anomalies: Anomali
       return {
         key: p.key,
         offset: p.offsetOf(slot),
-        values,
-        text: `${p.key} offset ${p.offsetOf(slot)} was observed as ${values.map(valueWords).join(' and as ')}`,
+        facts: {values},
         operations: [p.shownBy[slot], ...[...more.values()].slice(0, 7)].map(at => c.history[at].number),
       }
     })
@@ -232,7 +230,7 @@ class Places {
         anomalies.add('duplicate', () => ({
           key,
           value,
-          text: `${valueWords(value)} appears at ${this.#where(id, send).join(' and ')}`,
+          facts: {places: this.#where(id, send)},
           inFinalLog: finalCopies[id] > 1,
           // Only an idempotent producer sends a lost record again.
           isWithoutLoss: finalCopies[id] > (send?.idempotent || send?.transaction ? 1 : 0),
@@ -247,7 +245,7 @@ class Places {
           key,
           value,
           offset,
-          text: `${value} was rejected (${send.error ?? 'error'}) but was read at ${key} offset ${offset}`,
+          facts: {error: send.error},
           operations: [send.number, history[by].number],
         }))
       if (!send && !nobodySent)
@@ -255,19 +253,18 @@ class Places {
           key,
           value,
           offset,
-          text: `${valueWords(value)} at ${key} offset ${offset} was never sent`,
+          facts: {},
           operations: [history[by].number],
         }))
     }
   }
 
-  #where(id: number, send: Operation | undefined): string[] {
-    const {partitions} = this.#c
-    const where = new Set([`${partitions[this.#partition[id]].key} offset ${this.#offset[id]}`])
-    for (const m of this.#more.get(id) ?? []) where.add(`${partitions[m.partition].key} offset ${m.offset}`)
-    if (send?.result === 'ok' && send.offset !== undefined)
-      where.add(`${send.topic}/${send.partition} offset ${send.offset}`)
-    return [...where]
+  #where(id: number, send: Operation | undefined): Array<{group: GroupName; offset: Offset}> {
+    const read = [{partition: this.#partition[id], offset: this.#offset[id]}, ...(this.#more.get(id) ?? [])]
+    const places = read.map(({offset, partition}) => ({group: this.#c.partitions[partition].key, offset}))
+    if (send?.result !== 'ok' || send.offset === undefined) return places
+    const sent = {group: `${send.topic}/${send.partition}`, offset: send.offset}
+    return places.some(({group, offset}) => group === sent.group && offset === sent.offset) ? places : [...places, sent]
   }
 }
 

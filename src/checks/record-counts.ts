@@ -1,8 +1,9 @@
 import type {Lacks} from '../base/contracts/capabilities.ts'
 import {countWithCommas} from '../base/plural.ts'
 import {formatCount} from '../base/units.ts'
+import {describeAnomaly} from './anomalies/index.ts'
 import type {Operation} from './evidence.ts'
-import {anomalyText} from './history/anomaly-text.ts'
+import {asKnownAnomaly} from './history/as-known.ts'
 import {type AnomalyKind, readHistory} from './history.ts'
 
 /** What became of the records in a client history. It is the same for every engine, promise and `acks`. */
@@ -32,7 +33,7 @@ export function recordCounts(history: readonly Operation[], lacks?: Lacks): Reco
   const total = (kinds: readonly AnomalyKind[]): number => kinds.reduce((sum, kind) => sum + (counts[kind] ?? 0), 0)
   const examples = [LOST, DUPLICATED, REORDERED]
     .flatMap(kinds => anomalies.filter(a => kinds.includes(a.kind)).slice(0, EXAMPLES_OF_EACH))
-    .map(anomaly => anomalyText(anomaly, history, lacks))
+    .map(anomaly => describeAnomaly(asKnownAnomaly(anomaly, history, lacks)))
   const unordered = lacks?.offsets !== undefined
   // Without a log, the end that a read reports is chronik's own, and says nothing about the engine.
   const staleReads = unordered ? 0 : counts['stale-read']

@@ -28,12 +28,20 @@ export function labelled(label: string, texts: readonly string[] = []): VerdictL
   return texts.map((text, at) => ({label: at === 0 ? label : '', text}))
 }
 
+/** A line without a label continues the one before it. */
+export function labelledGroups(lines: readonly VerdictLine[]): VerdictLine[][] {
+  const groups: VerdictLine[][] = []
+  for (const line of lines) {
+    const last = line.label === '' ? groups.at(-1) : undefined
+    if (last) last.push(line)
+    else groups.push([line])
+  }
+  return groups
+}
+
 /** The texts of each group of lines that has this label. */
 export function linesWith(label: string, lines: readonly VerdictLine[]): string[][] {
-  return lines.flatMap((line, at) => {
-    const end = lines.findIndex((next, nth) => nth > at && next.label !== '')
-    return line.label === label ? [lines.slice(at, end < 0 ? undefined : end).map(({text}) => text)] : []
-  })
+  return labelledGroups(lines).flatMap(group => (group[0].label === label ? [group.map(({text}) => text)] : []))
 }
 
 /** Data that clients wrote and that is gone. */

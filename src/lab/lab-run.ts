@@ -12,7 +12,6 @@ import {metadataGroupOf} from '../checks/evidence.ts'
 import {lostRecords} from '../checks/promise/assess.ts'
 import {dueTo, excused} from '../checks/timeouts.ts'
 import {fail, isFoundBySearch, nothingApplies, unknown, type Verdict} from '../checks/verdict.ts'
-import {afterwardsOf} from './afterwards.ts'
 import type {App, Check, Cluster, ConformanceClient, LabContext, LateRequests, Load, Logs, Topics} from './api.ts'
 import {NotSeen} from './cluster-observer.ts'
 import {hasLeader, isClusterError, restoreCluster} from './continue-on-failure.ts'
@@ -22,7 +21,8 @@ import type {StormWatch} from './elections/storm-watch.ts'
 import type {EvidenceBook, Mark} from './evidence/evidence-book.ts'
 import {lacks} from './evidence/lacking.ts'
 import {countsOfKinds, type Judged} from './evidence/stored-evidence.ts'
-import {damageLines, type FailureContext} from './failure-context.ts'
+import type {FailureContext} from './failure-context.ts'
+import {FailureExplanations} from './failure-explanations.ts'
 import type {EvidenceExtent, FoundFailure} from './found-failure.ts'
 import {historyVerdict} from './history-verdict.ts'
 import {ALWAYS_HOLD, DISKS_HOLD, RAFT_INVARIANTS, RESTARTS_HOLD} from './implied-checks.ts'
@@ -38,12 +38,9 @@ import {runName} from './request.ts'
 import type {Restarts} from './restart/api.ts'
 import {NO_RESTARTS} from './restart/unavailable.ts'
 import type {StepReport} from './results.ts'
-import {revertedLines} from './reverted-operations.ts'
 import type {Incidents} from './schedule/incidents.ts'
 import {type Incident, type IncidentListener, type IncidentResult, RECOVERS} from './schedule/model.ts'
 import {recoveryWords} from './schedule/recovery.ts'
-import {explanationOf} from './schedule/story/explanation.ts'
-import {recordedFaults} from './schedule/story/recorded-faults.ts'
 import {incidentError} from './schedule/validate.ts'
 import {messageInPlace} from './source-location.ts'
 import {
@@ -122,14 +119,6 @@ function followsWait(check: string): boolean {
   return check === 'lab-assertion' || findCheck(check)?.followsWait === true
 }
 
-/** A workload's anomalies count too: a lost write may show only as a stale read. */
-function showsLoss({anomalies = [], loss, result}: Verdict): boolean {
-  const mayBeLoss = anomalies.some(
-    ({facts, harm}) => harm === 'loss' || (facts.workload !== undefined && harm !== 'timeout'),
-  )
-  return loss !== undefined || (result === 'fail' && mayBeLoss)
-}
-
 /**
  * The context of a lab on a cluster. It adds to the recorded steps what needs the cluster: it decides whether a step
  * can run, runs checks on the evidence, and explains verdicts by the state of the nodes.
@@ -182,7 +171,7 @@ export class LabRun extends StepRecorder implements LabContext {
   #lastRun: StepReport | undefined
   #restoredAfter: StepReport | undefined
   readonly #exits: UnexpectedExits
-  readonly #failedAtMs = new Map<string, number>()
+  readonly #explanations: FailureExplanations
   readonly #hasHadNemesis: () => boolean
 
   constructor(o: LabRunOptions) {
@@ -214,6 +203,12 @@ export class LabRun extends StepRecorder implements LabContext {
     this.#waits = o.waits
     this.#replicas = o.replicas
     this.#killTraces = o.killTraces
+    this.#explanations = new FailureExplanations({
+      evidence: o.book.evidence,
+      killTraces: o.killTraces,
+      now: () => this.now(),
+      verdicts: () => this.verdicts,
+    })
     this.#storms = o.storms
     this.#failureContext = o.failureContext
     this.#workloadChecks = o.workloadChecks ?? (() => [])
@@ -587,54 +582,28 @@ export class LabRun extends StepRecorder implements LabContext {
     if (this.signal.aborted && !onAnyMachine) Object.assign(found, excused(found, 'interrupted'))
     if (this.#isPremature(found)) Object.assign(found, excused(found, 'stalled'))
     if (found.result === 'fail') this.#limits?.checkFailed()
-    const mayHaveCause =
-      found.result === 'unknown' && !onAnyMachine && found.reason !== 'stalled' && !this.signal.aborted
+    const hasCause = found.reason === 'stalled' || found.reason === 'busy machine'
+    const mayHaveCause = found.result === 'unknown' && !onAnyMachine && !hasCause && !this.signal.aborted
     const why = mayHaveCause ? this.#causeOfUnknown(found.check) : undefined
     const verdict = why === undefined ? found : {cause: found.because, ...found, because: `${found.because}; ${why}`}
     if (!onAnyMachine) verdict.lines = [...verdict.lines, ...(this.#failureContext?.linesFor(verdict) ?? [])]
-    if (verdict.result === 'fail' && !isFoundBySearch(verdict)) this.#explain(verdict, onAnyMachine)
-    if (!this.isClosed && showsLoss(verdict) && !isFoundBySearch(verdict)) this.#addKills(verdict)
+    if (verdict.result === 'fail' && !isFoundBySearch(verdict))
+      this.#explanations.explain(verdict, {
+        group: metadataGroupOf(this.#about()),
+        faultsOfStep: this.#evidenceOfStep().faults,
+        incidents: verdict.story || this.rapidRuns.length > 0 ? this.#incidents : undefined,
+        isOfOtherCluster: onAnyMachine,
+      })
+    if (!this.isClosed && !isFoundBySearch(verdict)) this.#explanations.addKills(verdict)
     const added = super.add(verdict)
     const number = this.openStep?.checks.at(-1)?.number
-    if (added.result === 'fail' && !onAnyMachine && !this.isClosed && number) this.#failedAtMs.set(number, this.now())
+    if (added.result === 'fail' && !onAnyMachine && !this.isClosed && number) this.#explanations.failed(number)
     return added
-  }
-
-  /** Adds the faults and the leaders at the time of a failure, and what the faults have done to the files. */
-  #explain(verdict: Verdict, isOfOtherCluster: boolean): void {
-    const {evidence} = this.#book
-    const [first] = verdict.anomalies ?? []
-    const {faults} = this.#evidenceOfStep()
-    if (this.#incidents && (verdict.story || this.rapidRuns.length > 0))
-      Object.assign(verdict, this.#incidents.explain(verdict))
-    else if (!isOfOtherCluster && evidence.faults.length > 0) {
-      const timeline = {faultsFor: recordedFaults.bind(undefined, evidence)}
-      const sources = {group: metadataGroupOf(this.#about()), evidence, timeline, nowMs: this.now()}
-      Object.assign(verdict, explanationOf(verdict, sources))
-    }
-    const reverted = first && !isOfOtherCluster ? revertedLines(first, evidence.faults) : []
-    verdict.lines = [...verdict.lines, ...reverted, ...damageLines(faults)]
   }
 
   /** By the number of each failure: whether its nodes have recovered since. */
   get afterwards(): Record<string, string[]> {
-    const failed = this.verdicts.flatMap(({nodes, number}) => {
-      const atMs = this.#failedAtMs.get(number)
-      return atMs === undefined
-        ? []
-        : [[number, nodes.flatMap(node => afterwardsOf(node, atMs, this.#book.evidence) ?? [])]]
-    })
-    return Object.fromEntries(failed)
-  }
-
-  /** Several checks report the same loss, and only the first gets its kills. */
-  #addKills(verdict: Verdict): void {
-    const {loss, result} = verdict
-    // The disks have shown what became of the write, or which rule was broken.
-    if (verdict.story?.entry || this.verdicts.some(v => v.story?.broken)) return
-    if (loss && this.verdicts.some(v => v.kills && v.result === result && v.loss?.summary === loss.summary)) return
-    const kills = this.#killTraces?.before(verdict, this.#book.evidence) ?? []
-    if (kills.length > 0) verdict.kills = kills
+    return this.#explanations.afterwards
   }
 
   /** Built-in checks say themselves which evidence they lack. A busy machine explains only a wait that timed out. */

@@ -1,8 +1,10 @@
 // The bug report of a finding on a cluster. It has only what the run has observed.
+
 import type {BugReport, Paragraph} from '../base/finding/bug-report.ts'
 import {count} from '../base/plural.ts'
+import {labelledGroups} from '../checks/verdict.ts'
 import type {NumberedVerdict} from '../lab/results.ts'
-import {detailsOf, headlineOf, labelledGroups} from './headline.ts'
+import {detailsOf, headlineOf} from './headline.ts'
 import {killCaption, killLines} from './kill-traces.ts'
 import {labelledLines} from './markdown.ts'
 import {recordsLine} from './records-line.ts'

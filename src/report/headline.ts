@@ -2,11 +2,11 @@
 import {harmRank} from '../base/contracts/anomaly.ts'
 import {distinct} from '../base/lists.ts'
 import {ANOMALY_KINDS} from '../checks/anomalies/index.ts'
-import {isFoundBySearch, labelled, type Verdict, type VerdictLine} from '../checks/verdict.ts'
+import {isFoundBySearch, labelled, labelledGroups, type Verdict, type VerdictLine} from '../checks/verdict.ts'
 
 const FURTHER_ANOMALIES = 2
-/** These say why it happened, so they follow the headline. */
-const CAUSE_LABELS: readonly string[] = ['cause', 'rule', 'harm', 'lost']
+/** These say why or where it happened, so they follow the headline. */
+const CAUSE_LABELS: readonly string[] = ['cause', 'rule', 'harm', 'lost', 'leader']
 const IN_HEADLINE_OF_EXIT: readonly string[] = ['node', 'error']
 
 /** The sentences of its anomalies, the worst first. Empty for an assertion or a search, whose title says more. */
@@ -47,17 +47,6 @@ export function detailsOf(verdict: Verdict): VerdictLine[] {
     ...groups.filter(group => !isCause(group) && !isAside(group)).flat(),
     ...groups.filter(isAside).flat(),
   ]
-}
-
-/** A line without a label continues the one before it. */
-export function labelledGroups(lines: readonly VerdictLine[]): VerdictLine[][] {
-  const groups: VerdictLine[][] = []
-  for (const line of lines) {
-    const last = line.label === '' ? groups.at(-1) : undefined
-    if (last) last.push(line)
-    else groups.push([line])
-  }
-  return groups
 }
 
 function withoutRepetition(groups: readonly VerdictLine[][], sentences: readonly string[]): VerdictLine[][] {

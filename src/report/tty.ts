@@ -8,6 +8,7 @@ import {
   crashOf,
   isViolation,
   labelled,
+  labelledGroups,
   linesWith,
   type Outcome,
   outcomeOf,
@@ -21,7 +22,7 @@ import {evidenceWords} from './basis.ts'
 import {clockWords} from './clock-words.ts'
 import {adviceInstructions, INCIDENT_COLUMNS, incidentRows} from './durability-table.ts'
 import {causeOf, findingsIn, unknownsIn, type VerdictGroup} from './findings.ts'
-import {detailsOf, headlineOf, labelledGroups} from './headline.ts'
+import {detailsOf, headlineOf} from './headline.ts'
 import {briefKillLines} from './kill-traces.ts'
 import {lastLines} from './last-line.ts'
 import {nextCommands} from './next-commands.ts'

@@ -1,5 +1,7 @@
 import {describe, expect, it} from 'vitest'
 import {describeRemoved, removedBy} from '../../src/base/contracts/power-loss.ts'
+import {describeAnomaly} from '../../src/checks/anomalies/index.ts'
+import {asKnownAnomaly} from '../../src/checks/history/as-known.ts'
 import {readHistory} from '../../src/checks/history.ts'
 import {coordinatorPartition} from '../../src/checks/promise/coordinator-partition.ts'
 import {Permissions} from '../../src/checks/promise/permissions.ts'
@@ -51,7 +53,7 @@ describe('what happened', () => {
     const verdict = written().fault(20, POWER, ALL).final(30, [], {topicMissing: true}).check('no-lost-write')
     expect(verdict.result).toBe('fail')
     expect(verdict.seen).toMatchInlineSnapshot(
-      `"1 time: a was acknowledged at t/0 offset 0 and its topic no longer exists"`,
+      `"1 time: record a was acknowledged at t/0 offset 0 and its topic no longer exists"`,
     )
   })
 
@@ -556,8 +558,9 @@ it.each([
   ['a\x1b\ufffdb', 'a<2 unprintable bytes>b'],
   ['x'.repeat(99), `${'x'.repeat(60)}…`],
 ])('a value that nobody sent is shown readably: %#', (value, shown) => {
-  const {anomalies} = readHistory(written().final(20, ['a', value]).evidence.history)
-  expect(anomalies[0].text.slice(0, shown.length)).toBe(shown)
+  const {history} = written().final(20, ['a', value]).evidence
+  const [found] = readHistory(history).anomalies
+  expect(describeAnomaly(asKnownAnomaly(found, history, undefined)).slice(-shown.length)).toBe(shown)
 })
 
 it.each([

@@ -1,14 +1,16 @@
 // A check states an anomaly by its kind and facts. The sentence for it is made here.
+
 import type {AnomalyHarm, DescribedAnomaly, ObservedAnomaly} from '../../base/contracts/anomaly.ts'
 import type {NodeId} from '../../base/ids.ts'
 import {distinct} from '../../base/lists.ts'
 import {OF_CLIENTS} from './clients.ts'
 import {OF_DISKS} from './disks.ts'
+import {OF_HISTORY} from './history.ts'
 import type {AnomalyKind} from './kind.ts'
 import {OF_PROGRESS} from './progress.ts'
 import {OF_STATES} from './states.ts'
 
-export const ANOMALY_KINDS = {...OF_STATES, ...OF_DISKS, ...OF_CLIENTS, ...OF_PROGRESS}
+export const ANOMALY_KINDS = {...OF_STATES, ...OF_DISKS, ...OF_HISTORY, ...OF_CLIENTS, ...OF_PROGRESS}
 
 export type KindName = keyof typeof ANOMALY_KINDS
 

@@ -1,11 +1,10 @@
-import type {AnomalyHarm} from '../../base/contracts/anomaly.ts'
 import {type Terms, termsWithoutLog} from '../../base/contracts/terms.ts'
 import {some} from '../../base/lists.ts'
 import {count} from '../../base/plural.ts'
-import {described} from '../anomalies/index.ts'
+import {describeAnomaly} from '../anomalies/index.ts'
 import {type Check, defineCheck, nothingToCheck} from '../check.ts'
 import type {About, Cite, DiskReading, Evidence, Operation} from '../evidence.ts'
-import {anomalyText} from '../history/anomaly-text.ts'
+import {asKnownAnomaly, numbered} from '../history/as-known.ts'
 import {type Anomaly, type HistoryReading, readHistory} from '../history.ts'
 import {assess, lostRecords, permittedLoss, reasonsOf, type Tally} from '../promise/assess.ts'
 import {fail, type Judgement, pass, unknown, type VerdictLine} from '../verdict.ts'
@@ -28,19 +27,6 @@ interface Rule<Name extends string = string> extends Pick<Check<Name>, 'name' | 
   summary(h: HistoryReading): string
   /** Other words for a key-value store or a queue. A failure is reported there even if the rule needs offsets. */
   withoutLog?(terms: Terms): Pick<Rule, 'title' | 'expected'> & Partial<Pick<Rule, 'because' | 'summary'>>
-}
-
-/** The other kinds are wrong results. */
-const LOSSES: ReadonlyArray<Anomaly['kind']> = [
-  'lost-write',
-  'unseen',
-  'deleted-too-much',
-  'vanished',
-  'group-offset-regress',
-]
-
-function harmOf({kind}: Anomaly): AnomalyHarm {
-  return LOSSES.includes(kind) ? 'loss' : 'wrong result'
 }
 
 function rule<const Name extends string>(r: Rule<Name>): Check<Name> {
@@ -117,14 +103,8 @@ function judgeMissingEvidence(
 
 function broken(r: Rule, {count: times, examples: found}: Tally, {disks, history}: Evidence, about: About): Judgement {
   const first = found[0]
-  const anomalies = found.map(one => {
-    const {key: group, kind, offset, operations, value} = one
-    // A loss has happened after its first operation. Any other anomaly shows in its last one.
-    const shownBy = numbered(history, one.lost ? Math.min(...operations) : Math.max(...operations))
-    const facts = {group, value, offset, operations}
-    return described(kind, harmOf(one), anomalyText(one, history, about.lacks), {atMs: shownBy?.endedAtMs, facts})
-  })
-  const texts = anomalies.slice(0, 4).map(({text}) => text)
+  const anomalies = found.map(one => asKnownAnomaly(one, history, about.lacks))
+  const texts = anomalies.slice(0, 4).map(describeAnomaly)
   return fail({
     expected: r.expected,
     anomalies,
@@ -147,10 +127,6 @@ function broken(r: Rule, {count: times, examples: found}: Tally, {disks, history
       ...placesOf(found, disks),
     ],
   })
-}
-
-function numbered(history: readonly Operation[], number: number): Operation | undefined {
-  return history[number - 1]?.number === number ? history[number - 1] : history.find(o => o.number === number)
 }
 
 function noteOf(history: readonly Operation[], number: number): string | undefined {

@@ -1,7 +1,6 @@
 import type {Offset} from '../../base/ids.ts'
 import {partitionPoint} from '../../base/lists.ts'
 import type {Operation} from '../evidence.ts'
-import {valueWords} from '../words.ts'
 import type {Anomalies} from './anomaly.ts'
 import type {Columns, PartitionColumns} from './columns.ts'
 
@@ -32,7 +31,7 @@ export function deletions(p: PartitionColumns, c: Columns, anomalies: Anomalies)
       anomalies.add('deleted-too-much', () => ({
         key: p.key,
         offset: logStart,
-        text: `${p.key} starts at ${logStart}, but deletion was requested only below ${most}`,
+        facts: {requested: most},
         operations: [o.number],
       }))
     const before = took(logStart, o)
@@ -40,7 +39,7 @@ export function deletions(p: PartitionColumns, c: Columns, anomalies: Anomalies)
       anomalies.add('deleted-read', () => ({
         key: p.key,
         offset: logStart,
-        text: `${o.process} saw ${p.key} start at ${logStart}, after all records below ${before.offset} had been deleted`,
+        facts: {process: o.process, deletedBelow: before.offset},
         operations: [before.number, o.number],
       }))
   }
@@ -53,7 +52,7 @@ export function deletions(p: PartitionColumns, c: Columns, anomalies: Anomalies)
         key: p.key,
         value: first.value,
         offset: first.offset,
-        text: `${valueWords(first.value)} was read at ${p.key} offset ${first.offset}, after everything below ${before.offset} had been deleted`,
+        facts: {process: o.process, deletedBelow: before.offset},
         operations: [before.number, o.number],
       }))
   }

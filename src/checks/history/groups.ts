@@ -59,7 +59,7 @@ export function groupOffsets(c: Columns, ends: ReadonlyMap<string, Offset>, anom
         anomalies.add(current ? 'stale-group-offset' : 'group-offset-regress', () => ({
           key,
           offset: response,
-          text: `${o.group} fetched offset ${earlier} for ${key}, and then ${response < 0 ? 'no offset' : response}, which had not been committed since`,
+          facts: {consumerGroup: o.group, fetchedBefore: earlier},
           operations: [...(wasReplaced ? [current.number] : []), number, o.number],
         }))
       }
@@ -69,9 +69,7 @@ export function groupOffsets(c: Columns, ends: ReadonlyMap<string, Offset>, anom
       anomalies.add(late ? 'stale-group-offset' : 'group-offset-regress', () => ({
         key,
         offset: answer,
-        text: before
-          ? `${o.group} committed ${before.offset} for ${key}, but then fetched ${answer < 0 ? 'no offset' : answer}`
-          : `${o.group} fetched offset ${answer} for ${key}, which was never committed`,
+        facts: {consumerGroup: o.group, committed: before?.offset},
         operations: [...(before ? [before.number] : []), o.number],
       }))
     }
@@ -81,7 +79,7 @@ export function groupOffsets(c: Columns, ends: ReadonlyMap<string, Offset>, anom
       anomalies.add('offset-beyond-log', () => ({
         key,
         offset: final.offset,
-        text: `${final.group} has committed offset ${final.offset} for ${key}, which ends at ${end}`,
+        facts: {consumerGroup: final.group, end},
         operations: [...commits.filter(o => o.offset === final.offset).slice(0, 1), final].map(o => o.number),
       }))
   }

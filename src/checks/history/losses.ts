@@ -1,7 +1,6 @@
 // Measures which records are lost. Nothing here depends on the engine, the faults or the `acks` of a write.
 import type {Offset} from '../../base/ids.ts'
 import type {Operation} from '../evidence.ts'
-import {valueWords} from '../words.ts'
 import type {Anomalies} from './anomaly.ts'
 import {type Columns, eachShown, isAcknowledged, type PartitionColumns} from './columns.ts'
 import {type Drain, isLate} from './drain.ts'
@@ -40,21 +39,14 @@ export function lostWrites(p: PartitionColumns, c: Columns, drain: Drain, found:
       }
     }
     const isBelowRead = offset !== undefined && offset <= highest
-    const final: Operation | undefined = c.history[drain.last]
-    const topicMissing = final?.topicMissing
-    const isUnreadable = final?.unreadable !== undefined
-    const fate =
-      fateOfPartition(final) ??
-      (wasRead
-        ? 'was read earlier, but is missing from the final read'
-        : isBelowRead
-          ? `is missing, although offset ${highest} was read`
-          : 'was never read')
+    const final: Partial<Operation> = c.history[drain.last] ?? {}
+    const {topicMissing, unreadable} = final
+    const isUnreadable = unreadable !== undefined
     anomalies.add(isBelowRead ? 'lost-write' : 'unseen', () => ({
       key: p.key,
       value,
       offset,
-      text: `${value} was acknowledged at ${p.key} offset ${offset ?? '?'} and ${fate}`,
+      facts: {wasRead, highestRead: isBelowRead ? highest : undefined, topicMissing, unreadable},
       operations: [o.number],
       lost: {
         acknowledged: true,
@@ -67,11 +59,6 @@ export function lostWrites(p: PartitionColumns, c: Columns, drain: Drain, found:
     }))
   }
   return unread
-}
-
-function fateOfPartition(final: Operation | undefined): string | undefined {
-  if (final?.topicMissing) return 'its topic no longer exists'
-  return final?.unreadable && `its partition was unreadable ${final.unreadable}`
 }
 
 /** Finds records that a consumer saw and that the final read does not find at that offset. Each counts once. */
@@ -95,7 +82,13 @@ export function vanished(p: PartitionColumns, c: Columns, drain: Drain, found: F
         key: p.key,
         value,
         offset,
-        text: `${valueWords(value)} was read at ${p.key} offset ${offset}, where the final read has ${there >= 0 ? valueWords(c.values[there]) : 'nothing'}`,
+        facts: {
+          instead: there >= 0 ? c.values[there] : undefined,
+          isLost: !found.byFinalRead(id),
+          wasAcknowledged: acknowledged,
+          topicMissing,
+          unreadable,
+        },
         operations: [...(acknowledged ? [send.number] : []), o.number, c.history[drain.first].number],
         lost: found.byFinalRead(id)
           ? undefined

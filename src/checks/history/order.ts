@@ -1,4 +1,4 @@
-import type {Anomalies, Anomaly} from './anomaly.ts'
+import type {Anomalies} from './anomaly.ts'
 import {type Columns, isAcknowledged, type PartitionColumns, promised} from './columns.ts'
 import {type Drain, survived} from './drain.ts'
 
@@ -21,7 +21,7 @@ export function refusedRetries(p: PartitionColumns, c: Columns, drain: Drain, an
     anomalies.add('retry-refused', () => ({
       key: p.key,
       value,
-      text: `${process} sent ${value} to ${p.key} and received an out-of-order sequence error`,
+      facts: {process},
       operations: before === undefined ? [number] : [c.history[before].number, number],
       isWithoutLoss: before !== undefined && survived(c.history[before], p, c, drain),
     }))
@@ -45,7 +45,7 @@ export function sendOrder(p: PartitionColumns, c: Columns, drain: Drain, anomali
         key: p.key,
         value: o.value,
         offset: o.offset,
-        text: `${o.process} sent ${before.value} (offset ${before.offset}), then ${o.value}, which got offset ${o.offset}`,
+        facts: {process: o.process, earlier: {value: before.value, offset: before.offset}},
         operations: [before.number, o.number],
         inFinalLog: survived(before, p, c, drain) && survived(o, p, c, drain),
         isWithoutLoss: survived(before, p, c, drain),
@@ -73,14 +73,22 @@ export function pollOrder(p: PartitionColumns, c: Columns, anomalies: Anomalies)
       const jumped = before && rank > before.rank && rank <= gone
       if (before && !jumped && rank !== before.rank + 1 && (within || o.group === undefined)) {
         const {rank: lower, slot: from, at: earlier} = before
-        const back = rank <= lower
-        anomalies.add(kindOf(back, within), () => ({
-          key: p.key,
-          offset,
-          ...(!back && {skipped: recordAfter(from, p, c)}),
-          text: `${o.process} read ${p.key} offset ${p.offsetOf(from)}, then ${offset}${back ? '' : `: ${rank - lower - 1} records between them were skipped`}`,
-          operations: within ? [o.number] : [c.history[earlier].number, o.number],
-        }))
+        const operations = within ? [o.number] : [c.history[earlier].number, o.number]
+        const facts = {process: o.process, from: p.offsetOf(from)}
+        if (rank <= lower)
+          anomalies.add(within ? 'int-nonmonotonic-poll' : 'nonmonotonic-poll', () => ({
+            key: p.key,
+            offset,
+            facts,
+            operations,
+          }))
+        else
+          anomalies.add(within ? 'int-poll-skip' : 'poll-skip', () => ({
+            key: p.key,
+            offset,
+            facts: {...facts, skipped: rank - lower - 1, firstSkipped: recordAfter(from, p, c)},
+            operations,
+          }))
       }
       before = {rank, slot, at}
     }
@@ -89,7 +97,7 @@ export function pollOrder(p: PartitionColumns, c: Columns, anomalies: Anomalies)
 }
 
 /** The next record that was observed. The caller knows that there is one. */
-function recordAfter(slot: number, p: PartitionColumns, c: Columns): Anomaly['skipped'] {
+function recordAfter(slot: number, p: PartitionColumns, c: Columns): {offset: number; value: string} {
   let next = slot + 1
   while (p.valueAt[next] < 0) next++
   return {offset: p.offsetOf(next), value: c.values[p.valueAt[next]]}
@@ -101,9 +109,4 @@ function rankBelow(p: PartitionColumns, offset: number): number {
   let exist = 0
   for (let slot = 0; slot < p.slots && p.offsetOf(slot) < offset; slot++) if (p.valueAt[slot] >= 0) exist++
   return exist
-}
-
-function kindOf(back: boolean, within: boolean) {
-  if (back) return within ? 'int-nonmonotonic-poll' : 'nonmonotonic-poll'
-  return within ? 'int-poll-skip' : 'poll-skip'
 }

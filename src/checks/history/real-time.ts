@@ -1,7 +1,6 @@
 import type {Offset} from '../../base/ids.ts'
 import {partitionPoint} from '../../base/lists.ts'
 import type {Operation} from '../evidence.ts'
-import {valueWords} from '../words.ts'
 import type {Anomalies} from './anomaly.ts'
 import {type Columns, type PartitionColumns, promised} from './columns.ts'
 import {type Drain, survived} from './drain.ts'
@@ -61,7 +60,7 @@ export function realTime(p: PartitionColumns, c: Columns, drain: Drain, anomalie
         key: p.key,
         value: o.value,
         offset: o.offset,
-        text: `${earlier.value} was acknowledged at ${p.key} offset ${earlier.offset} before ${o.value} was sent, which got offset ${o.offset}`,
+        facts: {earlier: {value: earlier.value, offset: earlier.offset}},
         operations: [earlier.number, o.number],
         isWithoutLoss: survived(earlier, p, c, drain),
       }))
@@ -85,7 +84,7 @@ export function realTime(p: PartitionColumns, c: Columns, drain: Drain, anomalie
         key: p.key,
         value: above.value,
         offset: above.offset,
-        text: `${o.process} received ${valueWords(above.value)} at ${p.key} offset ${above.offset} in a response with high watermark ${high}`,
+        facts: {process: o.process, highWatermark: high},
         operations: [o.number],
       }))
     const acked = sent.before(o.invokedAtMs)
@@ -95,7 +94,7 @@ export function realTime(p: PartitionColumns, c: Columns, drain: Drain, anomalie
       anomalies.add('stale-high-watermark', () => ({
         key: p.key,
         offset: high,
-        text: `${o.process} saw ${p.key} end at ${high}, after ${c.history[earlier.place].process} had seen ${earlier.height}`,
+        facts: {process: o.process, earlier: {process: c.history[earlier.place].process, end: earlier.height}},
         operations: [c.history[earlier.place].number, o.number],
         isWithoutLoss: isKept && acked.height >= high,
       }))
@@ -105,11 +104,10 @@ export function realTime(p: PartitionColumns, c: Columns, drain: Drain, anomalie
     lag.ms = Math.max(lag.ms, o.invokedAtMs - (sent.reached(high) ?? o.invokedAtMs))
     // A record that is lost is not stale.
     if (o.do === 'read' && drain.complete && !isKept) continue
-    const request = o.do === 'list' ? 'requested the end offset of' : 'read'
     anomalies.add(o.do === 'list' ? 'stale-end' : 'stale-read', () => ({
       key: p.key,
       offset: high,
-      text: `${o.process} ${request} ${p.key} and received ${o.do === 'list' ? '' : 'the end offset '}${high}, after offset ${acked.height} had been acknowledged`,
+      facts: {process: o.process, acknowledged: acked.height},
       operations: [c.history[acked.place].number, o.number],
       isWithoutLoss: isKept,
     }))
@@ -120,7 +118,7 @@ export function realTime(p: PartitionColumns, c: Columns, drain: Drain, anomalie
     anomalies.add('high-watermark-regress', () => ({
       key: p.key,
       offset: highest.height,
-      text: `the final read of ${p.key} ends at ${drain.end}, although offset ${highest.height} had been acknowledged`,
+      facts: {end: drain.end},
       operations: [c.history[highest.place].number, c.history[drain.last].number],
     }))
 }

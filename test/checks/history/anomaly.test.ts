@@ -1,6 +1,8 @@
 import {describe, expect, it} from 'vitest'
+import {describeAnomaly} from '../../../src/checks/anomalies/index.ts'
 import type {Operation} from '../../../src/checks/evidence.ts'
 import {Anomalies} from '../../../src/checks/history/anomaly.ts'
+import {asKnownAnomaly} from '../../../src/checks/history/as-known.ts'
 import {type AnomalyKind, readHistory} from '../../../src/checks/history.ts'
 import {Book} from '../evidence.ts'
 
@@ -159,7 +161,7 @@ describe('anomalies', () => {
     it(`${kind}: planted, it is named, and no other`, () => {
       expect(kinds(planted.operations, kind)).toEqual([kind, ...also].sort())
       const named = readHistory(planted.operations).anomalies.find(a => a.kind === kind)
-      expect(named?.text).not.toBe('')
+      expect(describeAnomaly(asKnownAnomaly(named!, planted.operations, undefined))).not.toMatch(/undefined|NaN/)
       for (const number of named?.operations ?? [0]) expect(planted.operations[number - 1]?.number).toBe(number)
     })
     it(`${kind}: its nearest sound neighbour shows none`, () => {
@@ -210,7 +212,7 @@ describe('anomalies', () => {
     for (let n = 0; n < 5_000; n++)
       anomalies.add('duplicate', () => {
         asked++
-        return {key: 't/0', text: 'x', operations: []}
+        return {key: 't/0', facts: {places: []}, operations: []}
       })
     expect([asked, anomalies.list.length, anomalies.counts.duplicate]).toEqual([1_000, 1_000, 5_000])
   })
@@ -265,4 +267,12 @@ describe('anomalies', () => {
     const kept = new Book().sent('a', 0).sent('c', 0).drained({0: 'c'}, 1)
     expect(readHistory(kept.operations).anomalies.map(a => a.kind)).toContain('lost-write')
   })
+})
+
+it.each([
+  ['a wrong response names the node that was asked', sent().read(0, {0: 'a', 2: 'c'}, {node: 2}), 'int-poll-skip', [2]],
+  ['a loss does not', sent().read(0, {0: 'x'}, {node: 2}).drained(three, 3), 'vanished', []],
+])('%s', (_, {operations}, kind, nodes) => {
+  const found = readHistory(operations).anomalies.find(one => one.kind === kind)
+  expect(asKnownAnomaly(found!, operations, undefined)).toMatchObject({kind, nodes, facts: {group: 't/0'}})
 })

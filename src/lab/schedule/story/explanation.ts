@@ -1,4 +1,5 @@
 // Completes the story of a failure, and turns it into the lines of its verdict.
+
 import type {RaftStory, StoryEvent} from '../../../base/contracts/raft-story.ts'
 import type {CallStack} from '../../../base/contracts/source-lines.ts'
 import type {NodeId} from '../../../base/ids.ts'
@@ -7,6 +8,7 @@ import {excerptOf} from '../../../disk/source-lines/excerpt.ts'
 import {frameText} from '../../../disk/source-lines/frame-text.ts'
 import {linesOf} from '../../../disk/source-lines/lookup.ts'
 import type {Timeline} from '../timeline.ts'
+import {leaderAt} from './leader-at.ts'
 import {type RequestStory, type Sources, storyOfRequests} from './of-requests.ts'
 import {outputFor} from './output.ts'
 
@@ -46,7 +48,24 @@ export function explanationOf(verdict: Verdict, sources: StorySources): Explanat
     ...labelled('hint', story.broken || sources.hint === undefined ? [] : [sources.hint]),
   ]
   const cause = labelled('cause', logsAreRight === undefined ? [] : [logsAreRight])
-  return {story, lines: [...cause, ...own, ...lines.map((line): VerdictLine => ({...line, context: true}))]}
+  return {
+    story,
+    lines: [
+      ...cause,
+      ...leaderLines(verdict, sources),
+      ...own,
+      ...lines.map((line): VerdictLine => ({...line, context: true})),
+    ],
+  }
+}
+
+/** What clients see rarely shows a node, so the leader at that time is where to begin. */
+function leaderLines({anomalies: [first] = [], nodes}: Verdict, {evidence}: StorySources): VerdictLine[] {
+  if (nodes.length > 0 || first?.atMs === undefined || first.harm === 'timeout') return []
+  const leader = leaderAt(evidence, first.facts.group, first.atMs)
+  if (!leader) return []
+  const term = leader.term === undefined ? '' : `, in term ${leader.term}`
+  return [{label: 'leader', text: `n${leader.node} was the newest leader at that time${term}`, context: true}]
 }
 
 /** Fills the lines that are left with faults, and then with the nodes' output. */

@@ -3,11 +3,12 @@
 import {setTimeout} from 'node:timers/promises'
 import type {NodeId} from '../../../../base/ids.ts'
 import {formatCount, formatDuration} from '../../../../base/units.ts'
+import {describeAnomaly} from '../../../../checks/anomalies/index.ts'
 import {runCheck} from '../../../../checks/check.ts'
 import {conclude} from '../../../../checks/conclusion.ts'
 import {replicasAgree} from '../../../../checks/definitions/all.ts'
 import type {AnomalyKind} from '../../../../checks/history/anomaly.ts'
-import {anomalyText} from '../../../../checks/history/anomaly-text.ts'
+import {asKnownAnomaly} from '../../../../checks/history/as-known.ts'
 import {assess, reasonsOf} from '../../../../checks/promise/assess.ts'
 import {type Judgement, pass, unknown, type Verdict} from '../../../../checks/verdict.ts'
 import {workOf} from '../../../../checks/work-of-verdicts.ts'
@@ -169,7 +170,7 @@ export async function checkRecords(session: Session, lastOffset: number): Promis
   if (wrong.violation.count > 0)
     throw new Violated(
       'wrong-data',
-      anomalyText(wrong.violation.examples[0], evidence.history, session.cluster.lab.lacks),
+      describeAnomaly(asKnownAnomaly(wrong.violation.examples[0], evidence.history, session.cluster.lab.lacks)),
     )
   const undecided = [lost.undecided, wrong.undecided].find(({count}) => count > 0)
   const parts = {expected: 'every acknowledged record', seen: ''}
