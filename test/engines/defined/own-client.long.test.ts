@@ -16,7 +16,7 @@ describe('an engine with its own client', {timeout: 600_000}, () => {
   })
 
   it.each([
-    ['lossy', 1, /^FAIL .*lost/m],
+    ['lossy', 1, /^FAIL .*LOST/m],
     ['faulty-client', 3, /append\(\).*'ok'/s],
   ])('a lab in mode %s exits with %i', async (mode, expected, output) => {
     const {code, stderr, stdout} = await home.run(['verify', LAB, '--engine', ENGINE], inMode(mode))
