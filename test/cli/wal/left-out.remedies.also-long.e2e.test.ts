@@ -108,13 +108,14 @@ describe.each(Object.entries(LOGS).filter(([broker]) => BROKERS.includes(broker)
     }
   })
 
-  it.runIf(broker !== 'embedded')('lists a file that it does not know', async () => {
-    // Kafka loads neither other names nor subdirectories of a partition.
-    const unknown = join(dirname(log), broker === 'Kafka' ? 'format' : 'new/format')
-    mkdirSync(dirname(unknown), {recursive: true})
-    writeFileSync(unknown, 'data')
-    expect(having((await verified(dir)).files, broker === 'Kafka' ? 'IGNORED' : 'NOT CHECKED')).toContain(unknown)
-  })
+  if (broker !== 'embedded')
+    it('lists a file that it does not know', async () => {
+      // Kafka loads neither other names nor subdirectories of a partition.
+      const unknown = join(dirname(log), broker === 'Kafka' ? 'format' : 'new/format')
+      mkdirSync(dirname(unknown), {recursive: true})
+      writeFileSync(unknown, 'data')
+      expect(having((await verified(dir)).files, broker === 'Kafka' ? 'IGNORED' : 'NOT CHECKED')).toContain(unknown)
+    })
 
   it('reads a linked node in a folder once, and names a missing one', async () => {
     const {files: expected} = await verified(dir)

@@ -90,7 +90,8 @@ describe.each(sampled(SETUPS))('$retention retention, deliver policy $policy.del
     DAMAGE[damage](streamFile(store, 'obs/worker/o.dat'))
     const [step] = await printedSteps(store)
     expect(step.losses.map(({kind}) => kind)).toEqual(['none', 'state'])
-    await runScript(step.scripts[0], {})
+    // While the server of another test starts or exits, the script cannot tell which directory that one uses.
+    await runScript(step.scripts[0], {NODE_IS_STOPPED: 'yes'})
     const delivered = await withServer(store, manager => consume(manager, MESSAGES))
     expect(delivered.filter(sequence => sequence > ACKNOWLEDGED)).toHaveLength(MESSAGES - ACKNOWLEDGED)
   })
