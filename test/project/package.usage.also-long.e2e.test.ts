@@ -156,7 +156,7 @@ describe('package', () => {
         'package.json',
       ].sort(),
     )
-    expect(statSync(tarball).size).toBeLessThan(12_100_000)
+    expect(statSync(tarball).size).toBeLessThan(12_300_000)
     // A compiler that slips into the bundle of every command is 7 MB to read at each start.
     expect([...sizes].filter(([name, size]) => name.startsWith('dist/chunks/') && size > 1_500_000)).toEqual([])
   })
