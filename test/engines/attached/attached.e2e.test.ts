@@ -1,6 +1,6 @@
 import {existsSync, readFileSync} from 'node:fs'
 import {join} from 'node:path'
-import {describe, expect, it} from 'vitest'
+import {describe, expect, it, vi} from 'vitest'
 import type {AttachedOptions} from '../../../src/base/contracts/attached.ts'
 import {ChronikError} from '../../../src/base/errors.ts'
 import {SeededRandom} from '../../../src/base/random.ts'
@@ -69,8 +69,13 @@ describe('commands for nodes that the lab did not start', () => {
 
   it('one that takes too long goes with all that it started; one that leaves a program behind does not wait for it', async () => {
     const file = join(dir, 'pid')
-    const late = await runCommand(`sleep 600 & echo $! > ${file}; wait`, {cwd: dir, withinMs: 300})
-    expect(late).toMatchObject({code: undefined, why: expect.stringContaining('0.3 s')})
+    // The limit passes only once the shell has started its program.
+    vi.useFakeTimers({toFake: ['setTimeout', 'clearTimeout']})
+    const late = runCommand(`sleep 600 & echo $! > ${file}; wait`, {cwd: dir, withinMs: 120_000})
+    await vi.waitFor(() => expect(readFileSync(file, 'utf8')).toContain('\n'), 60_000)
+    vi.advanceTimersByTime(120_000)
+    vi.useRealTimers()
+    expect(await late).toMatchObject({code: undefined, why: expect.stringContaining('120 s')})
     const pid = Number(readFileSync(file, 'utf8'))
     const deadline = Date.now() + 10_000
     while (alive(pid) && Date.now() < deadline) await new Promise(resolve => setTimeout(resolve, 10))
