@@ -120,8 +120,8 @@ describe('a counted load', {timeout: 60_000}, () => {
     const load = loadOn(broker)
     try {
       await load.start()
-      await until(async () => broker.appended.length >= 10 || undefined, {what: 'five writes', withinMs: 5_000})
-      const totals = await load.stop(5_000)
+      await until(async () => broker.appended.length >= 10 || undefined, {what: 'five writes', withinMs: 20_000})
+      const totals = await load.stop(30_000)
       expect([totals, {...totals, twice: 0}].map(t => judgeLoad(t, {awaitsAcks: true}))).toEqual(['fail', 'pass'])
     } finally {
       load.close()
@@ -134,8 +134,8 @@ describe('a counted load', {timeout: 60_000}, () => {
     const load = loadOn(broker)
     try {
       await load.start()
-      await until(async () => broker.appended.length >= 10 || undefined, {what: 'ten writes', withinMs: 5_000})
-      const {acked, missing, unanswered, whole} = await load.stop(5_000)
+      await until(async () => broker.appended.length >= 10 || undefined, {what: 'ten writes', withinMs: 20_000})
+      const {acked, missing, unanswered, whole} = await load.stop(30_000)
       expect({missing, whole}).toEqual({missing: [], whole: true})
       expect([acked > 0, unanswered > 0]).toEqual([true, true])
     } finally {

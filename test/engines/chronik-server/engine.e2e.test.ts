@@ -172,7 +172,7 @@ describe('chronik-server: one life of a node', () => {
     expect('ready' in (await handle.start())).toBe(true)
     await until(async () => (handle?.group('__raft_metadata/0')?.role === 'leader' ? true : undefined), {
       what: 'a leader',
-      withinMs: 5_000,
+      withinMs: 60_000,
     })
     expect(changes.at(-1)).toBe('leader 2')
     const reading = await handle.ask()

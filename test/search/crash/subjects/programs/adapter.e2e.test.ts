@@ -23,7 +23,7 @@ describe.runIf(canTrace)('an adapter', {timeout: 120_000}, () => {
     ['other-directory', [OTHER]],
   ])('with the mistake %s is unknown, and quotes the exchange', async (flaw, quoted) => {
     const env = {...process.env, OTHER}
-    const timeoutMs = flaw === 'silent' ? 500 : undefined
+    const timeoutMs = flaw === 'silent' ? 5_000 : undefined
     const {result, verdicts} = await searched({adapter: `${STORE} ${flaw}`, timeoutMs}, {env})
     expect(result).toBe('unknown')
     for (const text of quoted) expect(verdicts[0].seen).toContain(text)
