@@ -5,13 +5,21 @@ import {afterAll, beforeAll, describe, expect, it} from 'vitest'
 import {statesIn} from '../helpers/logged-states.ts'
 import {Nodes, until} from '../helpers/nodes.ts'
 
-describe('three node programs', {timeout: 60_000}, () => {
+const WITHIN_MS = 20_000
+
+describe('three node programs', () => {
   let nodes: Nodes
   let kafka: Kafka
 
   beforeAll(async () => {
     nodes = await Nodes.create({
-      settings: {'segment.bytes': 64 * 1024, 'snapshot.interval.entries': 5, 'log.retention.check.interval.ms': 200},
+      settings: {
+        // With the normal timing, a stall of 150 ms can cause an election, and one of 300 ms ends a handover.
+        timing: 'calm',
+        'segment.bytes': 64 * 1024,
+        'snapshot.interval.entries': 5,
+        'log.retention.check.interval.ms': 200,
+      },
     })
     await nodes.startAll()
     await nodes.leader()
@@ -20,19 +28,19 @@ describe('three node programs', {timeout: 60_000}, () => {
       logLevel: logLevel.NOTHING,
       retry: {initialRetryTime: 30, retries: 20},
     })
-  }, 30_000)
+  })
 
   afterAll(() => nodes.remove())
 
   it('a topic created through one node is in the metadata of all', async () => {
     const admin = kafka.admin()
     await admin.connect()
-    await admin.createTopics({topics: [{topic: 'orders', numPartitions: 3}], waitForLeaders: true})
+    await admin.createTopics({topics: [{topic: 'orders', numPartitions: 3}], waitForLeaders: true, timeout: WITHIN_MS})
     await admin.disconnect()
     for (const node of [1, 2, 3])
       await until(async () => ((await nodes.state(node)).topics[0]?.name === 'orders' ? true : undefined), {
         what: `orders on n${node}`,
-        withinMs: 5_000,
+        withinMs: WITHIN_MS,
       })
   })
 
@@ -60,7 +68,7 @@ describe('three node programs', {timeout: 60_000}, () => {
           ? true
           : undefined
       },
-      {what: 'the killed node has caught up', withinMs: 10_000},
+      {what: 'the killed node has caught up', withinMs: WITHIN_MS},
     )
     const consumer = kafka.consumer({groupId: 'readers'})
     await consumer.connect()
@@ -96,7 +104,7 @@ describe('three node programs', {timeout: 60_000}, () => {
     }
     const state = await until(
       async () => (await nodes.state(leader)).partitions.find(p => p.topic === 'orders' && p.highWatermark === 100),
-      {what: '100 records in orders/0', withinMs: 5_000},
+      {what: '100 records in orders/0', withinMs: WITHIN_MS},
     )
     expect(state.replicas).toHaveLength(3)
   })
@@ -111,6 +119,7 @@ describe('three node programs', {timeout: 60_000}, () => {
         {topic: 'kept', numPartitions: 1, configEntries: [...configEntries, {name: 'retention.bytes', value: '9000'}]},
       ],
       waitForLeaders: true,
+      timeout: WITHIN_MS,
     })
     const producer = kafka.producer()
     await producer.connect()
@@ -122,16 +131,20 @@ describe('three node programs', {timeout: 60_000}, () => {
     expect(await low('cut')).toBe(0)
     await admin.deleteTopicRecords({topic: 'cut', partitions: [{partition: 0, offset: '20'}]})
     expect(await low('cut')).toBe(20)
-    await until(async () => ((await low('kept')) >= 15 ? true : undefined), {what: 'retention.bytes', withinMs: 5_000})
+    await until(async () => ((await low('kept')) >= 15 ? true : undefined), {
+      what: 'retention.bytes',
+      withinMs: WITHIN_MS,
+    })
     const kept = await low('kept')
     const firstSegments = () =>
       [1, 2, 3].flatMap(n => ['cut', 'kept'].map(t => join(nodes.config(n).dataDir, 'wal', t, '0', 'wal_0_0.log')))
     await until(async () => (firstSegments().some(existsSync) ? undefined : true), {
       what: 'the first segments are removed',
-      withinMs: 5_000,
+      withinMs: WITHIN_MS,
     })
     await Promise.all([1, 2, 3].map(n => nodes.end(n, 'SIGKILL')))
     await nodes.startAll()
+    await nodes.leader()
     for (const topic of ['cut', 'kept']) await nodes.leader(`${topic}/0`)
     expect(await low('cut')).toBe(20)
     expect(await low('kept')).toBeGreaterThanOrEqual(kept)
@@ -141,7 +154,7 @@ describe('three node programs', {timeout: 60_000}, () => {
     for (const group of ['cut/0', 'kept/0'])
       await until(async () => ((await hashes(group)).size === 1 ? true : undefined), {
         what: `one state of ${group}`,
-        withinMs: 5_000,
+        withinMs: WITHIN_MS,
       })
     expect((await nodes.group(1, 'cut/0'))?.recovery?.snapshotIndex).toBeGreaterThan(0)
   })

@@ -5,7 +5,8 @@ describe('topics, produce and consume from the command line', {timeout: 60_000},
   const home = new Home()
 
   beforeAll(async () => {
-    await home.ok('cluster', 'up', '--new-ports')
+    // With the normal timing, a stall of 150 ms can replace the leader that a test has just looked up.
+    await home.ok('cluster', 'up', '--new-ports', '--set', 'timing=calm')
   }, 60_000)
 
   afterAll(() => home.remove(), 60_000)

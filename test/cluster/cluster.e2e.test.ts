@@ -13,7 +13,8 @@ describe('a cluster from the command line', {timeout: 90_000}, () => {
   const states = async () => (await snapshot()).nodes.map(({state}) => state)
 
   beforeAll(async () => {
-    await home.ok('cluster', 'up', '--new-ports')
+    // With the normal timing, a stall of 150 ms can replace the leader that a test has just looked up.
+    await home.ok('cluster', 'up', '--new-ports', '--set', 'timing=calm')
     await home.ok('topic', 'create', 'orders', '--partitions', '2')
     expect((await home.run(['produce', 'orders', '--acks', 'all'], {input: 'a\nb\n'})).code).toBe(0)
   }, 60_000)
