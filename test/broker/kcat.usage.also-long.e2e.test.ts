@@ -68,13 +68,16 @@ describe.skipIf(!present)(`kcat${present ? '' : ' (skipped: kcat is not installe
   it('lists brokers and topics alike from each node', async () => {
     await produce('listed', ['x'])
     for (const broker of nodes.bootstrap) {
-      const done = await kcat(['-L', '-J', '-b', broker])
-      const seen = JSON.parse(done.out) as {
-        brokers: Array<{id: number}>
-        topics: Array<{topic: string; partitions: unknown[]}>
+      const listed = async () => {
+        const done = await kcat(['-L', '-J', '-b', broker])
+        const seen = JSON.parse(done.out) as {
+          brokers: Array<{id: number}>
+          topics: Array<{topic: string; partitions: unknown[]}>
+        }
+        return [seen.brokers.map(b => b.id).sort(), seen.topics.find(t => t.topic === 'listed')?.partitions.length]
       }
-      expect(seen.brokers.map(b => b.id).sort()).toEqual([1, 2, 3])
-      expect(seen.topics.find(t => t.topic === 'listed')?.partitions).toHaveLength(3)
+      // The topic was created by a majority, which need not include this node.
+      await expect.poll(listed, {timeout: 30_000}).toEqual([[1, 2, 3], 3])
     }
   })
 

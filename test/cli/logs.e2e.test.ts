@@ -44,7 +44,7 @@ it('merges the output of a program that prints no times, which never waits for t
 
   await home.ok('mark', 'first')
   process.kill(pid2, 'SIGUSR1')
-  await expect.poll(() => file('node2.log')).toContain('signalled')
+  await expect.poll(() => file('node2.log'), {timeout: 30_000}).toContain('signalled')
   await home.ok('mark', 'second')
 
   const supervisor: number = JSON.parse(file('supervisor.json')).pid

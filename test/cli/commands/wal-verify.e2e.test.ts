@@ -142,12 +142,12 @@ describe('wal verify', () => {
   })
 
   it('a file that grows between two reads is open, not torn', async () => {
-    const bytes = valid().bytes()
-    const dir = file('growing', bytes.subarray(0, 2600))
+    const dir = file('growing', Buffer.concat([valid().bytes(), new Uint8Array(40)]))
     const path = join(dir, 'wal_0_0.log')
+    // The command runs in this process, so this timer always fires during its pause between the reads.
     const writing = setInterval(() => appendFileSync(path, new Uint8Array(1)), 5)
     try {
-      const {stdout} = await spawning.ok('wal', 'verify', '--strict', dir)
+      const {stdout} = await home.ok('wal', 'verify', '--strict', dir)
       expect(stdout).toMatch(/^open /m)
     } finally {
       clearInterval(writing)

@@ -182,9 +182,9 @@ describe.runIf(hasClock).concurrent('the clock', () => {
   it("leaves the user's budgets in real time", async () => {
     const {real, skipped} = await inHost(`
       const fromMs = realMs()
-      const skipped = await skippedIn(() => new Promise(resolve => afterRealMs(500, resolve)))
+      const skipped = await skippedIn(() => new Promise(resolve => afterRealMs(3_000, resolve)))
       return {real: realMs() - fromMs, skipped}`)
-    expect(real).toBeGreaterThan(498)
+    expect(real).toBeGreaterThan(2_998)
     expect(skipped).toBeGreaterThan(0)
   })
 

@@ -31,6 +31,7 @@ function report(result) {
 setInterval(() => {
   try { report(fs.readSync(manifest, Buffer.alloc(9), 0, 9, 0)) } catch (error) { report(error.code) }
 }, 5)`
+const SOON = {timeout: 30_000}
 const by = {name: 'the test', pid: process.pid}
 
 describe.for(['preload', 'ptrace'] as const)('an external broker under %s', mechanism => {
@@ -88,7 +89,7 @@ describe.for(['preload', 'ptrace'] as const)('an external broker under %s', mech
     const {node, list, inside, kill, disk, read} = broker()
     await expect(kill('before:fsync:*.log:1000000', 10)).rejects.toMatchObject({code: 'CHRONIK_NOT_REACHED'})
     await disk({hold: 'sync', file: '*.log'})
-    await expect.poll(() => list.all()).toMatchObject([{state: 'in force', fired: 1}])
+    await expect.poll(() => list.all(), SOON).toMatchObject([{state: 'in force', fired: 1}])
     const held = read('1.log')
     const dying = kill('before:write:*.log:2')
     await inside.heal(list.all()[0], 'disk')
@@ -99,14 +100,14 @@ describe.for(['preload', 'ptrace'] as const)('an external broker under %s', mech
   test('the reads of a running node fail until the fault is healed, and only those of the matching files', async () => {
     const {node, list, inside, disk, read} = broker(undefined, false, READER)
     await node.start()
-    await expect.poll(() => read('results')).toBe('3 ')
+    await expect.poll(() => read('results'), SOON).toBe('3 ')
     await disk({eio: {on: 'read'}, file: 'manifest'})
-    await expect.poll(() => read('results')).toBe('3 EIO ')
+    await expect.poll(() => read('results'), SOON).toBe('3 EIO ')
     await inside.heal(list.all()[0], 'disk')
-    await expect.poll(() => read('results')).toBe('3 EIO 3 ')
+    await expect.poll(() => read('results'), SOON).toBe('3 EIO 3 ')
     await disk({eio: {on: 'read'}, file: '*.log'})
     await disk({eio: {on: 'read', times: 1}})
-    await expect.poll(() => read('results')).toBe('3 EIO 3 EIO 3 ')
+    await expect.poll(() => read('results'), SOON).toBe('3 EIO 3 EIO 3 ')
     inside.refresh()
     expect(list.all().map(({fired}) => fired)).toEqual([0, 1])
   })

@@ -54,13 +54,18 @@ for _ in range(3): threading.Thread(target=work).start()`
     async alive(pid) {
       const tracer = readHeader(m.side).pid
       expect(kernelText(`/proc/${tracer}/cmdline`)).not.toContain('threading')
+      // Threads also look stopped while their tracer waits for a CPU. It has delivered the signal once it sleeps.
+      const isAtRest = (): boolean => {
+        const status = () => kernelText(`/proc/${tracer}/status`).match(/^(State|voluntary_ctxt_switches):.*/gm)
+        const before = String(status())
+        return /^State:\sS/.test(before) && isStopped({pid}) && String(status()) === before
+      }
       for (let round = 0; round < 3; round++) {
         const before = size()
         await signalTree(pid, 'SIGCONT')
         await expect.poll(size, SOON).toBeGreaterThan(before + 100)
         await signalTree(pid, 'SIGSTOP')
-        await expect.poll(() => isStopped({pid}), SOON).toBe(true)
-        // The main thread also looks stopped while the tracer has yet to deliver the signal.
+        await expect.poll(isAtRest, SOON).toBe(true)
         await expect.poll(growthDuringCheck, SOON).toBe(0)
         const paused = size()
         // This takes long enough for hundreds of writes. Each thread may still finish one.
