@@ -103,8 +103,9 @@ export class Incidents {
       // Without that node, most of the further steps would only wait for their time limits. After damage, the
       // checks of an incident leave out the exits.
       hasFailed: () => {
-        const hasDamage = this.#damaged.size > 0 || injector.damaged.size > 0
-        return !hasDamage && (evidence.exits.slice(earlierExits).some(isUnexpectedExit) || this.#states.isBroken())
+        if (this.#damaged.size > 0 || injector.damaged.size > 0) return false
+        const hasExit = evidence.exits.slice(earlierExits).some(isUnexpectedExit)
+        return hasExit || (!injector.hasConcurrentSteps && this.#states.isBroken())
       },
     })
     await this.beginRecording()
@@ -117,9 +118,14 @@ export class Incidents {
       if (injector.afterRapidFailure) return {...outcome, ...injector.afterRapidFailure, isHealthy: false}
 
       const {hasUnfinishedChange} = injector
-      if (this.#damaged.size === 0 && this.#states.isBroken())
-        return {...outcome, ...(await this.#endAfterBrokenInvariant()), isHealthy: false}
       const {check, now} = run
+      if (this.#damaged.size === 0 && this.#states.isBroken()) {
+        if (this.#states.isStillBroken())
+          return {...outcome, ...(await this.#endAfterBrokenInvariant()), isHealthy: false}
+        check.that('all faults of the incident are injected', undefined, {
+          seen: "it has ended early, because the nodes' states seemed to break an invariant",
+        })
+      }
       const found = run.found.bind(run)
       const waiting = {
         cluster,

@@ -97,6 +97,11 @@ export class Injector {
     this.#context.signal.throwIfAborted()
   }
 
+  /** The faults of such steps are recorded only when they end. */
+  get hasConcurrentSteps(): boolean {
+    return this.#concurrent.length > 0
+  }
+
   #leaveRunning(work: Promise<unknown>): void {
     // `end` reports the error.
     work.catch(() => undefined)

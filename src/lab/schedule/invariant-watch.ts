@@ -26,4 +26,10 @@ export class InvariantWatch {
     this.#nextAtMs = beganMs + (realMs() - beganMs) / TIME_SHARE
     return this.#isBroken
   }
+
+  /** Checks all reports again, because later evidence, such as that of a replaced node, may explain an earlier one. */
+  isStillBroken(): boolean {
+    this.#isBroken &&= this.#check()
+    return this.#isBroken
+  }
 }
