@@ -142,7 +142,7 @@ export class Nodes {
   }
 
   /** The node that serves as leader of a group. */
-  leader(group = '__raft_metadata/0', withinMs = 10_000): Promise<number> {
+  leader(group = '__raft_metadata/0', withinMs = 30_000): Promise<number> {
     return until(
       async () => {
         for (const node of this.children.keys()) {

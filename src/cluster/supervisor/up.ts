@@ -1,4 +1,4 @@
-import {closeSync, realpathSync} from 'node:fs'
+import {closeSync, realpathSync, rmSync} from 'node:fs'
 import {dirname, join} from 'node:path'
 import {createInterface} from 'node:readline'
 import type {Requester} from '../../base/contracts/action.ts'
@@ -149,7 +149,11 @@ export async function scratch(
   const notes: string[] = []
   const messages = await withStartLimit(request, who, signal =>
     startSupervisor(supervisorOptions, {...request, signal}, notes),
-  )
+  ).catch((error: unknown) => {
+    // The supervisor removes its folder, unless it was interrupted before it had started.
+    if (r.dir === undefined && r.signal?.aborted && !lockHolder(dir)) rmSync(dir, {recursive: true, force: true})
+    throw error
+  })
   if ('busy' in messages)
     throw new ChronikError('CHRONIK_BUSY', EXIT.labState, `${dir} is in use by pid ${messages.busy.pid}.`)
   const client = await SupervisorClient.connect(messages.ready.socket, {...who, pid: process.pid})
