@@ -59,7 +59,9 @@ function hasSameBeginning(entry: CheckSignature, found: CheckSignature): boolean
     entry.step === found.step &&
     (entry.seed ?? found.seed) === found.seed &&
     includesAll(entry.callPaths ?? found.callPaths, found.callPaths) &&
-    includesAll(entry.anomalies, found.anomalies)
+    includesAll(entry.anomalies, found.anomalies) &&
+    // An exit without an error is not one of the errors that the entry lists.
+    (found.anomalies !== undefined || !entry.anomalies?.length)
   )
 }
 

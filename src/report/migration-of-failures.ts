@@ -38,6 +38,9 @@ const CHECKS_BY_HARM: Partial<Record<AnomalyHarm, readonly string[]>> = {
   timeout: ['writes-resume', 'no-transaction-hangs'],
 }
 
+/** Their steps did not say that they follow such faults. */
+const WITH_RANDOM_FAULTS: readonly string[] = ['chaos', 'session']
+
 export function findingOfStored({
   crash,
   restart,
@@ -99,7 +102,8 @@ function impliedAnomalies(verdict: NumberedVerdict): DescribedAnomaly[] {
 }
 
 /** Up to 0.7.0, only a search and random faults had findings. The others get no regression test. */
-export function withMissingFindings(steps: StepReport[], {seed, suite, cluster}: StoredReport): StepReport[] {
+export function withMissingFindings(steps: StepReport[], stored: StoredReport): StepReport[] {
+  const {cluster, request, seed, suite} = stored
   const verdicts = verdictsOf({steps})
   const isOfCluster = !cluster?.program && !cluster?.directories && !cluster?.command
   const hasOwn = verdicts.some(({finding}) => finding?.of === 'run' || finding?.of === 'faults')
@@ -108,7 +112,8 @@ export function withMissingFindings(steps: StepReport[], {seed, suite, cluster}:
   // The check of Raft's rules gave each of its failures a signature.
   const unsigned = steps.map(step => ({
     ...step,
+    ...(WITH_RANDOM_FAULTS.includes(suite) && {followsRandomFaults: true as const}),
     checks: step.checks.map(verdict => (verdict.story?.broken ? {...verdict, signature: undefined} : verdict)),
   }))
-  return withFindings(unsigned, {suite, seed, mayAccept: isOfCluster})
+  return withFindings(unsigned, {suite, seed, request, mayAccept: isOfCluster})
 }

@@ -1,11 +1,14 @@
 // Gives each group of a run's failures its finding, and accepts those that the list names.
+
 import type {AcceptedList, CheckSignature} from '../base/contracts/accepted-findings.ts'
 import type {Finding} from '../base/contracts/finding.ts'
 import type {Limit} from '../base/contracts/limits.ts'
 import {BROKEN_RULE} from '../base/contracts/raft-story.ts'
 import {distinct, groupedBy} from '../base/lists.ts'
 import {isMetBy, isOfCheck, withAcceptance} from '../checks/accepted-findings.ts'
+import {ASSERTION} from '../checks/timeouts.ts'
 import {worstLoss, worstOfStep} from '../checks/verdict.ts'
+import {optionArguments, type RunRequest} from '../lab/request.ts'
 import type {NumberedVerdict, StepReport} from '../lab/results.ts'
 import {type Failure, failuresOf, groupFailures, isOfSearch} from './failure-groups.ts'
 
@@ -20,6 +23,7 @@ const AFTER_ACCEPTED: Limit = {
 export interface RunOfFindings {
   suite: string
   seed: string
+  request?: Pick<RunRequest, 'acks' | 'powerLoss'>
   accepted?: AcceptedList
   /** False for a command that takes no list, so its findings get no signature. */
   mayAccept?: boolean
@@ -99,9 +103,9 @@ function reasonsIn(failures: readonly Failure[], run: RunOfFindings): (failure: 
  * Almost any bug can lose a write or cause a timeout. Such a finding is told from others by its suite and step, or by
  * its seed if the faults are random.
  */
-function signatureOf(failure: Failure, {seed, suite}: RunOfFindings, others: readonly Failure[] = []): CheckSignature {
+function signatureOf(failure: Failure, run: RunOfFindings, others: readonly Failure[] = []): CheckSignature {
   const {step, under, verdict} = failure
-  const anomalies = identitiesOf(verdict)
+  const anomalies = identitiesOf(failure)
   const isRandom = under !== undefined || step.followsRandomFaults === true
   const callPaths = distinct(
     (verdict.anomalies ?? []).flatMap(({facts}) => (facts.callPath ? String(facts.callPath) : [])),
@@ -111,17 +115,30 @@ function signatureOf(failure: Failure, {seed, suite}: RunOfFindings, others: rea
     check: verdict.check,
     anomalies: anomalies.length > 0 ? anomalies : undefined,
     callPaths: callPaths.length > 0 ? callPaths.sort() : undefined,
-    suite: under ? undefined : suite,
+    suite: under ? undefined : suiteOf(run),
     step: stepOf(failure),
-    seed: isRandom && !isSpecific(failure) ? seed : undefined,
+    seed: isRandom && !isSpecific(failure) ? run.seed : undefined,
     consequences: consequences.length > 0 ? consequences.sort() : undefined,
   }
 }
 
-/** All of a lab's own assertions have the same check. */
-function identitiesOf({anomalies = [], check, title}: NumberedVerdict): string[] {
-  if (check === 'lab-assertion') return [title]
-  return distinct(anomalies.flatMap(({identity = []}) => identity)).sort()
+/** These flags permit losses, or cause them, that the suite alone must not have. */
+function suiteOf({request: {acks, powerLoss} = {}, suite}: RunOfFindings): string {
+  return [suite, ...optionArguments({powerLoss, acks: acks === 'all' ? undefined : acks})].join(' ')
+}
+
+/**
+ * All of a lab's own assertions have the same check. An anomaly without an identity is named by its harm, so that an
+ * entry accepts nothing worse than it has seen. Under random faults, the seed does that unless others have identities.
+ */
+function identitiesOf({under, verdict: {anomalies = [], check, title}}: Failure): string[] {
+  const isAssertion = check === 'lab-assertion'
+  const identities = anomalies.flatMap(({identity = []}) => identity)
+  const harms = anomalies.flatMap(({harm, identity, kind}) =>
+    harm === 'timeout' || (isAssertion ? kind === ASSERTION : identity) ? [] : harm,
+  )
+  const named = under && identities.length === 0 ? [] : distinct(harms).sort()
+  return [...(isAssertion ? [title] : distinct(identities).sort()), ...named]
 }
 
 /** Does the anomaly itself tell its bug from others? */
@@ -137,7 +154,7 @@ function stepOf(failure: Failure): string | undefined {
 /** How an entry names the failure as a consequence. */
 function namesOf(failure: Failure): string[] {
   const {check} = failure.verdict
-  const identities = identitiesOf(failure.verdict)
+  const identities = identitiesOf(failure)
   const names = identities.length > 0 ? identities.map(identity => `${check}: ${identity}`) : [check]
   const step = stepOf(failure)
   return step === undefined ? names : names.map(name => `${name} (${step})`)

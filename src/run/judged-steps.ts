@@ -22,7 +22,13 @@ export function judgedSteps(run: ResolvedRun, {steps, end}: Pick<HostEvents, 'st
     }),
   }))
   const {lab, request, app} = run
-  return withFindings(withLater, {suite: lab.name, seed: request.seed, accepted: acceptedOf(run), mayAccept: !app})
+  return withFindings(withLater, {
+    suite: lab.name,
+    seed: request.seed,
+    request,
+    accepted: acceptedOf(run),
+    mayAccept: !app,
+  })
 }
 
 /** The events for the last step so far. A finding of rapid faults is shown at once, before the final read. */

@@ -42,12 +42,18 @@ export function recheck(
     if (!stored || !judged || (!check && was.check !== 'history'))
       return {was, why: 'its evidence was not stored', same: true}
     const evidence = asJudged(stored, judged)
-    const now =
+    const found =
       was.check === 'history' || !check
         ? historyVerdict(was.title, evidence, judged.about, was.again)
         : runCheck(check, evidence, judged.about, was.again)
+    const now = was.accepted && found.result === 'fail' ? asAccepted(found, was) : found
     return {was, now, same: substanceOf(now) === substanceOf(was)}
   })
+}
+
+/** The run's list has accepted this failure. */
+function asAccepted(failure: Verdict, {accepted, limit, result, warning}: Verdict): Verdict {
+  return {...failure, accepted, limit, result, warning, loss: undefined}
 }
 
 function workloadCheckOf({check, title}: Verdict, own: readonly AnyWorkload[]): Check | undefined {

@@ -2,7 +2,9 @@ import {readFileSync, writeFileSync} from 'node:fs'
 import {join} from 'node:path'
 import {describe, expect, it} from 'vitest'
 import type {AcceptedFinding, Signature} from '../../src/base/contracts/accepted-findings.ts'
-import {type Judgement, pass, worstOfStep} from '../../src/checks/verdict.ts'
+import type {AnomalyHarm} from '../../src/base/contracts/anomaly.ts'
+import {anomaly, described, type ReportedAnomaly} from '../../src/checks/anomalies/index.ts'
+import {fail, type Judgement, pass, worstOfStep} from '../../src/checks/verdict.ts'
 import type {StepReport} from '../../src/lab/results.ts'
 import {migrateReport} from '../../src/report/migration.ts'
 import {type Report, verdictsOf} from '../../src/report/report.ts'
@@ -33,6 +35,11 @@ const rule = (name: string): Checked =>
   })
 const exit = (error: string, location = 'raft.go:7', callPath?: string): Checked =>
   failed('no-unexpected-exit', {anomalies: [exitWith(error, {location, callPath})]})
+const SILENT_EXIT = anomaly('exit', {nodes: [2]}, {how: 'CRASHED (SIGSEGV)'})
+const withExits = (...anomalies: ReportedAnomaly[]): Checked => ({
+  ...fail({expected: '', anomalies}),
+  check: 'no-unexpected-exit',
+})
 const loss = {permitted: false, summary: 'LOST 3 of 9'}
 const LOST = failed('no-lost-write', {loss})
 const PASSED: Checked = {...pass({expected: '', seen: ''}), check: 'writes-resume'}
@@ -133,6 +140,8 @@ describe('an accepted finding of rapid faults', () => {
       [exit('panic: a', 'log.go:9', 'get < b')],
     ],
     ['a loss under another seed', [LOST], [LOST]],
+    ['an exit without an error', [withExits(exitWith('panic: a'))], [withExits(SILENT_EXIT)]],
+    ['such an exit beside it', [withExits(exitWith('panic: a'))], [withExits(exitWith('panic: a'), SILENT_EXIT)]],
   ])('does not hide %s', (_, known, found) => {
     const entries = [signatureOf(known)]
     expect([reportOf(known, [], runOf(entries)).exitCode, reportOf(found, [], runOf(entries, 'b2')).exitCode]).toEqual([
@@ -159,6 +168,7 @@ describe('the failures of a suite', () => {
     anomalies: one.anomalies?.map(anomaly => ({...anomaly, nodes: [node]})),
   })
   const ofWorkload = (name: string): Checked => failed(`workload-${name}`, {anomalies: [workloadAnomaly(name, 'gap')]})
+  const harming = (check: string, harm: AnomalyHarm) => failed(check, {anomalies: [described('some', harm, '')]})
   const suiteOf = (signatures?: Array<Signature | undefined>, name = 'recovery'): ResolvedRun => ({
     ...runOf(signatures, 'b2'),
     request: {suite: name, seed: 'b2', nodes: 5, plant: 'W01', set: ['unit=1ms']},
@@ -191,8 +201,8 @@ describe('the failures of a suite', () => {
     expect(found).toEqual(groups)
   })
 
-  it("name a lab's own assertion by its title, whatever its anomaly", () => {
-    expect(entriesOf([[failed('lab-assertion')]])).toMatchObject([{anomalies: ['lab-assertion']}])
+  it("name a lab's own assertion by its title and its harm", () => {
+    expect(entriesOf([[harming('lab-assertion', 'loss')]])).toMatchObject([{anomalies: ['lab-assertion', 'loss']}])
   })
 
   it('have a test with the seed and the size of the run, but not its program', () => {
@@ -206,6 +216,16 @@ describe('the failures of a suite', () => {
     ['another step', [[LOST], [PASSED]], [[PASSED], [LOST]]],
     ['a further step', [[LOST], [PASSED]], [[LOST], [LOST]]],
     ['a further finding', [[LOST], [PASSED]], [[LOST], [exit('panic: a')]]],
+    [
+      'a worse harm of a history',
+      [[PASSED], [harming('history', 'wrong result')]],
+      [[PASSED], [harming('history', 'loss')]],
+    ],
+    [
+      'a worse harm of an assertion',
+      [[PASSED], [harming('lab-assertion', 'timeout')]],
+      [[PASSED], [harming('lab-assertion', 'loss')]],
+    ],
     ['another suite', [[LOST], [PASSED]], [[LOST], [PASSED]], 'network'],
   ])('can be accepted, but not in %s', (_, known, found, suite) => {
     const entries = entriesOf(known)
@@ -213,6 +233,20 @@ describe('the failures of a suite', () => {
       ({exitCode}) => exitCode,
     )
     expect(exitCodes).toEqual([0, 1])
+  })
+
+  it.each([{powerLoss: true}, {acks: '1' as const}])('are accepted only with the flag %j of their run', flag => {
+    const withFlag = (run: ResolvedRun): ResolvedRun => ({...run, request: {...run.request, ...flag}})
+    const entries = findingsOf(suiteReport([[PASSED], [LOST]], withFlag(suiteOf()))).map(({signature}) => signature)
+    const runs = [withFlag(suiteOf(entries)), suiteOf(entries)]
+    expect(runs.map(run => suiteReport([[PASSED], [LOST]], run).exitCode)).toEqual([0, 1])
+  })
+
+  it('of a run of 0.7.0 with random faults are accepted only with its seed', () => {
+    const stored = JSON.parse(JSON.stringify(storedForm(suiteReport([[LOST]]))))
+    for (const field of ['finding', 'signature', 'anomalies']) delete stored.steps[0].checks[0][field]
+    const seeds = ['recovery', 'chaos'].map(suite => findingsOf(migrateReport({...stored, suite}))[0].signature)
+    expect(seeds).toMatchObject([{seed: undefined}, {seed: 'b2'}])
   })
 
   it('leave the suite open if an accepted one has ended it', () => {

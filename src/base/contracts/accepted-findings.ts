@@ -64,7 +64,7 @@ export interface RestartSignature {
 export interface CheckSignature {
   /** The check with which the finding begins. */
   check: string
-  /** What that check has seen, without numbers: the broken rule, the node's error, or the kinds of anomaly. */
+  /** What that check has seen, without numbers: the broken rule, the node's error, the kinds of anomaly, or harms. */
   anomalies?: string[]
   /** Of an exit: the functions on its stack, such as `save < compact < main`. An entry without it accepts all. */
   callPaths?: string[]

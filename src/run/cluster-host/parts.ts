@@ -339,7 +339,8 @@ export class LabParts {
       newRapidFaults: incidents => this.#newRapidFaults(incidents),
       deadline: this.#deadline,
       timedSteps: run.lab.isCrashSearch ? cluster.crashPoints.map(({name}) => name) : undefined,
-      hasHadNemesis: () => cluster.hasHadNemesis,
+      // The faults of a session are as arbitrary as those of a nemesis.
+      hasHadNemesis: () => cluster.hasHadNemesis || this.#session !== undefined,
       beforeStep: () => this.ruleOutUntrackedPowerLoss(),
       waits: cluster.waits,
       replicas: this.#newReplicaComparison(),
