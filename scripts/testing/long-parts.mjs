@@ -2,7 +2,7 @@
  * The files of a part run in parallel; selection.mjs finds them by their names.
  * @typedef {object} Part
  * @property {string} about
- * @property {number} minutes Roughly how long it takes beside another part. This only decides which parts start first.
+ * @property {number} minutes Roughly how long it takes on two cores. This only decides which parts start first.
  * @property {boolean} [runsAlone] No other part runs at the same time. Kafka's parts need that, because its brokers
  *   fence each other when they get too little CPU time.
  * @property {number} [workers] How many files run at once, where tests mostly wait. By default, one for each core.
@@ -14,38 +14,38 @@
 export const PARTS = {
   sweeps: {
     about: 'more seeds, crash images and corrupt inputs, and the planted bugs of the simulator',
-    minutes: 5,
+    minutes: 6,
   },
   variants: {
     about: 'the slow cases of most features: every long file whose name has no other part',
-    minutes: 14,
+    minutes: 20,
     workers: 3,
   },
   guides: {
     about: 'the slow cases of the guides and of explore; one guide runs Apache Kafka',
-    minutes: 5,
+    minutes: 2,
     runsAlone: true,
   },
   'user-programs': {
     about: 'the slow cases of adapters and engine files',
-    minutes: 5,
+    minutes: 6,
   },
   services: {
     about: 'the slow cases of verify app and of test clusters',
-    minutes: 5,
+    minutes: 3,
   },
   'raft-mistakes': {
     about: "rapid faults and Raft's events find the mistakes that are planted in a Raft server",
-    minutes: 13,
+    minutes: 9,
     records: true,
   },
   'crash-bugs': {
     about: 'the crash search finds planted bugs, and its model agrees with ext4 and XFS',
-    minutes: 10,
+    minutes: 6,
   },
   'planted-store': {
     about: 'the crash search finds the mistakes that are planted in a storage library, and passes it without them',
-    minutes: 9,
+    minutes: 6,
   },
   'no-shortcuts': {
     about: 'the crash search and rapid faults give the planted mistakes the same verdict with --no-shortcuts',
@@ -53,7 +53,7 @@ export const PARTS = {
   },
   'self-test-plants': {
     about: 'the suites find the bugs that are planted in the embedded broker',
-    minutes: 8,
+    minutes: 4,
     records: true,
   },
   'self-test-controls': {
@@ -69,61 +69,61 @@ export const PARTS = {
   },
   tooling: {
     about: 'the committed binaries match their sources, and the workflows are valid; needs micromamba',
-    minutes: 3,
+    minutes: 2,
   },
   'busy-machine': {
     about: 'no false failure with few CPUs or much load; it runs alone, because it takes the CPUs from other tests',
-    minutes: 3,
+    minutes: 1,
     runsAlone: true,
   },
   kafka: {
     about: 'Apache Kafka; needs Java and Maven',
-    minutes: 10,
+    minutes: 5,
     runsAlone: true,
   },
   brokers: {
     about: 'etcd, NATS, RabbitMQ and Consul; needs Go and micromamba',
-    minutes: 7,
+    minutes: 5,
     workers: 3,
   },
   'oldest-brokers': {
     about: 'each kind of test on the oldest supported etcd and NATS; needs Go and micromamba',
-    minutes: 7,
+    minutes: 1,
   },
   'oldest-kafka': {
     about: 'each kind of test on the oldest supported Apache Kafka; needs Java and Maven',
-    minutes: 6,
+    minutes: 2,
     runsAlone: true,
   },
   damage: {
     about: 'the predictions of wal verify against starts of the four brokers on damaged files',
-    minutes: 11,
+    minutes: 5,
     workers: 3,
   },
   remedies: {
     about: 'the steps of wal verify, carried out on the four brokers',
-    minutes: 11,
+    minutes: 5,
     workers: 4,
   },
   findings: {
     about: 'the findings in NATS, etcd, RabbitMQ and commands; needs Go, and RabbitMQ or micromamba',
-    minutes: 7,
+    minutes: 1,
     records: true,
   },
   'program-findings': {
     about: 'the findings in examples/programs; needs Go, Rust, Maven, Python, micromamba, and apt-get on Debian 12',
-    minutes: 6,
+    minutes: 2,
     downloadsWithNpm: true,
   },
   'kafka-findings': {
     about: 'the bugs of Apache Kafka in docs/findings.md; needs Java and Maven',
-    minutes: 3,
+    minutes: 1,
     records: true,
     runsAlone: true,
   },
   'kafka-durability': {
     about: 'the losses that verify durability shows on Apache Kafka, and its advice; needs Java and Maven',
-    minutes: 2,
+    minutes: 1,
     records: true,
     runsAlone: true,
   },
