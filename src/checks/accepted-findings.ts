@@ -138,11 +138,7 @@ export function withAcceptance<T extends Judgement>(
     return withLine('note', 'it cannot be accepted without a diagnosis, which tells it from other failures')
   if (reason)
     return {
-      ...withLine('why', reason),
-      result: 'not applicable',
-      warning: true,
-      accepted: reason,
-      loss: undefined,
+      ...asAccepted(withLine('why', reason), reason),
       limit: isAcceptedOnlyEverywhere(signature, list) ? ACCEPTED_EVERYWHERE : undefined,
     }
   return withLine(
@@ -151,6 +147,11 @@ export function withAcceptance<T extends Judgement>(
       ? whyNotListed(signature, list)
       : `its entry in ${list.file} needs a reason`,
   )
+}
+
+/** A failure that a list accepts for this reason. Its loss is none of the run. */
+export function asAccepted<T extends Judgement>(failure: T, reason: string): T {
+  return {...failure, result: 'not applicable', warning: true, accepted: reason, loss: undefined}
 }
 
 /** Says whether each entry that accepts this finding leaves out a list that the finding has. */

@@ -9,7 +9,7 @@ import {quoted} from '../cluster/supervisor/processes/node-panics.ts'
 /** A node that was observed for less time after a failure has had no chance to recover. */
 const OBSERVED_MS_MIN = 2_000
 
-type Observed = Pick<Evidence, 'calls' | 'readings' | 'starts' | 'exits'>
+type Observed = Pick<Evidence, 'calls' | 'readings' | 'exits'>
 
 /** Undefined: the evidence after `sinceMs` does not tell. What clients get counts more than what a node reports. */
 export function afterwardsOf(node: NodeId, sinceMs: number, evidence: Observed): string | undefined {

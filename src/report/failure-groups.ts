@@ -7,6 +7,7 @@ import {GENERATED_CALLS} from '../base/contracts/workload-names.ts'
 import type {NodeId} from '../base/ids.ts'
 import {groupedBy} from '../base/lists.ts'
 import {slug} from '../base/slug.ts'
+import {NOT_SEEN} from '../checks/timeouts.ts'
 import {isFoundBySearch} from '../checks/verdict.ts'
 import type {NumberedVerdict, StepReport} from '../lab/results.ts'
 import {incidentStepId} from '../lab/schedule/model.ts'
@@ -30,7 +31,7 @@ export type FailureGroup = [Failure, ...Failure[]]
 const NAME_WORDS_MAX = 10
 
 /** A cluster that does not recover has one or the other of these in each run. */
-const NO_RECOVERY: readonly string[] = ['no-leader', 'late-leader', 'no-writes', 'not-caught-up', 'not-seen']
+const NO_RECOVERY: readonly string[] = ['no-leader', 'late-leader', 'no-writes', 'not-caught-up', NOT_SEEN]
 
 /** The failures of these steps, the most serious first. */
 export function failuresOf(steps: readonly StepReport[]): Failure[] {

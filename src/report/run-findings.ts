@@ -5,7 +5,7 @@ import type {Finding} from '../base/contracts/finding.ts'
 import type {Limit} from '../base/contracts/limits.ts'
 import {BROKEN_RULE} from '../base/contracts/raft-story.ts'
 import {distinct, groupedBy} from '../base/lists.ts'
-import {isMetBy, isOfCheck, withAcceptance} from '../checks/accepted-findings.ts'
+import {asAccepted, isMetBy, isOfCheck, withAcceptance} from '../checks/accepted-findings.ts'
 import {ASSERTION} from '../checks/timeouts.ts'
 import {worstLoss, worstOfStep} from '../checks/verdict.ts'
 import {optionArguments, type RunRequest} from '../lab/request.ts'
@@ -47,11 +47,9 @@ export function withFindings(steps: readonly StepReport[], run: RunOfFindings): 
     const marked = {...verdict, finding: findingOf(first, others)}
     const signature = signatureOf(first, run, others)
     const lead = run.mayAccept === false ? marked : withAcceptance(marked, signature, run.accepted, () => reason)
-    const {accepted, result} = lead
+    const {accepted} = lead
     judged.set(verdict, accepted ? {...lead, limit: AFTER_ACCEPTED} : lead)
-    if (accepted)
-      for (const {verdict: other} of others)
-        judged.set(other, {...other, result, warning: true, accepted, loss: undefined})
+    if (accepted) for (const {verdict: other} of others) judged.set(other, asAccepted(other, accepted))
   }
   return steps.map(step => {
     const checks = step.checks.map(verdict => judged.get(verdict) ?? verdict)

@@ -1,5 +1,6 @@
 import {EXCUSES} from '../base/contracts/anomaly.ts'
 import {SHARED_WORKLOAD_NAMES} from '../base/contracts/workload-names.ts'
+import {asAccepted} from '../checks/accepted-findings.ts'
 import {type Check, runCheck} from '../checks/check.ts'
 import {CHECKS} from '../checks/definitions/index.ts'
 import type {Verdict} from '../checks/verdict.ts'
@@ -46,14 +47,9 @@ export function recheck(
       was.check === 'history' || !check
         ? historyVerdict(was.title, evidence, judged.about, was.again)
         : runCheck(check, evidence, judged.about, was.again)
-    const now = was.accepted && found.result === 'fail' ? asAccepted(found, was) : found
+    const now = was.accepted && found.result === 'fail' ? {...asAccepted(found, was.accepted), limit: was.limit} : found
     return {was, now, same: substanceOf(now) === substanceOf(was)}
   })
-}
-
-/** The run's list has accepted this failure. */
-function asAccepted(failure: Verdict, {accepted, limit, result, warning}: Verdict): Verdict {
-  return {...failure, accepted, limit, result, warning, loss: undefined}
 }
 
 function workloadCheckOf({check, title}: Verdict, own: readonly AnyWorkload[]): Check | undefined {

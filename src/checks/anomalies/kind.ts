@@ -19,6 +19,6 @@ export function inGroup(group: string): string {
 }
 
 /** `n1 and n2` */
-export function both([first, ...others]: readonly NodeId[]): string {
-  return [first, ...others].map(node => `n${node}`).join(' and ')
+export function both(nodes: readonly NodeId[]): string {
+  return nodes.map(node => `n${node}`).join(' and ')
 }
