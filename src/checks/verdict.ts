@@ -77,6 +77,8 @@ export interface Verdict {
   /** Details for display, in this order: disk, node, cause, see. */
   lines: VerdictLine[]
   cites: Cite[]
+  /** With `pass`: how many times the check could have failed, such as the number of writes that it has looked for. */
+  occasions?: number
   /** What the report's diagram shows. */
   entries?: FaultyEntries[]
   /** For a failure on a cluster: the events that led to it. */
@@ -232,8 +234,8 @@ export interface Parts {
   entries?: FaultyEntries[]
 }
 
-export function pass(parts: Parts): Judgement {
-  return judgement('pass', parts)
+export function pass(parts: Parts & Pick<Verdict, 'occasions'>): Judgement {
+  return {...judgement('pass', parts), occasions: parts.occasions}
 }
 
 /** `seen` and `nodes` are those of the anomalies, unless they are given. */
