@@ -472,6 +472,13 @@ void notice_new_run(void) {
   unlock_trace();
 }
 
+static int persists(const struct call *call) {
+  if (call->effect != SYNCS) return call->effect == SYNCS_ALL || (call->effect == CHANGES && call->change.syncs);
+  for (const struct sync *s = call->syncs.of; s < call->syncs.of + call->syncs.count; s++)
+    if (!s->was_synced) return 1;
+  return 0;
+}
+
 enum effect before_call(struct call *call) {
   call->borrowed = call->opened = call->emptied = -1;
   call->op.kind = NO_KIND;
@@ -482,7 +489,7 @@ enum effect before_call(struct call *call) {
   if (call->effect == NO_EFFECT || call->effect == MUST_WAIT) release(call);
   else if (call->op.kind) {
     observe_before(call);
-    if (call->effect != UNWATCHED) call->fault = fault_for(&call->op, call->effect == CHANGES ? call->change.size : 0);
+    if (call->effect != UNWATCHED) call->fault = fault_for(&call->op, call->effect == CHANGES ? call->change.size : 0, persists(call));
   }
   if (call->fault.short_bytes) shorten(call);
   call->is_omitted = !call->fault.error && !call->fault.kills_after && may_omit(call);

@@ -21,7 +21,7 @@ void will_write(struct change *c, uint64_t at, uint64_t bytes) {
   uint64_t end = at + bytes < bytes ? TO_THE_END : at + bytes;
   uint64_t synced = synced_bytes(slot, c->size);
   c->at = at;
-  c->syncs_all = c->syncs && synced == c->size && !slot->mapped && !slot->unseen && !has_images(slot, 0) && !has_images(slot, 1);
+  c->syncs_all = c->syncs && is_synced(slot, c->size);
   uint64_t allocations = local(slot)->allocations;
   save_pages(slot, c->fd, at, end, synced);
   int may_fill = local(slot)->allocations != allocations || end > synced || local(slot)->resized_generation >= slot->generation;

@@ -55,9 +55,16 @@ enum space_limit {
 
 #define KIND_BIT(kind) (1u << ((kind) - 1))
 
+/** What an operation must be, besides its kind, to match a rule. */
+enum condition {
+  ANY_OPERATION = 0,
+  ONLY_BY_OPEN = 1,    /* it has the flag BY_OPEN */
+  ONLY_PERSISTING = 2, /* a sync of changes that may be unsynced, or a write with O_DSYNC or the like */
+};
+
 struct rule {
   uint16_t action;
-  uint16_t only_by_open; /* only operations with the flag BY_OPEN match */
+  uint16_t condition;
   uint32_t kinds; /* the KIND_BIT of each `enum kind` that it matches */
   uint32_t skip;  /* matches that pass before it fires */
   uint32_t times; /* how often it fires; 0: without limit */

@@ -32,8 +32,10 @@ static int matches_path(const char *pattern, const char *path) {
   return 0;
 }
 
-static int matches(const struct rule *rule, const struct operation *op) {
-  if (!(rule->kinds & KIND_BIT(op->kind)) || (rule->only_by_open && !(op->flags & BY_OPEN))) return 0;
+static int matches(const struct rule *rule, const struct operation *op, int persists) {
+  if (!(rule->kinds & KIND_BIT(op->kind))) return 0;
+  if (rule->condition == ONLY_BY_OPEN && !(op->flags & BY_OPEN)) return 0;
+  if (rule->condition == ONLY_PERSISTING && !persists) return 0;
   return !*rule->pattern || matches_path(rule->pattern, op->path) || matches_path(rule->pattern, op->to);
 }
 
@@ -69,14 +71,14 @@ static int has_given_up(const struct operation *op) {
   return refused.times >= REPEATS_MAX || (refused.times && (op->at != refused.at || op->length != refused.length));
 }
 
-struct fault fault_for(const struct operation *op, uint64_t size) {
+struct fault fault_for(const struct operation *op, uint64_t size, int persists) {
   struct control *it = control();
   struct fault fault = {0};
   uint64_t growth = growth_of(op, size);
   lock(&rules_lock);
   for (struct rule *rule = it->rules; rule < it->rules + RULES; rule++) {
     enum action action = __atomic_load_n(&rule->action, __ATOMIC_ACQUIRE);
-    if (action == NO_ACTION || !matches(rule, op) || !is_due(rule)) continue;
+    if (action == NO_ACTION || !matches(rule, op, persists) || !is_due(rule)) continue;
     if (action == LIMIT && (fault.error || !limit(rule, op, growth, &fault))) continue;
     if (!rule->fired) record_hit(op, rule - it->rules);
     __atomic_add_fetch(&rule->fired, 1, __ATOMIC_RELEASE);

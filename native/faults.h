@@ -14,8 +14,8 @@ struct fault {
   struct rule *hold;
 };
 
-/** `size`: the length of the operation's file. */
-struct fault fault_for(const struct operation *op, uint64_t size);
+/** `size`: the length of the operation's file. `persists`: it meets the condition ONLY_PERSISTING. */
+struct fault fault_for(const struct operation *op, uint64_t size, int persists);
 /** Whether a rule applies to reads or opens. */
 int has_rule_for_reads(void);
 int is_delayed(const struct fault *fault);

@@ -19,6 +19,10 @@ static struct commit commit_now(void) { return (struct commit){last_change(), 0}
 
 static uint64_t later(uint64_t a, uint64_t b) { return a > b ? a : b; }
 
+int is_synced(struct slot *slot, uint64_t size) {
+  return synced_bytes(slot, size) == size && !slot->mapped && !slot->unseen && !has_images(slot, 0) && !has_images(slot, 1);
+}
+
 struct commit commit_of(struct slot *slot, int syncs_inode) {
   struct local *it = local(slot);
   /* When a write through a mapping or past the library was made is not known. */
@@ -119,6 +123,7 @@ int will_sync(struct sync *s, int fd, uint64_t from, uint64_t to, int syncs_inod
     return 0;
   }
   s->commit = commit_of(s->slot, syncs_inode);
+  s->was_synced = is_synced(s->slot, file.size);
   sync_begins(s, fd, file.size, from, to);
   unlock(&local(s->slot)->lock);
   return 1;

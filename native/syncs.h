@@ -11,6 +11,7 @@ struct commit {
 struct sync {
   struct slot *slot; /* 0: a directory */
   int fd, is_whole;
+  int was_synced; /* the file had no unsynced data when the sync began */
   uint64_t ino, from, to, generation, first, allocations;
   struct commit commit;
 };
@@ -32,6 +33,8 @@ void has_synced_all(struct sync_all *s, long result);
 
 /* The rest is for the other parts of the journal. */
 
+/** Whether a file of this length certainly has no unsynced data. The slot is locked. */
+int is_synced(struct slot *slot, uint64_t size);
 /** What a sync of this file commits. The slot is locked. */
 struct commit commit_of(struct slot *slot, int syncs_inode);
 void has_committed(struct commit commit);

@@ -266,14 +266,15 @@ export interface CrashPoints<Port extends string = never> {
 /** For a program that wraps its own file operations. chronik then needs no tracer for them, which macOS lacks. */
 export interface SimulatedDisk<Port extends string = never> {
   /**
-   * Replaces the faults of a running node's disk: `roomBytes`, `eio` and `syncDelayMs`. It returns what the node
-   * measures afterwards, which confirms them.
+   * Replaces the faults of a running node's disk: `roomBytes`, `eio`, `syncDelayMs` and `holdsSyncs`. It returns what
+   * the node measures afterwards, which confirms them. `heldSyncs` is the number of fsyncs that are waiting; chronik
+   * repeats the call until there is one.
    */
   setFaults(
     node: EngineNode<Port>,
     faults: DiskFaults,
     options: {signal: AbortSignal},
-  ): Awaitable<{freeBytes: number; syncMs?: number}>
+  ): Awaitable<{freeBytes: number; syncMs?: number; heldSyncs?: number}>
   /** After a kill, reverts what `node.unsyncedDir` lists: `all` of it, or a part that depends only on `seed`. */
   losePower(node: EngineNode<Port>, options: {seed: string; all: boolean}): PowerLoss
 }

@@ -70,7 +70,7 @@ export interface EngineRepair {
 
 /** What a node measures after it has injected a fault. */
 export interface Measured {
-  disk: {freeBytes: number; syncMs?: number}
+  disk: {freeBytes: number; syncMs?: number; heldSyncs?: number}
   clock: {wallMs: number}
   point: unknown
 }

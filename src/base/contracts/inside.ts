@@ -20,6 +20,8 @@ export interface DiskFaults {
   eio?: {on: 'read' | 'write' | 'sync'; times?: number}
   /** Extra latency (ms) of every fsync. */
   syncDelayMs?: number
+  /** Every fsync of unsynced data waits until the fault is healed, and so does every write with O_DSYNC. */
+  holdsSyncs?: boolean
   /** Extra latency (ms) of every write. This and the following fields are for external brokers only. */
   writeDelayMs?: number
   /** The next such call waits until the fault is healed. */
@@ -34,7 +36,7 @@ export function causesErrors({eio, roomBytes}: DiskFaults): boolean {
 
 /** The node's immediate measurement of its disk or clock, which confirms the fault. */
 export interface InsideResponses {
-  disk: {freeBytes: number; syncMs?: number; trouble: DiskFaults}
+  disk: {freeBytes: number; syncMs?: number; heldSyncs?: number; trouble: DiskFaults}
   clock: {wallMs: number; monotonicMs: number}
   point: {armed: string | null}
 }

@@ -14,6 +14,8 @@ export interface DiskTrouble {
   eio?: DiskError
   /** The delay added to every sync. */
   syncDelayMs?: number
+  /** Every sync waits until this is removed. */
+  holdsSyncs?: boolean
 }
 
 export interface DiskError {
@@ -30,6 +32,8 @@ export class FaultyDisk implements Disk {
   readonly #disk: Disk
   readonly #clock: Clock
   #faults: DiskTrouble = {}
+  /** Each releases a sync that is held. */
+  readonly #held: Array<() => void> = []
 
   constructor(disk: Disk, clock: Clock) {
     this.#disk = disk
@@ -41,15 +45,20 @@ export class FaultyDisk implements Disk {
     return this.#faults
   }
 
+  get heldSyncs(): number {
+    return this.#held.length
+  }
+
   /** No fault is set, so appends and syncs go straight to the underlying disk. */
   get #isHealthy(): boolean {
-    const {eio, roomBytes, syncDelayMs} = this.#faults
-    return !eio && !syncDelayMs && roomBytes === undefined
+    const {eio, holdsSyncs, roomBytes, syncDelayMs} = this.#faults
+    return !eio && !holdsSyncs && !syncDelayMs && roomBytes === undefined
   }
 
   /** Replaces the current faults. */
   set(trouble: DiskTrouble): void {
     this.#faults = {...trouble, eio: trouble.eio && {...trouble.eio}}
+    if (!trouble.holdsSyncs) for (const release of this.#held.splice(0)) release()
   }
 
   async open(path: string, mode: 'create' | 'append' | 'read'): Promise<DiskFile> {
@@ -140,6 +149,7 @@ export class FaultyDisk implements Disk {
   async #syncWait(path: string): Promise<void> {
     const {syncDelayMs = 0} = this.#faults
     if (syncDelayMs > 0) await pause(this.#clock, syncDelayMs)
+    if (this.#faults.holdsSyncs) await new Promise<void>(release => this.#held.push(release))
     this.#mayFail('sync', path)
   }
 

@@ -30,6 +30,7 @@ export async function injectFault(
     case 'disk': {
       at.disk.set(request.trouble)
       const freeBytes = await at.disk.freeBytes()
+      if (request.trouble.holdsSyncs) return {freeBytes, heldSyncs: at.disk.heldSyncs, trouble: at.disk.trouble}
       if (request.trouble.syncDelayMs === undefined) return {freeBytes, trouble: at.disk.trouble}
       const begun = at.clock.monotonicMs()
       await at.disk.syncDir('.')

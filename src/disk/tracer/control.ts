@@ -33,6 +33,8 @@ export interface FaultRule {
   kinds: readonly OperationKind[]
   /** Only truncations by O_TRUNC match. */
   byOpen?: boolean
+  /** Only syncs that have something to sync match, and writes with O_DSYNC or the like. */
+  isPersisting?: boolean
   /** A glob for the last components of a path. `*` and `?` do not match a slash, and `**` does. Default: any file. */
   pattern?: string
   /** The number of matches that pass first. */
@@ -91,7 +93,9 @@ const UNRECORDED: ReadonlyArray<(file: string) => string> = [
 
 export const IO_URING_REFUSED =
   'io_uring_setup was refused with ENOSYS, because chronik cannot see the writes of a ring'
-const RULE = {byOpen: 2, kinds: 4, skip: 8, times: 12, value: 16, fired: 24, pattern: 28}
+/** The values of `enum condition`. */
+const CONDITION = {any: 0, byOpen: 1, isPersisting: 2}
+const RULE = {condition: 2, kinds: 4, skip: 8, times: 12, value: 16, fired: 24, pattern: 28}
 
 /** The trace and the injected faults of one node. Rules take effect at once, and outlast its process. */
 export class TraceControl {
@@ -261,7 +265,7 @@ export class TraceControl {
     const bytes = Buffer.alloc(RULE_BYTES)
     const kinds = rule.kinds.reduce((bits, kind) => bits | (1 << OPERATION_KINDS.indexOf(kind)), 0)
     bytes.writeInt32LE(kinds, RULE.kinds)
-    bytes.writeUInt16LE(Number(rule.byOpen ?? false), RULE.byOpen)
+    bytes.writeUInt16LE(CONDITION[rule.byOpen ? 'byOpen' : rule.isPersisting ? 'isPersisting' : 'any'], RULE.condition)
     for (const field of ['skip', 'times', 'value'] as const) bytes.writeUInt32LE(rule[field] ?? 0, RULE[field])
     encodeName(rule.pattern ?? '').copy(bytes, RULE.pattern, 0, PATTERN_BYTES_MAX)
     writeAt(this.#path, at, bytes)

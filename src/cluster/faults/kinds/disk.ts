@@ -5,11 +5,11 @@ import {oneOf} from '../../../base/random.ts'
 import {shellWord} from '../../../base/shell-word.ts'
 import {durationFlag, selectorFlags} from '../arguments.ts'
 import type {ActionDefinition, DrawContext, FaultType} from '../definition.ts'
-import {integer, maybeMs, maybeText, who} from '../fields.ts'
+import {integer, maybeFlag, maybeMs, maybeText, who} from '../fields.ts'
 
 const SYNC_DELAY_MS_MAX = 300
 
-/** Makes the disk of running nodes full, failing or slow, or holds one call. */
+/** Makes the disk of running nodes full, failing or slow, or holds its calls. */
 export interface DiskAction {
   do: 'disk'
   who: Selector
@@ -34,6 +34,7 @@ export const disk: ActionDefinition<DiskAction> & FaultType<DiskAction, 'disk'> 
       syncDelayMs: maybeMs,
       writeDelayMs: maybeMs,
       hold: z.optional(z.enum(['write', 'sync'])),
+      holdsSyncs: maybeFlag,
       file: maybeText,
     }),
     forMs: maybeMs,
@@ -57,7 +58,9 @@ export const disk: ActionDefinition<DiskAction> & FaultType<DiskAction, 'disk'> 
   }),
 }
 
-function commandOf({eio, hold, syncDelayMs, writeDelayMs}: DiskFaults): Array<string | false | undefined> {
+function commandOf(faults: DiskFaults): Array<string | false | undefined> {
+  const {eio, hold, holdsSyncs, syncDelayMs, writeDelayMs} = faults
+  if (holdsSyncs) return ['hold', '--every-sync']
   if (eio) return ['eio', `--on ${eio.on}`, eio.times === 1 && '--once']
   if (hold) return ['hold', `--on ${hold}`]
   if (syncDelayMs !== undefined) return ['slow', durationFlag('by', syncDelayMs)]

@@ -128,7 +128,8 @@ export class FileRules {
 }
 
 /** Throws for an invalid file pattern. */
-export function diskRules({eio, file, hold, roomBytes, syncDelayMs, writeDelayMs}: DiskFaults): FaultRule[] {
+export function diskRules(faults: DiskFaults): FaultRule[] {
+  const {eio, file, hold, holdsSyncs, roomBytes, syncDelayMs, writeDelayMs} = faults
   const rules: FaultRule[] = []
   if (eio) rules.push({action: 'fail', kinds: KINDS[eio.on], value: constants.errno.EIO, times: eio.times})
   if (roomBytes !== undefined)
@@ -136,6 +137,7 @@ export function diskRules({eio, file, hold, roomBytes, syncDelayMs, writeDelayMs
   if (syncDelayMs !== undefined) rules.push({action: 'delay', kinds: KINDS.sync, value: syncDelayMs})
   if (writeDelayMs !== undefined) rules.push({action: 'delay', kinds: KINDS.write, value: writeDelayMs})
   if (hold) rules.push({action: 'hold', kinds: KINDS[hold], times: 1})
+  if (holdsSyncs) rules.push({action: 'hold', kinds: [...KINDS.sync, 'sync', 'write'], isPersisting: true})
   const pattern = file === undefined ? undefined : parseFilePattern(file)
   return rules.map(rule => ({...rule, pattern}))
 }

@@ -48,6 +48,7 @@ export class InsideFaults {
     const what = request.call === 'clock' ? describeClock(request) : describeDisk(request.trouble)
     if (request.call === 'disk') requireSupport(request.trouble, who)
     const done: ActionOutcome = {did: [], facts: []}
+    const holdsSyncs = request.call === 'disk' && request.trouble.holdsSyncs === true
     // In parallel, because confirming a slow disk takes as long as its delay.
     const begun = who.map(n => {
       const {node} = n.config
@@ -57,22 +58,26 @@ export class InsideFaults {
         () => ({inside: request}),
       )
       // Confirmed per node, so that one node's refusal leaves no other fault unconfirmed.
-      const confirming = this.#apply(n, fault, request).catch((error: unknown) => {
+      const confirming = this.#apply(n, fault, request, {awaitsHit: !holdsSyncs}).catch((error: unknown) => {
         this.#faults.healed(fault, 'the node did not apply it')
         throw error
       })
       return {node, fault, confirming}
     })
     const reported = await Promise.allSettled(begun.map(b => b.confirming))
-    for (const [i, {node, fault}] of begun.entries()) {
-      const result = reported[i]
+    const evidence = reported.map(result => {
       if (result.status === 'rejected') throw result.reason
-      const seen = result.value
+      return result.value
+    })
+    const afterMs = holdsSyncs ? await this.#awaitHeldSync(begun.map(({fault}) => fault)) : undefined
+    for (const [i, {node, fault}] of begun.entries()) {
+      const seen = holdsSyncs && fault.state === 'in force' ? {seen: fault.proof ?? ''} : evidence[i]
       done.did.push({
         node,
         outcome: 'missing' in seen ? 'unconfirmed' : 'applied',
         effect: action.do === 'clock' ? 'clock moved' : `disk ${what}`,
         event: fault.event,
+        ...(afterMs === undefined ? {} : {afterMs}),
         ...('missing' in seen ? {note: 'not confirmed'} : {}),
       })
       done.facts.push(
@@ -83,7 +88,27 @@ export class InsideFaults {
     return done
   }
 
-  async #apply(n: NodeHandle, fault: Fault, request: InsideRequest): Promise<Evidence> {
+  /**
+   * Waits until one of these armed faults has held an fsync, and returns how long that took. The other nodes may never
+   * get to theirs, as when a leader syncs its log before it sends the entries.
+   */
+  async #awaitHeldSync(faults: readonly Fault[]): Promise<number> {
+    const armedMs = performance.now()
+    const hasHeld = async (fault: Fault): Promise<boolean> => {
+      const [node] = fault.nodes
+      const isSimulated = !this.#armed.has(fault) && this.#node(node).running
+      const found = isSimulated && fault.state !== 'in force' ? await this.#report(node, 'disk') : undefined
+      if (found && 'seen' in found) this.#faults.proven(fault, found.seen)
+      return fault.state === 'in force'
+    }
+    await timeoutClock.until(async () => {
+      this.refresh()
+      return (await Promise.all(faults.map(hasHeld))).includes(true)
+    }, FIRST_HIT)
+    return performance.now() - armedMs
+  }
+
+  async #apply(n: NodeHandle, fault: Fault, request: InsideRequest, o: {awaitsHit: boolean}): Promise<Evidence> {
     if (request.call !== 'disk' || !n.fileRules) {
       const seen = await this.#report(n.config.node, request.call)
       this.#faults.proven(fault, 'seen' in seen ? seen.seen : undefined, 'missing' in seen ? seen.missing : '')
@@ -93,7 +118,7 @@ export class InsideFaults {
     const rules = n.fileRules.injectDisk(request.trouble)
     this.#armed.set(fault, rules)
     this.#refreshing ??= setInterval(() => this.refresh(), REFRESH_MS).unref()
-    await timeoutClock.until(() => rules.status().fired > 0 || !n.running, FIRST_HIT)
+    if (o.awaitsHit) await timeoutClock.until(() => rules.status().fired > 0 || !n.running, FIRST_HIT)
     this.refresh()
     if (fault.proof) return {seen: fault.proof}
     const missing = n.running ? 'armed, but no file operation has matched yet' : 'its process exited'
@@ -161,9 +186,10 @@ export class InsideFaults {
       return {seen: `${reads}, ${offset}${rate === 1 ? '' : `, and runs at ${rate} times its speed`}`}
     }
     const trouble: DiskFaults = Object.assign({}, ...requests.map(o => (o.call === 'disk' ? o.trouble : {})))
-    const {freeBytes, syncMs} = await n.inject({call: 'disk', trouble})
+    const {freeBytes, heldSyncs, syncMs} = await n.inject({call: 'disk', trouble})
     if (trouble.roomBytes !== undefined && freeBytes > trouble.roomBytes)
       return {missing: `n${node} has ${freeBytes} bytes free`}
+    if (trouble.holdsSyncs) return heldSyncs ? {seen: 'an fsync is held'} : {missing: 'no fsync has been held yet'}
     if (trouble.syncDelayMs !== undefined && (syncMs ?? 0) + 1 < trouble.syncDelayMs)
       return {missing: `an fsync took ${Math.round(syncMs ?? 0)} ms`}
     return {
@@ -192,11 +218,12 @@ function moved(byMs: number): string {
 function requireSupport(faults: DiskFaults, who: readonly NodeHandle[]): void {
   if (who.every(n => n.fileRules)) return void diskRules(faults)
   if ((faults.file ?? faults.hold ?? faults.writeDelayMs) === undefined) return
-  const message = 'Not supported: a simulated disk has no file patterns, held calls or delayed writes.'
+  const message = 'Not supported: a simulated disk has no file patterns, single held calls or delayed writes.'
   throw new ChronikError('CHRONIK_NOT_APPLICABLE', EXIT.labState, message)
 }
 
-function describeDisk({eio, file, hold, roomBytes, syncDelayMs, writeDelayMs}: DiskFaults): string {
+function describeDisk(faults: DiskFaults): string {
+  const {eio, file, hold, holdsSyncs, roomBytes, syncDelayMs, writeDelayMs} = faults
   return [
     roomBytes === undefined ? '' : 'full',
     eio
@@ -205,6 +232,7 @@ function describeDisk({eio, file, hold, roomBytes, syncDelayMs, writeDelayMs}: D
     syncDelayMs === undefined ? '' : `fsync delayed by ${syncDelayMs} ms`,
     writeDelayMs === undefined ? '' : `write delayed by ${writeDelayMs} ms`,
     hold ? `one ${hold === 'sync' ? 'fsync' : hold} held` : '',
+    holdsSyncs ? 'every fsync held' : '',
     file === undefined ? '' : `only ${file}`,
   ]
     .filter(Boolean)
