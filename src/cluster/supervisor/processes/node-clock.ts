@@ -12,6 +12,7 @@ import {
 } from '../../../base/io/node/shared-clock.ts'
 import {tracerPath} from '../../../disk/tracer/tracer-path.ts'
 import {hasListener, portOwner} from './port-owner.ts'
+import {serverPorts} from './service.ts'
 
 /** The tracer gives a process with this variable, and its descendants, a clock that can have faults. */
 export const NODE_CLOCK = {CHRONIK_NODE_CLOCK: '1'}
@@ -55,13 +56,13 @@ export class NodeClock {
     })
   }
 
-  #checkServer({node, kafka, doors}: NodeConfig): void {
-    const port = kafka.port + (doors?.listensAbove ?? 0)
+  #checkServer(config: NodeConfig): void {
+    const [port] = serverPorts(config)
     const owner = portOwner(port)
     this.#isServerChecked = true
     // The process of another user is not shown.
     if (owner ? isOnClock(owner.pid) : !hasListener(port)) return
-    this.#whyNotShared = `n${node}'s server runs in a process that chronik has not started`
+    this.#whyNotShared = `n${config.node}'s server runs in a process that chronik has not started`
     requireRealTime(this.#whyNotShared)
   }
 }

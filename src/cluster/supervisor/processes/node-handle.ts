@@ -124,6 +124,8 @@ export abstract class NodeHandle {
   abstract start(o?: {dieAt: string; by: string}): Promise<ReadyLine>
   /** Sends a signal, and expects the resulting exit. False: it had already exited. */
   abstract signal(signal: NodeJS.Signals, becomes: NodeStateWord, by: string): boolean
+  /** After a requested exit. Throws if the node's server is still there. */
+  async confirmGone(): Promise<void> {}
   /** Stops its processes for a kill that follows at once. The result undoes that; undefined if nothing was stopped. */
   stopForKill(): (() => void) | undefined {
     return undefined

@@ -33,6 +33,7 @@ import {errorExcerpt, outputLines} from './node-output.ts'
 import {NodeProcesses} from './node-processes.ts'
 import {isStopped, type ProcessId, signalProcess, startTimeOf} from './process-id.ts'
 import type {ProcessList} from './process-list.ts'
+import {requireClosedPorts, requireStoppedServer} from './service.ts'
 import {SharedMemory} from './shared-memory.ts'
 
 const LOG_BYTES_MAX = 256 * 1024 * 1024
@@ -107,6 +108,8 @@ export class ProcessHandle extends NodeHandle {
   #tracer: TracerWatch | undefined
   readonly #sharedMemory = new SharedMemory()
   readonly #clock = new NodeClock()
+  /** A pause has shown that the node's own processes listen on its port. The search for the owner is slow. */
+  #isOwnServer = false
   #isInGracePeriod = false
   /** It did not exit within the grace period. */
   #graceIsOver = false
@@ -493,7 +496,13 @@ export class ProcessHandle extends NodeHandle {
     if (!id) return undefined
     const areAllStopped = (): boolean => this.paused && (this.#tree?.confirmStopped() ?? isStopped(id))
     const isConfirmed = await timeoutClock.until(areAllStopped, {withinMs: STOPPED_MS, everyMs: 2})
-    return isConfirmed ? `pid ${id.pid} is in the stopped state` : undefined
+    if (!isConfirmed) return undefined
+    if (!this.#isOwnServer) this.#isOwnServer = requireStoppedServer(this.config)
+    return `pid ${id.pid} is in the stopped state`
+  }
+
+  override confirmGone(): Promise<void> {
+    return requireClosedPorts(this.config)
   }
 
   async resume(): Promise<boolean> {

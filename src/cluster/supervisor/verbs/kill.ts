@@ -148,6 +148,7 @@ async function killOne(
     throw new ChronikError('CHRONIK_LIVES_ON', EXIT.unknown, message, {next: `chronik kill ${node}`})
   }
   const afterMs = performance.now() - begunMs
+  await n.confirmGone()
   say({fact: 'gone', node, signal, ...process, afterMs})
   return {node, outcome: 'applied', effect: 'killed', ...pid, afterMs, was, event: event.number}
 }

@@ -24,7 +24,11 @@ async function pauseOne(n: NodeHandle, forMs: number | undefined, {faults}: Clus
     if (!paused) faults.healed(fault, 'it was not paused')
   }
   if (!paused) return unchanged(n)
-  const proof = await n.confirmPaused()
+  const proof = await n.confirmPaused().catch(async (error: unknown) => {
+    await n.resume()
+    faults.healed(fault, 'its server was not paused')
+    throw error
+  })
   faults.proven(fault, proof, `${label} resumed`)
   const outcome = proof === undefined ? 'unconfirmed' : 'applied'
   return {

@@ -26,6 +26,7 @@ export async function stopOne(n: NodeHandle, cluster: Cluster, by: Requester): P
   const event = journal.add('fault', text, {node, data: {action: 'stop', ...pid}})
   const begunMs = performance.now()
   const {forced} = await cluster.waitingFor(`n${node} to exit after SIGTERM`, n.stop(shortName(by)))
+  await n.confirmGone()
   await n.filesFetched
   const afterMs = performance.now() - begunMs
   return {
