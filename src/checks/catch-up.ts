@@ -1,3 +1,4 @@
+import {progressOf} from '../base/contracts/catch-up.ts'
 import type {GroupState} from '../base/contracts/node-state.ts'
 import {hasCommitIndex} from '../base/contracts/reported-indexes.ts'
 import type {NodeReading} from '../base/contracts/supervisor-protocol.ts'
@@ -10,8 +11,6 @@ interface Since {
   /** Absent: the wait has followed no particular event. */
   event?: FactsOf<'not-caught-up'>['stuckSince']
 }
-
-const progressOf = ({synced, commit, applied}: GroupState): number => Math.min(synced, commit, applied)
 
 /** The anomaly of a node that was awaited in vain, with the group in which it is furthest behind. */
 export function notCaughtUp(node: NodeId, readings: readonly NodeReading[], {atMs, event}: Since): KnownAnomaly {

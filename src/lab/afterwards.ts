@@ -1,4 +1,5 @@
 // Says whether the nodes of a failure have recovered later in the run.
+import {hasCaughtUp} from '../base/contracts/catch-up.ts'
 import {hasCommitIndex} from '../base/contracts/reported-indexes.ts'
 import type {NodeId} from '../base/ids.ts'
 import {formatDuration} from '../base/units.ts'
@@ -42,7 +43,7 @@ function progressOf(node: NodeId, sinceMs: number, {readings}: Observed): {caugh
       for (const group of groups)
         committed.set(addressOf(group), Math.max(group.commit, committed.get(addressOf(group)) ?? 0))
     } else if (reporter === node && groups.length > 0) {
-      if (groups.every(group => group.applied >= (committed.get(addressOf(group)) ?? 0)))
+      if (groups.every(group => hasCaughtUp(group, committed.get(addressOf(group)) ?? 0)))
         return {caughtUpAtMs: monotonicMs, lastSeenMs: monotonicMs}
       lastSeenMs = monotonicMs
     }

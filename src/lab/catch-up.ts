@@ -1,4 +1,5 @@
 import type {Need} from '../base/contracts/capabilities.ts'
+import {hasCaughtUp} from '../base/contracts/catch-up.ts'
 import {type GroupState, isInSync, type NodeLive} from '../base/contracts/node-state.ts'
 import {hasCommitIndex} from '../base/contracts/reported-indexes.ts'
 import type {NodeReading} from '../base/contracts/supervisor-protocol.ts'
@@ -84,7 +85,7 @@ export class CatchUp {
         if ((!here || here.former) && !replicas.get(address)?.includes(id)) continue
         // An engine may withhold a replica's Raft state, as that of NATS does after some membership changes.
         if (!here && this.#catchesUpByIsr && end !== undefined && (endOf(own, group) ?? -1) >= end) continue
-        if (!here || Math.min(here.synced, here.commit, here.applied) < index || !follows(here)) return undefined
+        if (!here || !hasCaughtUp(here, index) || !follows(here)) return undefined
         if (!hasCommitIndex(here) && !isInTermOfLeader(here, state)) return undefined
       }
       this.#book.caughtUp(id, own.incarnation)

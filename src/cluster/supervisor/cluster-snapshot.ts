@@ -1,7 +1,9 @@
+import {lagOf} from '../../base/contracts/catch-up.ts'
 import type {EngineContract} from '../../base/contracts/engine.ts'
 import type {Loss} from '../../base/contracts/fact.ts'
 import type {FaultKind} from '../../base/contracts/faults.ts'
 import {brokersOf} from '../../base/contracts/layout.ts'
+import type {GroupState} from '../../base/contracts/node-state.ts'
 import {reportedIndexes} from '../../base/contracts/reported-indexes.ts'
 import type {ClusterHealth, ClusterSnapshot, NodeView} from '../../base/contracts/supervisor-protocol.ts'
 import {groupLabel} from '../../base/contracts/terms.ts'
@@ -51,7 +53,7 @@ export function isCutOff(node: NodeId, voters: readonly NodeId[], quorum: number
 function view(
   n: NodeHandle,
   group: string,
-  leaderLast: number | undefined,
+  ofLeader: GroupState | undefined,
   faults: readonly Fault[],
   cutOff: boolean,
 ): NodeView {
@@ -61,7 +63,7 @@ function view(
   const state = n.group(group)
   const shown = n.running ? state : undefined
   const {commit, applied, lastIndex} = reportedIndexes(state)
-  const lag = leaderLast !== undefined && state ? Math.max(0, leaderLast - state.synced) : undefined
+  const lag = ofLeader && state && lagOf(state, ofLeader)
   return {
     id: n.config.node,
     state: n.state,
@@ -110,11 +112,11 @@ export function buildSnapshot(
   leader: {node: NodeHandle; term: number} | undefined,
   faults: readonly Fault[],
 ): ClusterSnapshot {
-  const leaderLast = reportedIndexes(leader?.node.group(group)).lastIndex
+  const ofLeader = leader?.node.group(group)
   const voters = c.voters.map(n => n.config.node)
   const quorum = majorityOf(voters.length)
   const nodes = c.nodes.map((n): NodeView => {
-    const shown = view(n, group, leaderLast, faults, isCutOff(n.config.node, voters, quorum, faults))
+    const shown = view(n, group, ofLeader, faults, isCutOff(n.config.node, voters, quorum, faults))
     return voters.includes(shown.id) ? shown : {...shown, observer: true}
   })
   const up = nodes.filter(n => n.state === 'up' && n.detail !== CUT_OFF)

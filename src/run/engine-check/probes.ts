@@ -1,5 +1,6 @@
 import {join} from 'node:path'
 import type {Lacks} from '../../base/contracts/capabilities.ts'
+import {hasCaughtUp} from '../../base/contracts/catch-up.ts'
 import type {EngineContract} from '../../base/contracts/engine.ts'
 import {udpNotice} from '../../base/contracts/faults.ts'
 import {NO_COMMIT_INDEX} from '../../base/contracts/reported-indexes.ts'
@@ -159,10 +160,11 @@ export class EngineProbes {
 
   /** Suites wait for the same condition after every restart. Only `state` reports all of its fields. */
   #lagOf(node: NodeView, leaderTerm: number, committed: number): string | undefined {
-    const {id, term, commit = 0, applied = 0, lastIndex = commit, live} = node
+    const {id, term, live} = node
     if (!this.#cluster.engineFile) return undefined
-    const leader = live?.groups.find(g => g.group === this.#cluster.group)?.leader
-    if (term === leaderTerm && leader !== 0 && Math.min(commit, applied, lastIndex) >= committed) return undefined
+    const state = live?.groups.find(g => g.group === this.#cluster.group)
+    const leader = state?.leader
+    if (state && term === leaderTerm && leader !== 0 && hasCaughtUp(state, committed)) return undefined
     const indexes = INDEXES.flatMap(name => (node[name] === undefined ? [] : `${name} ${node[name]}`))
     const reported = [`term ${term}`, `leader ${leader || null}`, ...indexes].join(', ')
     return `n${id} reports ${reported}, but the leader has term ${leaderTerm}${committed ? ` and commit ${committed}` : ''}`

@@ -1,4 +1,5 @@
 import type {Requester} from '../../../base/contracts/action.ts'
+import {hasCaughtUp} from '../../../base/contracts/catch-up.ts'
 import {describeRecovery} from '../../../base/contracts/describe-facts.ts'
 import type {GroupReading} from '../../../base/contracts/disk-reading.ts'
 import type {ActionOutcome} from '../../../base/contracts/fact.ts'
@@ -132,7 +133,6 @@ function catchUpResult(
   cluster: Cluster,
 ): () => 'caught up' | 'gone' | 'refused' | 'no quorum' | undefined {
   const {metadataGroup: group} = cluster
-  // The commit index when it started; a later one may never be reached under load.
   let target: Index | undefined
   const {catchesUpByIsr} = contractOf(cluster.spec).rules
   // A partition without a leader may be waiting for a node that is still down.
@@ -153,9 +153,6 @@ function catchUpResult(
     const theirs = leader?.node.group(group)
     if (!leader || !own || !theirs || own.term !== leader.term) return undefined
     target ??= theirs.commit
-    // A log can be as long as its leader's, and end in entries that were never committed. Apache Kafka does not report
-    // their terms; its replicas truncate such entries before they fetch.
-    const has = own.lastTerm === undefined ? own.synced : Math.min(own.synced, own.commit)
-    return has >= target ? 'caught up' : undefined
+    return hasCaughtUp(own, target) ? 'caught up' : undefined
   }
 }
