@@ -1,6 +1,6 @@
 // Random faults from the seed, one after another, under a steady load. The history must have no anomaly, and the
 // cluster must recover soon after the last fault.
-import {DISK_CHECKS, HISTORY_CHECKS, lab} from 'chronik/lab'
+import {DISK_CHECKS, expectCaughtUp, HISTORY_CHECKS, lab} from 'chronik/lab'
 
 const FAULTS = ['kill', 'stop', 'pause', 'restart', 'partition', 'link', 'clock', 'disk', 'crash-point'] as const
 const FAULTS_DRAWN = 15
@@ -17,7 +17,8 @@ export default lab(
     typicalMs: 40_000,
     continueOnFailure: true,
     withinMs: 600_000,
-    cluster: {testsDiskFaults: 'if-possible'},
+    claims: ['kill', 'raft-rules', 'replicas', 'recovery'],
+    cluster: {testsDiskFaults: 'if-possible', tracesLogs: true},
     proves:
       'Random faults under load cause no lost, duplicated, reordered or phantom records, and the cluster recovers soon after the last one.',
   },
@@ -65,7 +66,7 @@ export default lab(
       await cluster.disks()
       await check('fault-happened', ...DISK_CHECKS)
       await cluster.start({role: 'all'})
-      await Promise.all(cluster.nodes.map(n => cluster.seen(n.caughtUp, within)))
+      await expectCaughtUp({cluster})
       await load.acknowledged(40, {...within, what: 'after the full restart'})
       await check(
         'hard-state-recovered',

@@ -1,6 +1,6 @@
 // Records are compacted, purged and expired continuously while nodes are killed. A new consumer must then read the
 // newest value of each key, and no record that was removed.
-import {type Call, type ClusterState, DISK_CHECKS, HISTORY_CHECKS, lab} from 'chronik/lab'
+import {type Call, type ClusterState, DISK_CHECKS, expectCaughtUp, HISTORY_CHECKS, lab} from 'chronik/lab'
 
 const KEYS = 8
 const KILLS = 3
@@ -17,6 +17,7 @@ export default lab(
     needs: ['acks-all', 'record-removal'],
     withinMs: 600_000,
     cluster: {nodesMin: 3, settings: {'log.retention.check.interval.ms': CLEANER_INTERVAL_MS}},
+    claims: ['kill'],
     proves:
       'The latest value of each key survives leader crashes during log compaction, and removed records stay removed.',
   },
@@ -81,7 +82,7 @@ export default lab(
         await leader.disk()
         first = (await cleaned(first)) ?? first
         await leader.start()
-        await cluster.seen(leader.caughtUp, within)
+        await expectCaughtUp({cluster}, {nodes: [leader]})
       }
       await check('fault-happened', 'snapshots-valid', 'hard-state-recovered', 'entries-recovered')
       note(killed.join(' '))
@@ -101,7 +102,7 @@ export default lab(
           check.that('records are removed', wasKilled || undefined, {expected: 'an acknowledged removal'})
           await load.acknowledged(20, {...within, what: 'without the leader'})
           await cluster.start({role: 'all'})
-          await Promise.all(cluster.nodes.map(node => cluster.seen(node.caughtUp, within)))
+          await expectCaughtUp({cluster})
         }
         await check('fault-happened', 'writes-resume')
       })

@@ -1,6 +1,6 @@
 // Protocol conformance: every request has a known correct response. The other suites look for lost data; this one
 // looks for wrong responses.
-import {type ClusterState, checkClients, DISK_CHECKS, lab, startWithBackground} from 'chronik/lab'
+import {type ClusterState, checkClients, DISK_CHECKS, expectCaughtUp, lab, startWithBackground} from 'chronik/lab'
 
 /** The Raft groups that the background workload may keep active. */
 const BACKGROUND_GROUPS = /^(crowd-|__consumer_offsets\/|__raft_metadata\/)/
@@ -50,7 +50,7 @@ export default lab(
       await cluster.leader(load.group(), [leader])
       await checkAsleep('a group quiesces while a replica is down', group => group === load.group(), 1)
       await leader.start()
-      await cluster.until(leader.caughtUp, {withinMs: 2 * cluster.failoverTimeoutMs})
+      await expectCaughtUp({cluster}, {nodes: [leader]})
     })
 
     await step('all killed, all restarted', async () => {
@@ -58,7 +58,7 @@ export default lab(
       await cluster.disks()
       await check('fault-happened', 'snapshots-valid', ...DISK_CHECKS.filter(name => name !== 'acknowledged-on-quorum'))
       await cluster.start({role: 'all'})
-      await Promise.all(cluster.nodes.map(node => cluster.seen(node.caughtUp, {withinMs: cluster.failoverTimeoutMs})))
+      await expectCaughtUp({cluster})
       await check(
         'hard-state-recovered',
         'entries-recovered',

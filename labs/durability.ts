@@ -52,6 +52,7 @@ export default lab(
     needs: ['acks-all'],
     typicalMs: 30_000,
     withinMs: 1_800_000,
+    claims: ['kill'],
     proves: 'No write that a quorum has acknowledged is lost unless several nodes lose their data.',
     survivesOneNode: true,
     cluster: {

@@ -4,6 +4,7 @@ import {
   type Action,
   type ClusterState,
   type CompletedAction,
+  expectCaughtUp,
   HISTORY_CHECKS,
   lab,
   type NodeHandle,
@@ -28,6 +29,7 @@ export default lab(
     typicalMs: 15_000,
     withinMs: 1_200_000,
     cluster: {nodesMin: 3, settings: {'snapshot.interval.entries': 400}},
+    claims: ['kill'],
     proves: 'All nodes agree on the topics after crashes, elections and restarts, and membership changes lose nothing.',
   },
   async ({cluster, load, logs, topics, check, step, note, now, seed}) => {
@@ -101,7 +103,7 @@ export default lab(
       const made = await Promise.all(methods.map(method => acknowledgement(method)))
       check.that(`changes are acknowledged: ${methods.join(', ')}`, made.every(Boolean) || undefined)
     }
-    const allCaughtUp = () => Promise.all(cluster.nodes.map(n => cluster.seen(n.caughtUp, within)))
+    const allCaughtUp = () => expectCaughtUp({cluster})
     /** Checks the workloads after the faults, because a later restart might repair what they broke. */
     const workloadStep = (title: string, workload: WorkloadName, faults: () => Promise<unknown>): Promise<void> =>
       step({title, needs: [workload, 'failover']}, async () => {
@@ -138,7 +140,7 @@ export default lab(
       await remove(kept, others[0])
       await away.disk()
       await away.start()
-      await cluster.seen(away.caughtUp, within)
+      await expectCaughtUp({cluster}, {nodes: [away]})
       await cluster.topics()
       await check(
         'fault-happened',
@@ -162,7 +164,7 @@ export default lab(
         await cluster.leader(group, [old])
         await old.disk()
         await old.start()
-        await cluster.seen(old.caughtUp, within)
+        await expectCaughtUp({cluster}, {nodes: [old]})
       }
       const filled = cluster.has('delete-records')
         ? await topics.writeAndTrim(name, {records: RECORDS})
@@ -176,7 +178,7 @@ export default lab(
       const isAnew = await topics.create(name, others[1])
       if (isAnew) living.add(name)
       await cut.undo()
-      await cluster.seen(away.caughtUp, within)
+      await expectCaughtUp({cluster}, {nodes: [away]})
       await cluster.topics()
       await checkEmpty(name, away, {filled, isAnew})
       await check(
@@ -198,7 +200,7 @@ export default lab(
       const others = cluster.nodes.filter(n => n.id !== late.id)
       const through = cluster.brokers.includes(leader) ? leader : others[0]
       const slow = await Promise.all(others.map(n => cluster.link(n.id, late.id, {latencyMs: LATE_MS})))
-      await cluster.seen(late.caughtUp, within)
+      await expectCaughtUp({cluster}, {nodes: [late]})
       const responses: Array<{name: string; fresh: boolean}> = []
       for (let n = 0; n < LATE_TRIES; n++) {
         const fromMs = now()
@@ -247,7 +249,7 @@ export default lab(
       await Promise.all(others.map(node => create(node)))
       await old.disk()
       await old.start()
-      await cluster.seen(old.caughtUp, within)
+      await expectCaughtUp({cluster}, {nodes: [old]})
       await cluster.topics()
       await check(
         'fault-happened',
@@ -279,7 +281,7 @@ export default lab(
         'logs-match',
       )
       await cluster.start({role: 'all'})
-      await Promise.all(cluster.nodes.map(n => cluster.seen(n.caughtUp, within)))
+      await expectCaughtUp({cluster})
       await cluster.topics()
       await check(
         'same-topics',
@@ -310,12 +312,12 @@ export default lab(
       const disk = await cluster.follower()
       if (!(await change({do: 'replace', node: disk.id}))) return
       await acknowledged('with the replaced node')
-      await Promise.all(cluster.nodes.map(n => cluster.seen(n.caughtUp, within)))
+      await expectCaughtUp({cluster})
       // The membership must be on their disks, too.
       await cluster.kill({role: 'all'})
       await cluster.disks()
       await cluster.start({role: 'all'})
-      await Promise.all(cluster.nodes.map(n => cluster.seen(n.caughtUp, within)))
+      await expectCaughtUp({cluster})
       await acknowledged('after a restart of the new members')
       await cluster.topics()
       await check(
@@ -348,7 +350,7 @@ export default lab(
       await acknowledgement('delete', () => away.pause())
       await wait(SHORT_ABSENCE * cluster.failoverTimeoutMs)
       await cluster.heal()
-      await cluster.seen(away.caughtUp, within)
+      await expectCaughtUp({cluster}, {nodes: [away]})
       await acknowledgement('append')
       await away.kill()
       const absenceMs = cluster.sessionTimeoutMs

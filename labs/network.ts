@@ -5,6 +5,7 @@ import {
   type ClusterState,
   type CompletedAction,
   electedAfter,
+  expectCaughtUp,
   HISTORY_CHECKS,
   lab,
   type NodeHandle,
@@ -42,6 +43,7 @@ export default lab(
   {
     name: 'network',
     needs: ['links', 'peers'],
+    claims: ['replicas', 'recovery'],
     hasBriefForm: true,
     continueOnFailure: true,
     withinMs: 600_000,
@@ -77,7 +79,7 @@ export default lab(
       noteUdp()
       const over = await cut.undo()
       await load.acknowledged(some, {...within, what: 'after healing'})
-      for (const node of nodes) await cluster.until(node.caughtUp, within)
+      await expectCaughtUp({cluster}, {nodes})
       note(`reachable after ${Math.round(over.doneAtMs - over.atMs)} ms`)
     }
 

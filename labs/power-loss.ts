@@ -1,7 +1,8 @@
 // Which acknowledged records can be read back after nodes were killed, after one lost its power, and after all lost it
 // at once: in a topic with the cluster's defaults, and in one that fsyncs every record.
-import {type CompletedAction, HISTORY_CHECKS, lab} from 'chronik/lab'
+import {HISTORY_CHECKS, lab} from 'chronik/lab'
 import {briefRate} from './parts/brief.ts'
+import {startAgain} from './parts/power-loss.ts'
 
 const RECORDS = 2_000
 /** Without a log, each is written and read with a request of its own. */
@@ -14,20 +15,21 @@ export default lab(
   {
     name: 'power-loss',
     needs: ['acks-all', 'power-loss'],
+    claims: ['power-loss'],
     hasBriefForm: true,
     withinMs: 600_000,
     proves: 'Acknowledged records survive crashes and power loss, as far as the engine promises.',
     // No link fault is injected, and on a busy machine Apache Kafka starts sooner without proxies.
     cluster: {disk: 'lossy', settings: {links: 'direct'}},
   },
-  async ({cluster, load, topics, check, step, note, seed, isBrief}) => {
+  async ({cluster, cutPower, load, topics, check, step, note, seed, isBrief}) => {
     const within = {withinMs: 6 * cluster.failoverTimeoutMs}
     const records = (cluster.has('offsets') ? RECORDS : SET_RECORDS) / (isBrief ? BRIEF_DIVISOR : 1)
     // A topic for each step, so that each count belongs to one fault.
     const [killed, one, all, synced] = ['killed', 'one', 'all', 'synced'].map(n => `power-${seed.toString(36)}-${n}`)
 
     /** Writes, injects the fault, and starts the stopped nodes. */
-    const writeBefore = async (names: readonly string[], fault: () => Promise<CompletedAction>): Promise<void> => {
+    const writeBefore = async (names: readonly string[], fault: () => Promise<unknown>): Promise<void> => {
       for (const name of names)
         if ((await topics.write(name, {records, tracked: true, ...within})) === undefined)
           throw new Error(`${records} writes to ${name} were not acknowledged in time`)
@@ -49,8 +51,9 @@ export default lab(
       !isBrief &&
       cluster.has('kafka-protocol') &&
       ((await topics.create(synced, through, {configs: SYNCED})) || cluster.syncsOnlyWith !== undefined)
-    const hasBackground =
-      load.whyNoBackground === undefined || !cluster.has('offsets') || (isBrief && cluster.syncsOnlyWith === undefined)
+    // Only a load shows a write that is acknowledged while fsyncs are held.
+    const isPromised = cluster.syncsOnlyWith === undefined
+    const hasBackground = load.whyNoBackground === undefined || !cluster.has('offsets') || isPromised
     if (hasBackground) await load.start({acks: 'all', rate: briefRate({cluster, isBrief}) ?? 100, background: true})
     // The first writes may show that they cannot be tracked.
     if (hasBackground && isBrief) await load.acknowledged(20, {...within, what: 'before any fault'})
@@ -72,7 +75,9 @@ export default lab(
       )
     }
     await step({title: 'power loss on all nodes', needs: ['power-loss']}, async () => {
-      await writeBefore(hasSynced ? [synced, all] : [all], () => cluster.kill({role: 'all'}, {losesAll: true}))
+      await writeBefore(hasSynced ? [synced, all] : [all], async () =>
+        isPromised ? startAgain({cluster, load}, await cutPower()) : cluster.kill({role: 'all'}, {losesAll: true}),
+      )
       await readBack(all)
     })
     if (!cluster.has('power-loss')) return

@@ -1,6 +1,16 @@
 // Elections of every kind under a steady load: leaders are killed, paused, and killed at the moment of their election.
-// All disks are then compared, and rapid faults change the leader many times while the logs differ.
-import {type ClusterState, DISK_CHECKS, HISTORY_CHECKS, type LabContext, type LoadSpec, lab} from 'chronik/lab'
+// All disks are then compared, rapid faults change the leader many times while the logs differ, and the power fails.
+import {
+  type ClusterState,
+  DISK_CHECKS,
+  expectCaughtUp,
+  HISTORY_CHECKS,
+  type LabContext,
+  type LoadSpec,
+  lab,
+  type RapidResult,
+} from 'chronik/lab'
+import {losePowerUnderLoad} from './parts/power-loss.ts'
 
 /** Without `--leader-changes`. A program with short timeouts gets dozens of leader changes in that time. */
 const RAPID_FAULTS = {leaderChanges: 5, atLeastMs: 8_000}
@@ -40,7 +50,7 @@ async function singleElections({cluster, load, check, step, note}: LabContext): 
       await load.acknowledged(20, {...within, what: `under leader ${n + 2}`})
       await old.disk()
       await old.start()
-      await cluster.seen(old.caughtUp, within)
+      await expectCaughtUp({cluster}, {nodes: [old]})
       terms.push(cluster.snapshot().leaderTerm)
     }
     await check(
@@ -66,7 +76,7 @@ async function singleElections({cluster, load, check, step, note}: LabContext): 
     await old.pause()
     const deposed = await cluster.seen(leadsInsteadOf(old.id), within)
     await old.resume()
-    await cluster.seen(old.caughtUp, within)
+    await expectCaughtUp({cluster}, {nodes: [old]})
     await load.acknowledged(40, {...within, what: 'after it resumed'})
     check.that('a new leader is elected during the pause', deposed !== undefined, {
       harm: 'timeout',
@@ -93,7 +103,7 @@ async function singleElections({cluster, load, check, step, note}: LabContext): 
     const dead = [first.id, ...(second ? [second.node] : [])]
     for (const id of dead) await cluster.node(id).disk()
     await cluster.start({nodes: dead})
-    for (const id of dead) await cluster.seen(cluster.node(id).caughtUp, within)
+    await expectCaughtUp({cluster})
     await load.acknowledged(40, {...within, what: 'after both restarted'})
     await check(
       'fault-happened',
@@ -116,7 +126,7 @@ async function singleElections({cluster, load, check, step, note}: LabContext): 
     await cluster.disks()
     await check('fault-happened', ...DISK_CHECKS)
     await cluster.start({role: 'all'})
-    await Promise.all(cluster.nodes.map(n => cluster.seen(n.caughtUp, within)))
+    await expectCaughtUp({cluster})
     await load.acknowledged(40, {...within, what: 'after the full restart'})
     await check(
       'hard-state-recovered',
@@ -141,7 +151,8 @@ export default lab(
     needs: ['acks-all', 'failover'],
     typicalMs: 20_000,
     withinMs: 600_000,
-    cluster: {nodesMin: 3, tracesLogs: true},
+    claims: ['power-loss', 'raft-rules', 'replicas', 'recovery'],
+    cluster: {nodesMin: 3, tracesLogs: true, testsFsync: true},
     proves:
       'Each term has at most one leader, logs match, elections lose no committed entry, and terms and votes are durable.',
   },
@@ -156,12 +167,16 @@ export default lab(
 
     if (!isOnlyRapid) await singleElections(context)
 
-    let acceptsWrites = true
+    let rapid: Pick<RapidResult, 'acceptsWrites' | 'isHealthy'> = {acceptsWrites: true, isHealthy: true}
     await step({id: 'rapid-faults', title: 'rapid faults', needs: ['links']}, async () => {
-      const result = await rapidFaults({...(isOnlyRapid ? {leaderChanges} : RAPID_FAULTS), patterns: 'all'})
-      acceptsWrites = result.acceptsWrites
+      rapid = await rapidFaults({...(isOnlyRapid ? {leaderChanges} : RAPID_FAULTS), patterns: 'all'})
     })
-    if (!acceptsWrites) return
+    if (!rapid.acceptsWrites) return
+    // After a failure, a power loss would only show its consequences.
+    if (rapid.isHealthy)
+      await step({id: 'power-loss', title: 'power loss on all nodes', needs: ['power-loss']}, () =>
+        losePowerUnderLoad(context),
+      )
 
     await step({title: 'every acknowledged write', isFinalRead: true}, async () => {
       const history = await load.stop()

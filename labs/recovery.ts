@@ -1,5 +1,6 @@
 // Nodes are killed and restarted under a steady load, and lose power if they promise to survive that. In the end, every
 // acknowledged write must be there, and every transaction as a whole or not at all.
+
 import {
   type CheckName,
   type Cluster,
@@ -13,6 +14,7 @@ import {
   lab,
 } from 'chronik/lab'
 import {briefRate} from './parts/brief.ts'
+import {losePowerUnderLoad} from './parts/power-loss.ts'
 import {killLeaderAndCandidate} from './parts/stalled-election.ts'
 
 export default lab(
@@ -26,6 +28,7 @@ export default lab(
     // On a broken cluster, most waits time out.
     withinMs: 600_000,
     // Frequent snapshots, so that one happens during the run.
+    claims: ['kill', 'power-loss', 'replicas', 'recovery'],
     cluster: {settings: {'snapshot.interval.entries': 20}, testsFsync: true},
     proves: 'Killed nodes recover from their disks, and no acknowledged record is lost.',
   },
@@ -48,7 +51,9 @@ export default lab(
     }
     await step({id: 'kill-all', title: 'all killed, all restarted', needsLeader: false}, () => killAll(run))
     if (!isBrief) await step({title: 'all killed during recovery', needs: ['acks-all']}, () => killAllInRecovery(run))
-    await step({id: 'power-loss', title: 'power loss on all nodes', needs: ['power-loss']}, () => losePower(run))
+    await step({id: 'power-loss', title: 'power loss on all nodes', needs: ['power-loss']}, async () => {
+      run.hasLeader = await losePowerUnderLoad(run)
+    })
     await step({title: 'every acknowledged write', needsLeader: false, isFinalRead: true}, () => checkHistory(run))
   },
 )
@@ -77,7 +82,7 @@ const SNAPSHOT_POINT = 'snapshot.rename.before'
 const SNAPSHOT_SOON = {withinMs: 5_000}
 
 async function killFollower(run: Run): Promise<void> {
-  const {check, cluster, load, note, time, within} = run
+  const {check, cluster, load, note, time} = run
   const leader = await cluster.leader()
   // The other steps may miss the queues that a follower leads.
   const queueLeader = cluster.brokers.find(node => node !== leader && load.leaders().includes(node.id))
@@ -86,10 +91,10 @@ async function killFollower(run: Run): Promise<void> {
   await writes(run, 'without the follower')
   await follower.disk()
   const started = await follower.start()
-  const back = await cluster.seen(follower.caughtUp, within)
+  const backMs = await expectCaughtUp(run, {nodes: [follower]})
   await check('fault-happened', 'writes-resume', ...RECOVERED, 'rejoined-and-caught-up')
-  if (back) note(`rejoin ${((back.atMs - started.atMs) / 1_000).toFixed(1)} s`)
-  time('rejoinMs', back && back.atMs - started.atMs)
+  if (backMs) note(`rejoin ${((backMs - started.atMs) / 1_000).toFixed(1)} s`)
+  time('rejoinMs', backMs && backMs - started.atMs)
 }
 
 async function killLeader(run: Run): Promise<void> {
@@ -101,7 +106,7 @@ async function killLeader(run: Run): Promise<void> {
   if (mayServe) await writes(run, 'under the new leader')
   await old.disk()
   await old.start()
-  if (mayServe) await cluster.seen(old.caughtUp, within)
+  if (mayServe) await expectCaughtUp(run, {nodes: [old]})
   await check('fault-happened', 'leader-elected', 'one-leader-per-term', ...RECOVERED)
   if (mayServe) await check('writes-resume', 'rejoined-and-caught-up')
   const blockedMs = load.unavailableMs(killed.atMs)
@@ -214,7 +219,7 @@ async function crashInSnapshot(run: Run, filePoint: string | undefined): Promise
   if (!crash) return
   await victim.disk()
   await victim.start()
-  await cluster.seen(victim.caughtUp, run.within)
+  await expectCaughtUp(run, {nodes: [victim]})
   await writes(run, 'after the snapshot')
   await check('fault-happened', ...LOGS, ...RECOVERED, 'writes-resume', 'rejoined-and-caught-up')
   note(`n${victim.id} at ${point}`)
@@ -222,7 +227,6 @@ async function crashInSnapshot(run: Run, filePoint: string | undefined): Promise
 
 async function killAll(run: Run): Promise<void> {
   const {check, cluster, note, time, within} = run
-  if (cluster.losesPower && cluster.has('partition-raft') && cluster.has('peers')) await losePowerWithSlowFollowers(run)
   await cluster.kill({role: 'all'})
   const disks = await cluster.disks()
   const started = await startAll(run)
@@ -265,22 +269,6 @@ async function killAllInRecovery(run: Run): Promise<void> {
   else check.that(title, undefined, {expected: `${records} records in ${topic}`, seen: 'they were not acknowledged'})
   if (run.hasLeader) await writes(run, 'after the repeated kills')
   await check('fault-happened', 'leader-elected', ...TERMS, 'no-unexpected-exit')
-  if (run.hasLeader) await check('writes-resume')
-}
-
-/** A kill leaves the page cache, so only this step can show that an fsync is missing. The final read judges it. */
-async function losePower(run: Run): Promise<void> {
-  const {check, cluster, within} = run
-  await cluster.act({do: 'kill', who: {role: 'all'}, powerLoss: true, losesAll: true, timeoutMs: 0})
-  await cluster.disks()
-  await check('fault-happened', ...LOGS, 'one-vote-per-term', 'acknowledged-on-quorum')
-  const started = await startAll(run)
-  run.hasLeader = !cluster.has('raft-state') || (await cluster.seen(electedAfter(started), within)) !== undefined
-  if (run.hasLeader) {
-    await writes(run, 'after the power loss')
-    await expectCaughtUp(run)
-  }
-  await check(...RECOVERED, 'leader-elected', ...TERMS, 'no-unexpected-exit')
   if (run.hasLeader) await check('writes-resume')
 }
 
@@ -387,25 +375,6 @@ async function killRepeatedly(run: Run): Promise<CompletedAction> {
     note(`last kill ${afterStartMs} ms into the start`)
   }
   return startAll(run)
-}
-
-/** Finds followers that acknowledge before they fsync: all disks are slow but that of the node that leads most. */
-async function losePowerWithSlowFollowers(run: Run): Promise<void> {
-  const {check, cluster, load, within} = run
-  const led = (s: ClusterState, id: number): number =>
-    s.readings.find(r => r.node === id)?.live?.groups.filter(g => g.role === 'leader').length ?? 0
-  const [, ...slow] = await cluster.until(
-    s => cluster.nodes.map(n => n.id).sort((a, b) => led(s, b) - led(s, a)),
-    within,
-  )
-  await cluster.slowDisks({nodes: slow}, 150)
-  await load.acknowledged(20, {withinMs: 10_000, what: 'with slow disks'})
-  await cluster.kill({role: 'all'})
-  await cluster.disks()
-  await check('fault-happened', ...LOGS, 'one-vote-per-term', 'acknowledged-on-quorum')
-  await cluster.seen(electedAfter(await cluster.start({role: 'all'})), within)
-  await load.acknowledged(20, {withinMs: 10_000, what: 'after the power loss'})
-  await expectCaughtUp(run)
 }
 
 /** Where nodes do not report what they recovered, a second copy of each disk shows a term or vote that was lost. */

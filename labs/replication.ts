@@ -1,6 +1,6 @@
 // What an acknowledgement promises: acks=all, 1 and 0 side by side, a leader without followers, a follower that was
 // down, nodes that are killed right after an acknowledgement, and faults while nodes and replicas change.
-import {type Action, type Call, type ClusterState, HISTORY_CHECKS, lab, type Need} from 'chronik/lab'
+import {type Action, type Call, type ClusterState, expectCaughtUp, HISTORY_CHECKS, lab, type Need} from 'chronik/lab'
 
 /** As a share of the failover timeout: long enough to observe each phase of a copy, and too short for an election. */
 const LATENCY = 0.01
@@ -15,6 +15,7 @@ export default lab(
     typicalMs: 15_000,
     withinMs: 1_200_000,
     cluster: {nodesMin: 3},
+    claims: ['kill', 'replicas', 'recovery'],
     proves:
       'Acknowledged writes reach a quorum, or the leader if the client asks for no more; a minority acknowledges nothing; followers converge on the leader’s log.',
   },
@@ -54,7 +55,7 @@ export default lab(
         await faults()
         await cluster.heal()
         await cluster.start()
-        await Promise.all(cluster.nodes.map(n => cluster.seen(n.caughtUp, within)))
+        await expectCaughtUp({cluster})
         await load.readWorkloads()
         check.workloads()
         await check('fault-happened', 'one-leader-per-term', 'term-monotonic', 'commit-monotonic')
@@ -82,7 +83,7 @@ export default lab(
         isOver = true
       })
       const [node] = await Promise.all([change, crash()])
-      if (node !== undefined) await cluster.seen(cluster.node(node).caughtUp, within)
+      if (node !== undefined) await expectCaughtUp({cluster}, {nodes: [cluster.node(node)]})
       return node
     }
     const nodesStep = (title: string, changes: () => Promise<unknown>): Promise<void> =>
@@ -92,7 +93,7 @@ export default lab(
           return
         }
         await changes()
-        await Promise.all(cluster.nodes.map(n => cluster.seen(n.caughtUp, within)))
+        await expectCaughtUp({cluster})
         await load.acknowledged(40, {...within, what: 'with the changed nodes'})
         await cluster.topics()
         await check(
@@ -121,7 +122,7 @@ export default lab(
         'logs-match',
       )
       await cluster.start({role: 'all'})
-      await Promise.all(cluster.nodes.map(n => cluster.seen(n.caughtUp, within)))
+      await expectCaughtUp({cluster})
       await load.acknowledged(40, {...within, what: 'after the full restart'})
       await check(
         'writes-resume',
@@ -143,7 +144,7 @@ export default lab(
         await cluster.act({do: 'kill', who: {nodes: others}, timeoutMs: 0})
         const tried = await load.attempted(12, within)
         await cluster.start({nodes: others})
-        await Promise.all(others.map(id => cluster.seen(cluster.node(id).caughtUp, within)))
+        await expectCaughtUp({cluster}, {nodes: others.map(id => cluster.node(id))})
         await load.acknowledged(40, {...within, what: 'with all nodes again'})
         await check(
           'fault-happened',
@@ -164,13 +165,13 @@ export default lab(
         await load.acknowledged(60, {...within, what: 'without the follower'})
         await away.disk()
         await away.start()
-        await cluster.seen(away.caughtUp, within)
+        await expectCaughtUp({cluster}, {nodes: [away]})
         const old = await leaderOfRecords()
         await old.kill()
         await load.acknowledged(40, {...within, what: 'under the new leader'})
         await old.disk()
         await old.start()
-        await cluster.seen(old.caughtUp, within)
+        await expectCaughtUp({cluster}, {nodes: [old]})
         await check(
           'fault-happened',
           ...(isCombined ? (['leader-elected'] as const) : []),
@@ -197,7 +198,7 @@ export default lab(
           await node.kill()
           await node.disk()
           await node.start()
-          await cluster.seen(node.caughtUp, within)
+          await expectCaughtUp({cluster}, {nodes: [node]})
           await cluster.topics()
           // Check now, because the client's next request for that topic would hide a lost one.
           const [{result}] = await check('topics-as-requested')
@@ -269,7 +270,7 @@ export default lab(
       const history = await load.stop()
       await check(...HISTORY_CHECKS, ...history.backgroundChecks)
       check.workloads()
-      await Promise.all(cluster.nodes.map(n => cluster.seen(n.caughtUp, within)))
+      await expectCaughtUp({cluster})
       // The hash covers Raft groups only. `logs-match` compares other partitions below.
       if (cluster.has('partition-raft') && cluster.has('disk-records')) {
         const hashes = new Set<string>()

@@ -1,6 +1,14 @@
 // Logs are compacted continuously, with restarts from a snapshot, a follower that returns after its next entries were
 // compacted, and crashes during both.
-import {type ClusterState, DISK_CHECKS, HISTORY_CHECKS, lab, type Need, type NodeHandle} from 'chronik/lab'
+import {
+  type ClusterState,
+  DISK_CHECKS,
+  expectCaughtUp,
+  HISTORY_CHECKS,
+  lab,
+  type Need,
+  type NodeHandle,
+} from 'chronik/lab'
 
 /** After how many entries the metadata group takes a snapshot. */
 const INTERVAL = 8
@@ -23,6 +31,7 @@ export default lab(
     typicalMs: 12_000,
     withinMs: 600_000,
     cluster: {nodesMin: 3, settings: {'snapshot.interval.entries': INTERVAL, 'segment.ms': SEGMENT_MS}},
+    claims: ['kill', 'replicas', 'recovery'],
     proves:
       'Taking a snapshot, restarting from one and sending one to a follower lose nothing, even if nodes crash meanwhile.',
   },
@@ -109,7 +118,7 @@ export default lab(
       await cluster.disks()
       await check('fault-happened', ...DISK_CHECKS, 'snapshots-valid')
       await cluster.start({role: 'all'})
-      await Promise.all(cluster.nodes.map(n => cluster.seen(n.caughtUp, within)))
+      await expectCaughtUp({cluster})
       await load.acknowledged(40, {...within, what: 'after the full restart'})
       await look()
       await check(
@@ -137,7 +146,7 @@ export default lab(
       await causeSnapshots(3 * INTERVAL, others(away))
       const beyond = await truncated(others(away), untilTruncated)
       await away.start()
-      await cluster.seen(away.caughtUp, within)
+      await expectCaughtUp({cluster}, {nodes: [away]})
       const itself = await truncated([away], within)
       await load.acknowledged(40, {...within, what: 'after the restart'})
       if (whyUnobserved === undefined) {
@@ -181,7 +190,7 @@ export default lab(
           'snapshots-valid',
         )
         await victim.start()
-        await cluster.seen(victim.caughtUp, within)
+        await expectCaughtUp({cluster}, {nodes: [victim]})
       }
       await load.acknowledged(40, {...within, what: 'after the last restart'})
       await look()

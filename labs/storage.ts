@@ -56,6 +56,7 @@ export default lab(
     needs: ['acks-all'],
     typicalMs: 22_000,
     withinMs: 900_000,
+    claims: ['kill', 'recovery'],
     proves:
       'Power loss loses no more than the engine permits, and a node with a damaged or missing file never serves wrong or incomplete data.',
     cluster: {disk: 'lossy', powerLossOptional: true, settings: SETTINGS},
@@ -65,7 +66,7 @@ export default lab(
     const {cluster, load, topics, check, step, note, seed} = context
     const within = {withinMs: 3 * cluster.failoverTimeoutMs}
     const draw = seededDraw(seed)
-    const caughtUp = (nodes: readonly NodeHandle[]): Promise<void> => expectCaughtUp(context, {nodes, ...within})
+    const caughtUp = (nodes: readonly NodeHandle[]): Promise<unknown> => expectCaughtUp(context, {nodes, ...within})
 
     await load.start({acks: 'all', producers: 2, rate: 200, background: true})
     await load.acknowledged(60, {...within, what: 'before any fault'})
@@ -196,7 +197,7 @@ export default lab(
       const endedByDeletion = !harmless && live?.refused.length === 0
       if (endedByDeletion && !hasOpened) {
         check.notApplicable(what, DELETED)
-        await cluster.until(node.caughtUp, within)
+        await expectCaughtUp({cluster}, {nodes: [node]})
         return `${kind}: ${DELETED}`
       }
       check.that(what, told ? harmless === (where.length === 0) : undefined, {
@@ -209,7 +210,7 @@ export default lab(
             : (unstarted?.message ?? (live ? 'nothing was refused' : 'no response')),
       })
       const outcome = harmless ? 'harmless' : await repair(node, kind, found)
-      await cluster.until(node.caughtUp, within)
+      await expectCaughtUp({cluster}, {nodes: [node]})
       return `${kind}: ${outcome}`
     }
 

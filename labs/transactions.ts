@@ -1,6 +1,13 @@
 // Consume-transform-produce transactions, while coordinators and partition leaders are killed between their calls.
 // Each transaction must be visible completely or not at all. Then the proxy delivers single requests late.
-import {HISTORY_CHECKS, lab, TRANSACTION_CHECKS, type TransactionCall, type TransactionHeld} from 'chronik/lab'
+import {
+  expectCaughtUp,
+  HISTORY_CHECKS,
+  lab,
+  TRANSACTION_CHECKS,
+  type TransactionCall,
+  type TransactionHeld,
+} from 'chronik/lab'
 
 const CALLS: readonly TransactionCall[] = ['begin', 'send', 'sendOffsets', 'commit', 'abort']
 /** Committed before the next fault. */
@@ -14,6 +21,7 @@ export default lab(
     needs: ['transactions'],
     // Apache Kafka takes some ten seconds for each of the fourteen restarts.
     withinMs: 600_000,
+    claims: ['kill'],
     proves: 'Transactions stay atomic when coordinators and leaders crash between their calls.',
   },
   async ({cluster, load, lateRequests, check, step, note}) => {
@@ -54,7 +62,7 @@ export default lab(
         )
         check.that(`a node was killed before ${call}`, held || undefined)
         await cluster.start()
-        await Promise.all(cluster.nodes.map(n => cluster.seen(n.caughtUp, within)))
+        await expectCaughtUp({cluster})
       }
       await check('fault-happened')
       note(dead.join(', '))
@@ -88,7 +96,7 @@ export default lab(
         await killed
         check.that('a node was killed during a commit', held || undefined)
         await cluster.start()
-        await Promise.all(cluster.nodes.map(node => cluster.seen(node.caughtUp, within)))
+        await expectCaughtUp({cluster})
       }
       await check('fault-happened')
       note(dead.join(' '))

@@ -1,5 +1,5 @@
 // A rolling upgrade under load, with a crash while the cluster runs both releases.
-import {type ClusterState, HISTORY_CHECKS, lab, type NodeHandle, TRANSACTION_CHECKS} from 'chronik/lab'
+import {type ClusterState, expectCaughtUp, HISTORY_CHECKS, lab, type NodeHandle, TRANSACTION_CHECKS} from 'chronik/lab'
 
 const WRITES = 40
 const COMMITS = 5
@@ -49,6 +49,7 @@ export default lab(
   {
     name: 'upgrade',
     withinMs: 900_000,
+    claims: ['kill', 'recovery'],
     proves: 'A rolling upgrade, with a crash halfway, loses no record, committed offset or transaction.',
   },
   async ({cluster, load, logs, check, step, note}) => {
@@ -56,7 +57,7 @@ export default lab(
     const hasTransactions = cluster.has('transactions')
 
     const clientsContinue = async (what: string): Promise<void> => {
-      await Promise.all(cluster.nodes.map(node => cluster.until(node.caughtUp, within)))
+      await expectCaughtUp({cluster})
       await load.acknowledged(WRITES, {...within, what})
       await check('writes-resume', 'no-unexpected-exit')
       if (!hasTransactions) return
@@ -72,7 +73,7 @@ export default lab(
       step(`n${node.id} upgraded`, async () => {
         await node.stop()
         await cluster.act({do: 'start', who: {nodes: [node.id]}, timeoutMs: 0, upgrade: true})
-        await cluster.until(node.caughtUp, within)
+        await expectCaughtUp({cluster}, {nodes: [node]})
         // A restarted broker leads nothing, so the new release would serve no client until the end.
         if (cluster.brokers.includes(node)) await logs.transferLeadership(load.group(at % PARTITIONS), node.id, within)
         await clientsContinue(`after the upgrade of n${node.id}`)

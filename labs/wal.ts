@@ -4,6 +4,7 @@ import {
   type CheckName,
   DamageTest,
   DISK_CHECKS,
+  expectCaughtUp,
   type FileRecord,
   HISTORY_CHECKS,
   lab,
@@ -36,6 +37,7 @@ export default lab(
     phase: 1,
     needs: ['acks-all'],
     withinMs: 600_000,
+    claims: ['kill', 'recovery'],
     proves:
       'Acknowledged records survive a crash across many segments, and a torn or corrupt log is repaired or refused.',
     cluster: {settings: {'segment.bytes': 4_096}},
@@ -88,7 +90,7 @@ export default lab(
       }
       if (cluster.has('wal-format')) checkGroupCommit()
       await cluster.start({role: 'all'})
-      await Promise.all(cluster.nodes.map(n => cluster.seen(n.caughtUp, within)))
+      await expectCaughtUp({cluster})
       await load.acknowledged(40, {...within, what: 'after the full restart'})
       await check(
         'hard-state-recovered',
@@ -110,7 +112,7 @@ export default lab(
       for (const group of groups) if (await follower.files.tear(group, 100)) torn++
       await follower.disk()
       await follower.start()
-      await cluster.seen(follower.caughtUp, within)
+      await expectCaughtUp({cluster}, {nodes: [follower]})
       await load.acknowledged(40, {...within, what: 'after the restart'})
       await check(
         'fault-happened',
@@ -127,7 +129,7 @@ export default lab(
       await follower.kill()
       await follower.disk()
       await follower.start()
-      await cluster.seen(follower.caughtUp, within)
+      await expectCaughtUp({cluster}, {nodes: [follower]})
       await check('records-valid', 'log-without-holes', 'hard-state-recovered', 'entries-recovered', ...rejoined)
     })
 

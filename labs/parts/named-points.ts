@@ -1,5 +1,12 @@
 // Crashes one node at each named point in the code of chronik's WAL and network, while the others keep running.
-import {type CompletedAction, DISK_CHECKS, HISTORY_CHECKS, type LabContext, type NodeHandle} from 'chronik/lab'
+import {
+  type CompletedAction,
+  DISK_CHECKS,
+  expectCaughtUp,
+  HISTORY_CHECKS,
+  type LabContext,
+  type NodeHandle,
+} from 'chronik/lab'
 
 /** Some points are reached only after many writes. */
 const REACHED = {withinMs: 30_000}
@@ -112,14 +119,6 @@ export async function crashAtNamedPoints({
   }
 
   /** It does not matter whether it follows or is elected leader meanwhile. */
-  const recovers = (victim: NodeHandle, seen: unknown): void => {
-    check.that('the node restarts and catches up', seen !== undefined, {
-      harm: 'timeout',
-      expected: `n${victim.id} has all committed entries within ${within.withinMs / 1_000} s`,
-      seen: seen ? 'caught up' : 'timed out',
-    })
-  }
-
   const crashAndRecover = async (point: string, leads: boolean, route: Route): Promise<void> => {
     // In a larger cluster not every node has the log of a topic.
     const group = OF_TOPICS.test(point) ? load.group() : METADATA
@@ -130,8 +129,7 @@ export async function crashAtNamedPoints({
     await load.acknowledged(10, {...within, what: `while n${victim.id} is down`})
     await victim.disk()
     const started = await victim.start()
-    const back = await cluster.seen(victim.caughtUp, within)
-    recovers(victim, back)
+    const backMs = await expectCaughtUp({cluster}, {nodes: [victim]})
     await check(
       'fault-happened',
       'records-valid',
@@ -142,7 +140,7 @@ export async function crashAtNamedPoints({
       'writes-resume',
     )
     note(
-      `${leads ? 'leader' : 'follower'} ${back ? `caught up after ${Math.round(back.atMs - started.atMs)} ms` : 'did not catch up'}`,
+      `${leads ? 'leader' : 'follower'} ${backMs ? `caught up after ${Math.round(backMs - started.atMs)} ms` : 'did not catch up'}`,
     )
     for (const name of leftOver.splice(0, leftOver.length - LEFT_OVER_MAX)) await topics.remove(name, victim)
   }
@@ -171,7 +169,7 @@ export async function crashAtNamedPoints({
     await restore()
     await victim.disk()
     await victim.start()
-    recovers(victim, await cluster.seen(victim.caughtUp, within))
+    await expectCaughtUp({cluster}, {nodes: [victim]})
     await check(
       'fault-happened',
       'records-valid',
@@ -200,7 +198,7 @@ export async function crashAtNamedPoints({
     await cluster.disks()
     await check('fault-happened', ...DISK_CHECKS, 'snapshots-valid')
     await cluster.start({role: 'all'})
-    await Promise.all(cluster.nodes.map(n => cluster.seen(n.caughtUp, within)))
+    await expectCaughtUp({cluster})
     await load.acknowledged(20, {...within, what: 'after the full restart'})
     await cluster.topics()
     await check(

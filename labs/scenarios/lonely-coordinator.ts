@@ -1,6 +1,6 @@
 // The coordinator of a consumer group is cut off from the other nodes, but not from clients. Offsets that it accepts
 // alone are lost with its leadership.
-import {type ClusterState, checkClients, lab, startWithBackground} from 'chronik/lab'
+import {type ClusterState, checkClients, expectCaughtUp, lab, startWithBackground} from 'chronik/lab'
 
 const WITHIN = {withinMs: 20_000}
 
@@ -27,7 +27,7 @@ export default lab(
     for (const partition of offsets) await cluster.leader(partition, [old])
     await load.acknowledged(20, {...WITHIN, what: 'under the new leader'})
     await cut.undo()
-    await cluster.until(old.caughtUp, WITHIN)
+    await expectCaughtUp({cluster}, {nodes: [old]})
     await checkClients(t)
     await check('fault-happened', 'writes-resume')
     // With the background workload, the offsets of every group were checked above.

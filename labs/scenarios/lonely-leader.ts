@@ -1,5 +1,5 @@
 // Clients reach a leader, but other nodes do not. What it acknowledges alone is lost when it is back.
-import {checkClients, lab, startWithBackground} from 'chronik/lab'
+import {checkClients, expectCaughtUp, lab, startWithBackground} from 'chronik/lab'
 
 const WITHIN = {withinMs: 20_000}
 
@@ -18,7 +18,7 @@ export default lab(
     await cluster.leader(load.group(), [old])
     await load.acknowledged(20, {...WITHIN, what: 'under the new leader'})
     await cut.undo()
-    await cluster.until(old.caughtUp, WITHIN)
+    await expectCaughtUp({cluster}, {nodes: [old]})
     await checkClients(t)
     await check('fault-happened', 'writes-resume')
   },

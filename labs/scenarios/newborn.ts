@@ -1,6 +1,6 @@
 // All nodes are killed when a topic is newer than their last metadata snapshot. What was written to it must survive the
 // restart.
-import {checkClients, lab, startWithBackground} from 'chronik/lab'
+import {checkClients, expectCaughtUp, lab, startWithBackground} from 'chronik/lab'
 
 const WITHIN = {withinMs: 20_000}
 const INTERVAL = 16
@@ -32,7 +32,7 @@ export default lab(
     const now = await cluster.until(s => cluster.nodes.map(n => s.of(n.id)?.firstIndex ?? 0), WITHIN)
     await cluster.kill({role: 'all'})
     await cluster.start({role: 'all'})
-    await Promise.all(cluster.nodes.map(n => cluster.seen(n.caughtUp, WITHIN)))
+    await expectCaughtUp({cluster})
     await cluster.kill({role: 'all'})
     await cluster.disks()
     await check('fault-happened', 'acknowledged-on-quorum')

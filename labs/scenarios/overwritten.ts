@@ -1,6 +1,6 @@
 // Two of five nodes follow a leader that is cut off from the others. Their entries are overwritten later, on one of
 // them first, and none may remain.
-import {checkClients, lab, startWithBackground} from 'chronik/lab'
+import {checkClients, expectCaughtUp, lab, startWithBackground} from 'chronik/lab'
 
 const WITHIN = {withinMs: 20_000}
 
@@ -37,7 +37,7 @@ export default lab(
     await cluster.disks()
     await check('fault-happened', 'records-valid', 'log-without-holes', 'logs-match')
     await cluster.start({role: 'all'})
-    await cluster.seen(old.caughtUp, WITHIN)
+    await expectCaughtUp({cluster}, {nodes: [old]})
     await check('hard-state-recovered', 'entries-recovered')
     note(`entries up to ${tail} were only on n${old.id} and n${beside.id}`)
     await checkClients(t)

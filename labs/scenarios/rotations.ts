@@ -1,6 +1,6 @@
 // Power is lost while every write begins a new segment. On every disk and at any moment, a sealed segment must have a
 // successor.
-import {checkClients, lab, startWithBackground} from 'chronik/lab'
+import {checkClients, expectCaughtUp, lab, startWithBackground} from 'chronik/lab'
 
 const WITHIN = {withinMs: 20_000}
 /** Different for each disk, so that their logs are at different steps when the power fails. */
@@ -25,7 +25,7 @@ export default lab(
       await cluster.kill({role: 'all'}, {losesAll: true})
       await cluster.disks()
       await cluster.start({role: 'all'})
-      await Promise.all(cluster.nodes.map(n => cluster.seen(n.caughtUp, WITHIN)))
+      await expectCaughtUp({cluster})
       // A rejected log ends the scenario: with two of them, no write can commit.
       if ((await load.acknowledged(20, {...WITHIN, what: 'after the power loss'})) < 20) break
     }

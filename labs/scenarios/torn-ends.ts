@@ -1,6 +1,6 @@
 // All nodes are killed, and every log ends with an incomplete write. That write was never acknowledged, so the cluster
 // must recover.
-import {checkClients, lab, startWithBackground} from 'chronik/lab'
+import {checkClients, expectCaughtUp, lab, startWithBackground} from 'chronik/lab'
 
 const WITHIN = {withinMs: 10_000}
 
@@ -16,7 +16,7 @@ export default lab(
       for (const group of new Set(files.records().map(r => r.group))) if (await files.tear(group, 100)) torn++
     await cluster.disks()
     await cluster.start({role: 'all'})
-    await Promise.all(cluster.nodes.map(n => cluster.seen(n.caughtUp, WITHIN)))
+    await expectCaughtUp({cluster})
     await load.acknowledged(10, {...WITHIN, what: 'after the full restart'})
     await check('fault-happened', 'leader-elected', 'hard-state-recovered', 'entries-recovered', 'writes-resume')
     note(`${torn} logs torn`)

@@ -1,6 +1,6 @@
 // A group fetches its offset before an abort. A partition leader is isolated before one commit, and killed before
 // another. A transaction is open when all nodes are killed. `read_committed` consumers then read everything.
-import {checkClients, lab, startWithBackground, TRANSACTION_CHECKS} from 'chronik/lab'
+import {checkClients, expectCaughtUp, lab, startWithBackground, TRANSACTION_CHECKS} from 'chronik/lab'
 
 /** Enough for consumers and offset readers to poll a few times. */
 const POLLS = 5
@@ -34,7 +34,7 @@ export default lab(
     )
     await replaced
     await cluster.heal()
-    await Promise.all(cluster.nodes.map(node => cluster.seen(node.caughtUp, within)))
+    await expectCaughtUp({cluster})
     await load.committed(2, within)
 
     await load.before(

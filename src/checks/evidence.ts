@@ -64,6 +64,8 @@ export interface FaultRecord {
    * values are stored, so it proves only that the disk holds what the node had written by then.
    */
   kept?: Array<{node: NodeId; untilMs: number; isUnlocated?: boolean}>
+  /** Of a power loss: the fsyncs of all nodes had been held since this time. `wasHit`: one of them was waiting. */
+  heldSyncs?: {fromMs: number; wasHit: boolean}
   /** Nodes that it cut off from the others, which therefore cannot lead afterwards. */
   cutOff?: NodeId[]
   /** When it was observed to be over. */

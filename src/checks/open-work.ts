@@ -1,12 +1,13 @@
 // Says which required work is open, and why.
 
 import type {OpenItem, WorkKind} from '../base/contracts/work.ts'
-import {groupedBy, some} from '../base/lists.ts'
+import {distinct, groupedBy, some} from '../base/lists.ts'
 import {count} from '../base/plural.ts'
 import {totalOf} from './conclusion.ts'
 
 const NOUNS: Record<WorkKind, string> = {
   check: 'check',
+  claim: 'claim',
   suite: 'suite',
   run: 'run',
   trace: 'trace',
@@ -23,13 +24,18 @@ const PLURALS: Partial<Record<WorkKind, string>> = {state: 'crashes'}
 export function openWords(open: readonly OpenItem[]): string {
   return [...groupedBy(open, item => item.reason).values()]
     .map(ofReason => {
-      const kinds = [...groupedBy(ofReason, item => item.kind).values()].map(all =>
-        count(totalOf(all), NOUNS[all[0].kind], PLURALS[all[0].kind]),
-      )
+      const kinds = [...groupedBy(ofReason, item => item.kind).values()].flatMap(namesOrCount)
       const listed = kinds.length > 1 ? `${kinds.slice(0, -1).join(', ')} and ${kinds.at(-1)}` : kinds[0]
       return `${listed} (${ofReason[0].reason})`
     })
     .join('; ')
+}
+
+/** A run has few claims, so each is named. */
+function namesOrCount(ofKind: readonly OpenItem[]): string[] {
+  const [{kind}] = ofKind
+  if (kind === 'claim') return distinct(ofKind.map(({name}) => name))
+  return [count(totalOf(ofKind), NOUNS[kind], PLURALS[kind])]
 }
 
 /** One line for each kind and reason, with the names and the first detail. */

@@ -11,6 +11,7 @@ import {logFileOf} from '../cluster/supervisor/attached/attached.ts'
 import type {SupervisorClient} from '../cluster/supervisor/client.ts'
 import {type ClusterPlace, connect, readCluster, runsRoot} from '../cluster/supervisor/registry.ts'
 import {takeDown} from '../cluster/supervisor/take-down.ts'
+import type {RunRequest} from '../lab/request.ts'
 import type {HostLine} from '../lab/run-events.ts'
 import type {Report} from '../report/report.ts'
 import {lastLine} from '../report/tty.ts'
@@ -82,7 +83,8 @@ export class ClusterHost implements Host {
     const place = this.#place
     // The journal distinguishes the run's actions from those of the user.
     const who = {...this.#requester, name: 'chronik verify'}
-    const request = {suite, ...placeOptions(place), seed: drawSeed()}
+    // The dashboard cuts no power of the user's cluster. The run's last line says that this was not tested.
+    const request: RunRequest = {suite, ...placeOptions(place), waive: ['power-loss'], seed: drawSeed()}
     const running = startSuite({request, lab: findLab(suite), cluster: place, who}, report)
     return {
       runPath: tildePath(running.dir),

@@ -92,9 +92,10 @@ export class ApiGuard {
     const {cluster, app, load, logs, topics, conformance, check, seed, signal} = context
     const {crashStates, restarts, lateRequests, step, isBrief, fitting, note, missed, impact, time, now} = context
     const parts = {cluster, app, load, logs, topics, conformance, crashStates, restarts, lateRequests}
-    const {incident, leaderChanges, rapidFaults} = context
+    const {cutPower, incident, leaderChanges, rapidFaults} = context
     return {
       ...parts,
+      cutPower,
       incident,
       leaderChanges,
       rapidFaults,

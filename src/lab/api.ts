@@ -188,8 +188,8 @@ export interface NodeHandle {
    */
   logHash(): Promise<string>
   /**
-   * Met when each of the node's replicas has fsynced every entry that was committed when the wait began. On Apache
-   * Kafka and attached brokers, the node must also be in the ISR of all its partitions.
+   * Met when each of the node's replicas has stored, committed and applied every entry that was committed when the wait
+   * began. On Apache Kafka and attached brokers, the node must also be in the ISR of all its partitions.
    */
   readonly caughtUp: Condition<ClusterState>
   /**
@@ -304,7 +304,7 @@ export interface Cluster {
   links(): Promise<LinkView[]>
   /** Delays every fsync on these nodes by `byMs`, until they exit or the fault is undone. Needs `disk`. */
   slowDisks(who: Selector, byMs: number): Promise<Undoable>
-  /** Injects random faults one at a time, then heals them and starts all stopped nodes. */
+  /** Injects random faults one at a time, then heals them and starts all nodes. Under load, it checks Raft's rules. */
   nemesis(spec: NemesisSpec): Promise<NemesisResult>
   /** Heals all faults. Does not start killed or stopped nodes. */
   heal(): Promise<CompletedAction>
@@ -527,18 +527,22 @@ export interface LabContext {
   ): Promise<void>
   /**
    * Injects the steps of one incident, heals all faults and starts all nodes. Then every node must catch up without
-   * further writes, and every partition must accept writes. If the lab sets `cluster.tracesLogs`, the writes to the
-   * disks must also have followed Raft's rules. Without steps, it is only that wait for a recovery. Call it in a step,
-   * after `load.start`.
+   * further writes, and every partition must accept writes. The writes to the disks must also have followed Raft's
+   * rules. Without steps, it is only that wait for a recovery. Call it in a step, after `load.start`.
    */
   incident(steps: Incident, listener?: IncidentListener): Promise<IncidentResult>
   /**
    * Injects quick, overlapping faults, while writes and reads go to every node that may lead. After each round it heals
-   * the cluster, and checks safety and progress. Raft's rules on the disks need `cluster.tracesLogs`. Call it in a
-   * step, after `load.start`. It needs `links` and `failover`. Only the final read of `load.stop` shows every lost
-   * record of a log.
+   * the cluster, and checks safety, progress and Raft's rules. Call it in a step, after `load.start`. It needs `links`
+   * and `failover`. Only the final read of `load.stop` shows every lost record of a log.
    */
   rapidFaults(spec: RapidSpec): Promise<RapidResult>
+  /**
+   * Holds the fsyncs of all nodes while the load runs, and then cuts their power, so that a write that is acknowledged
+   * before its fsync is lost for certain. Returns the nodes to start last, because they could replace such a write. Call
+   * it after `load.start`, in a step that needs `power-loss`.
+   */
+  cutPower(): Promise<NodeId[]>
   /** The value of `--leader-changes`. */
   leaderChanges: number | undefined
   /** True with `--brief`. */

@@ -2,6 +2,7 @@ import * as z from 'zod'
 import {SELECTOR_ROLES} from '../base/contracts/action.ts'
 import {ANOMALY_HARMS} from '../base/contracts/anomaly.ts'
 import {NEED_NAMES} from '../base/contracts/capabilities.ts'
+import {CLAIM_IDS} from '../base/contracts/claims.ts'
 import {DEFAULT_SETTINGS} from '../base/contracts/node-config.ts'
 import {RAPID_PATTERNS} from '../base/contracts/rapid-faults.ts'
 import {RESTARTS} from '../base/contracts/restart-case.ts'
@@ -95,6 +96,7 @@ export const LAB_OPTIONS = z.strictObject({
       }),
     ])
     .optional(),
+  claims: z.array(z.enum(CLAIM_IDS, `must be one of ${CLAIM_IDS.join(' ')}`)).optional(),
   damages: flag.optional(),
   survivesOneNode: flag.optional(),
   needs,
@@ -378,6 +380,7 @@ const context: Omit<Rules<LabContext>, 'check'> = {
     steps: z.array(z.unknown(), 'must be an array of steps'),
     listener: z.strictObject({step: call.optional(), state: call.optional(), isOver: call.optional()}).optional(),
   },
+  cutPower: {},
   rapidFaults: {
     spec: z.strictObject(
       {

@@ -9,6 +9,7 @@ import type {BeforeAfter} from './results.ts'
 /**
  * One row for each node whose disk was copied while it was down. It shows the metadata group at the last such restart,
  * or the first log that has made a check of the node's recovery fail. There are none if that check does not apply.
+ * A row says that the two match or differ only if a check has said so.
  */
 export function beforeAndAfter(evidence: Evidence, about: About, verdicts: readonly Verdict[]): BeforeAfter[] {
   // The disks of an attached cluster are shown even without the nodes' logs.
@@ -16,17 +17,24 @@ export function beforeAndAfter(evidence: Evidence, about: About, verdicts: reado
   const all = {...evidence, about}
   const {pairs} = pairCopies(all)
   const metadata = metadataGroupOf(about)
-  const failures = verdicts.filter(v => v.result === 'fail' && RESTARTS_HOLD.some(name => name === v.check))
-  const rowOfPair = (pair: Pair): BeforeAfter => {
+  const ofRestarts = verdicts.filter(v => RESTARTS_HOLD.some(name => name === v.check))
+  const failures = ofRestarts.filter(v => v.result === 'fail')
+  const isChecked = ofRestarts.some(v => v.result === 'pass' || v.result === 'fail')
+  const rowOfPair = (pair: Pair, hasFailed = false): BeforeAfter => {
     const {term, vote, commit} = pair.report ?? {}
     const after = term === undefined ? undefined : {term, vote, commit}
-    return {...rowOf(pair.disk, pair.onDisk), after, match: recoveryMatch(pair, all)}
+    const match = isChecked ? recoveryMatch(pair, all) : undefined
+    return {
+      ...rowOf(pair.disk, pair.onDisk),
+      after,
+      match: hasFailed || match?.result !== 'differs' ? match : undefined,
+    }
   }
   return about.nodes.flatMap((node: NodeId) => {
     const own = pairs.filter(pair => pair.disk.node === node)
     const hasFailed = failures.some(v => v.nodes.includes(node))
     const failed = hasFailed ? own.find(pair => recoveryMatch(pair, all)?.result === 'differs') : undefined
-    if (failed) return rowOfPair(failed)
+    if (failed) return rowOfPair(failed, true)
     const disk = evidence.disks.findLast(d => d.node === node && d.after !== '')
     if (!disk) return []
     const pair = own.find(p => p.disk.dir === disk.dir && p.onDisk.group === metadata)

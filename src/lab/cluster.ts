@@ -50,6 +50,7 @@ import type {
 import {CatchUp} from './catch-up.ts'
 import {ClusterObserver, NotSeen, POLL_MS} from './cluster-observer.ts'
 import {described} from './condition-info.ts'
+import type {CatchUpOptions} from './conditions.ts'
 import type {EvidenceBook} from './evidence/evidence-book.ts'
 import {lacks, lacksOfAttached} from './evidence/lacking.ts'
 import {LogRecorder} from './evidence/log-captures/recorder.ts'
@@ -64,6 +65,14 @@ import {type Limit, WaitLimits} from './wait-limits.ts'
 
 const FIRST_OBSERVATION_MS = 8_000
 const NO_LEADER_SEEN = 'neither the nodes nor their traffic show a leader'
+
+/** What the run does around the calls of a lab. */
+export interface ClusterHooks {
+  beforeAction?(action: Action): void
+  afterAction?(): void
+  aroundNemesis?(run: () => Promise<NemesisResult>): Promise<NemesisResult>
+  awaitCatchUp(options: CatchUpOptions): Promise<number | undefined>
+}
 
 /** The cluster as a lab sees it: actions go to the supervisor, and their results become evidence. */
 export class LabCluster implements Cluster {
@@ -85,6 +94,7 @@ export class LabCluster implements Cluster {
   /** For `report shrink`. */
   readonly actions: ActionRecord[] = []
   hasHadNemesis = false
+  hooks: ClusterHooks = {awaitCatchUp: () => Promise.reject(lacks('only a lab can judge a recovery'))}
   readonly #observer: ClusterObserver
   readonly #catchUp: CatchUp
   readonly #handles = new Map<NodeId, NodeHandle>()
@@ -430,7 +440,9 @@ export class LabCluster implements Cluster {
       sleep: (ms: number) => after(ms, this.#signal),
       signal: this.#signal,
     }
-    return nemesis(spec, {seed: this.#seed.toString(16), nodes, lacks, crashPoints: frequentCrashPoints(this)}, driver)
+    const target = {seed: this.#seed.toString(16), nodes, lacks, crashPoints: frequentCrashPoints(this)}
+    const run = (): Promise<NemesisResult> => nemesis(spec, target, driver)
+    return this.hooks.aroundNemesis?.(run) ?? run()
   }
 
   heal(): Promise<CompletedAction> {
@@ -459,6 +471,7 @@ export class LabCluster implements Cluster {
 
   async act(requested: Action): Promise<CompletedAction> {
     const action = this.#withFileSystem(this.has('raft-state') ? requested : await this.#withLeaderNamed(requested))
+    this.hooks.beforeAction?.(action)
     await this.#observeBeforeExit(action)
     this.nodeDisks.resetHashes()
     const starts = action.do === 'start' || action.do === 'restart'
@@ -483,6 +496,7 @@ export class LabCluster implements Cluster {
     if (action.do === 'kill')
       for (const node of new Set(nodes))
         this.#killTraces?.killed(node, action.powerLoss ? 'power loss' : 'kill', doneAtMs)
+    this.hooks.afterAction?.()
     recordRestart?.([...new Set(nodes)])
     if (starts) await this.#observer.recordStarts(nodes, before, atMs)
     if (action.do === 'start' && nodes.length === this.nodes.length) this.waits.restartedAll()
@@ -597,6 +611,6 @@ export class LabCluster implements Cluster {
 }
 
 /** It has crashed, or failed to start. */
-function hasExited({state, failure}: NodeView): boolean {
+export function hasExited({state, failure}: NodeView): boolean {
   return state === 'CRASHED' || failure !== undefined
 }

@@ -1,10 +1,13 @@
 import type {UnknownReason} from '../base/contracts/anomaly.ts'
-import {type Need, unmetNeed} from '../base/contracts/capabilities.ts'
+import {type Need, type UnmetNeed, unmetNeed} from '../base/contracts/capabilities.ts'
+import type {Claim} from '../base/contracts/claims.ts'
 import {RAPID_FAULTS_NEED} from '../base/contracts/rapid-faults.ts'
 import type {OpenItem} from '../base/contracts/work.ts'
 import {ChronikError, EXIT} from '../base/errors.ts'
+import type {NodeId} from '../base/ids.ts'
 import {described} from '../checks/anomalies/index.ts'
 import {type Check as CheckDefinition, isMeaningless, runCheck} from '../checks/check.ts'
+import {claimsOf} from '../checks/claims/index.ts'
 import {changesFiles} from '../checks/damage.ts'
 import {type CheckName, findCheck} from '../checks/definitions/index.ts'
 import type {About, Evidence, WindowRecord} from '../checks/evidence.ts'
@@ -12,7 +15,10 @@ import {metadataGroupOf} from '../checks/evidence.ts'
 import {lostRecords} from '../checks/promise/assess.ts'
 import {dueTo, excused} from '../checks/timeouts.ts'
 import {fail, isFoundBySearch, nothingApplies, unknown, type Verdict} from '../checks/verdict.ts'
+import {cutPowerWithHeldSyncs} from './aimed-power-loss.ts'
 import type {App, Check, Cluster, ConformanceClient, LabContext, LateRequests, Load, Logs, Topics} from './api.ts'
+import {RunClaims} from './claims.ts'
+import type {ClusterHooks, LabCluster} from './cluster.ts'
 import {NotSeen} from './cluster-observer.ts'
 import {hasLeader, isClusterError, restoreCluster} from './continue-on-failure.ts'
 import type {CrashStates} from './crash-states-api.ts'
@@ -40,7 +46,7 @@ import {NO_RESTARTS} from './restart/unavailable.ts'
 import type {StepReport} from './results.ts'
 import type {Incidents} from './schedule/incidents.ts'
 import {type Incident, type IncidentListener, type IncidentResult, RECOVERS} from './schedule/model.ts'
-import {recoveryWords} from './schedule/recovery.ts'
+import {awaitCatchUp, recoveryWords} from './schedule/recovery.ts'
 import {incidentError} from './schedule/validate.ts'
 import {messageInPlace} from './source-location.ts'
 import {
@@ -53,7 +59,7 @@ import {
   StepRecorder,
   type StepRecorderOptions,
 } from './step-recorder.ts'
-import {UnexpectedExits} from './unexpected-exits.ts'
+import {exitedNodes, UnexpectedExits} from './unexpected-exits.ts'
 import {ClusterUnusable} from './unusable.ts'
 import type {WaitLimits} from './wait-limits.ts'
 import {judgeTimeout, WriteWaits} from './write-waits.ts'
@@ -73,8 +79,7 @@ export interface LabRunOptions extends Omit<StepRecorderOptions, 'now'> {
   book: EvidenceBook
   about: () => About
   continueOnFailure?: boolean
-  /** The lab may change a node's files in ways that are not recorded, such as by restoring an older copy. */
-  damages?: boolean
+  claims?: RunClaims
   /** It is notified of failures, so that it can shorten later waits. */
   limits?: WaitLimits
   /** The ids of the steps to run. The others are left out. */
@@ -142,10 +147,13 @@ export class LabRun extends StepRecorder implements LabContext {
   readonly leftOpen: OpenItem[] = []
   readonly check: Check
   readonly judged: Judged[] = []
+  readonly claims: RunClaims
   readonly #book: EvidenceBook
   readonly #about: () => About
   readonly #continueOnFailure: boolean
-  readonly #damages: boolean
+  /** The lab has changed a node's files by its own means. */
+  #hasUnrecordedDamage = false
+  #catchUps = 0
   readonly #limits: WaitLimits | undefined
   readonly #writeWaits = new WriteWaits()
   readonly #replicas: Replicas | undefined
@@ -197,7 +205,8 @@ export class LabRun extends StepRecorder implements LabContext {
     this.#about = () =>
       this.leftOpen.some(({reason}) => reason === 'out of time') ? {...o.about(), isCutShort: true} : o.about()
     this.#continueOnFailure = o.continueOnFailure ?? false
-    this.#damages = o.damages ?? false
+    this.claims = o.claims ?? new RunClaims()
+    o.book.onDamage = () => this.#judgeUncheckedStates()
     this.#limits = o.limits
     this.#only = o.only
     this.#waits = o.waits
@@ -218,6 +227,7 @@ export class LabRun extends StepRecorder implements LabContext {
     // Labs destructure the context: `async ({fitting}) => …`.
     this.incident = this.incident.bind(this)
     this.rapidFaults = this.rapidFaults.bind(this)
+    this.cutPower = this.cutPower.bind(this)
     this.fitting = this.fitting.bind(this)
   }
 
@@ -266,6 +276,19 @@ export class LabRun extends StepRecorder implements LabContext {
     }
   }
 
+  /** A power loss that the machine or the program prevents is no missing capability. It leaves its claim open. */
+  override skip(name: StepName, unmet: UnmetNeed): void {
+    const isObstructed = unmet.need === 'power-loss' && this.claims.obstacles['power-loss'] !== undefined
+    if (isObstructed) this.claims.required.add('power-loss')
+    if (!isObstructed || this.claims.waived.includes('power-loss')) super.skip(name, unmet)
+    else {
+      const step = this.begin(name)
+      const why = {expected: 'a power loss', seen: 'the step was skipped', because: 'no power loss is possible'}
+      this.foundElsewhere(name.title, unknown({reason: 'not exercised', ...why}))
+      this.finish(step)
+    }
+  }
+
   /** Leaves the rest open at the first step that is late. */
   #hasTimeFor({title}: StepName): boolean {
     if (!this.#deadline || this.#timedSteps?.includes(title) === false) return true
@@ -287,14 +310,44 @@ export class LabRun extends StepRecorder implements LabContext {
     if (error !== undefined) throw new TypeError(`incident: ${error}`)
     const result = await this.#allIncidents().run(steps, listener)
     if (!result.isHealthy) return result
+    this.#catchUps++
     this.check.that(RECOVERS, true, {expected: recoveryWords(this.cluster)})
     if (result.damaged.length === 0) await this.check('no-unexpected-exit')
     return result
   }
 
+  async cutPower(): Promise<NodeId[]> {
+    this.#requireLoad()
+    return cutPowerWithHeldSyncs({cluster: this.cluster, load: this.load, evidence: this.#book.evidence})
+  }
+
+  /** The hooks by which a lab's calls of its cluster reach the run. */
+  hooksOf(cluster: LabCluster): ClusterHooks {
+    const {evidence} = this.#book
+    const exited = (): NodeId[] => exitedNodes(evidence)
+    const waiting = {cluster, exited, readings: evidence.readings, now: this.now, found: this.found.bind(this)}
+    return {
+      beforeAction: action => this.#incidents?.beforeAction(action),
+      aroundNemesis: run => (this.#hasLoad ? this.#allIncidents().recordDuring(run) : run()),
+      awaitCatchUp: async options => {
+        const atMs = await awaitCatchUp(waiting, options)
+        if (atMs === undefined) this.#exits.reportNew()
+        else this.#catchUps++
+        return atMs
+      },
+    }
+  }
+
+  get #hasLoad(): boolean {
+    return this.load.progress().length > 0
+  }
+
+  #requireLoad(): void {
+    if (!this.#hasLoad) throw new ChronikError('CHRONIK_LAB', EXIT.usage, 'this call needs load.start()')
+  }
+
   #allIncidents(): Incidents {
-    if (this.load.progress().length === 0)
-      throw new ChronikError('CHRONIK_LAB', EXIT.usage, 'this call needs load.start()')
+    this.#requireLoad()
     this.#incidents ??= this.#newIncidents?.()
     if (!this.#incidents) throw lacks('an incident needs a cluster')
     return this.#incidents
@@ -393,7 +446,32 @@ export class LabRun extends StepRecorder implements LabContext {
   }
 
   #wasDamaged(): boolean {
-    return this.#book.evidence.faults.some(changesFiles)
+    return this.#hasUnrecordedDamage || this.#book.evidence.faults.some(changesFiles)
+  }
+
+  /** From then on, a node may forget its state or exit, and no check can tell whether that is right. */
+  noticeUnrecordedDamage(): void {
+    if (this.#hasUnrecordedDamage) return
+    this.#judgeUncheckedStates()
+    this.#exits.reportNew()
+    this.#hasUnrecordedDamage = true
+  }
+
+  /** Call this after `close`. `hasEndedEarly`: an error has kept the lab from its last step. */
+  claimsAtEnd({hasEndedEarly}: {hasEndedEarly: boolean}): Claim[] {
+    const about = this.#about()
+    const {obstacles, required, waived} = this.claims
+    const isSkipped = this.verdicts.every(({lacks: need}) => need !== undefined) && !hasEndedEarly
+    const isLate = about.isCutShort || this.signal.aborted
+    const endedEarly = this.#hasFailed ? 'after a failure' : isLate ? 'out of time' : hasEndedEarly && 'no verdict'
+    const changes = this.rapidRuns.map(({leaderChanges}) => leaderChanges)
+    const sum = (key: 'seen' | 'read'): number => changes.reduce((all, one) => all + one[key], 0)
+    const leaderChanges = changes.length > 0 ? {seen: sum('seen'), read: sum('read')} : undefined
+    const catchUps = this.#catchUps + this.rapidRuns.reduce((all, {recoveries}) => all + recoveries, 0)
+    const run = {evidence: this.#book.evidence, about, verdicts: this.verdicts, catchUps, leaderChanges}
+    const claims = claimsOf(run, {required, waived, obstacles, endedEarly: endedEarly || undefined})
+    // A lab of which nothing applies to this cluster makes no claim.
+    return isSkipped ? claims.filter(({id}) => obstacles[id] !== undefined) : claims
   }
 
   /** For checks that a step repeats. It runs these, and those of the workloads that have been read back since. */
@@ -436,7 +514,7 @@ export class LabRun extends StepRecorder implements LabContext {
     this.#judgeUncheckedLoss()
     this.#judgeUncheckedStates()
     // A node may exit after the lab's last check of exits.
-    if (!this.signal.aborted && !this.#damages) this.#exits.reportNew()
+    if (!this.signal.aborted && !this.#hasUnrecordedDamage) this.#exits.reportNew()
     if (!this.signal.aborted) this.#judgeWorkloads()
     this.#incidents?.close()
     super.close()
@@ -454,9 +532,9 @@ export class LabRun extends StepRecorder implements LabContext {
     }
   }
 
-  /** So does a broken invariant of Raft. A lab that damages disks has to say itself which ones still hold. */
+  /** So does a broken invariant of Raft, up to the first damage. The lab has to say itself which hold after that. */
   #judgeUncheckedStates(): void {
-    if (!this.#damages && !this.#wasDamaged()) this.#addFailed(this.#notFailed(RAFT_INVARIANTS))
+    if (!this.#wasDamaged()) this.#addFailed(this.#notFailed(RAFT_INVARIANTS))
   }
 
   /** A list may accept the failures so far, so the other checks still have to run. */

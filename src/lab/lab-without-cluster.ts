@@ -58,6 +58,10 @@ export class LabWithoutCluster extends StepRecorder implements HostContext {
     throw lacks('an incident needs a cluster')
   }
 
+  async cutPower(): Promise<never> {
+    throw lacks('a power loss needs a cluster')
+  }
+
   async rapidFaults(): Promise<RapidResult> {
     throw lacks('rapid faults need a cluster')
   }

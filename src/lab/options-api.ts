@@ -1,4 +1,5 @@
 import type {Need} from '../base/contracts/capabilities.ts'
+import type {ClaimId} from '../base/contracts/claims.ts'
 import type {NodeSettings} from '../base/contracts/node-config.ts'
 import type {CrashProgram} from './crash-states-api.ts'
 
@@ -10,6 +11,11 @@ export interface LabOptions {
   proves: string
   /** No cluster starts, and `crashStates` crashes this command. `--setup`, `--run` and `--check` replace its parts. */
   command?: CrashProgram
+  /**
+   * What a pass must show: `kill`, `power-loss`, `raft-rules`, `replicas` or `recovery`. A claim without evidence is
+   * open. A step that needs `power-loss` cannot be left out silently either, and nor can Raft's rules.
+   */
+  claims?: readonly ClaimId[]
   /** The lab corrupts node files, so it cannot run on an existing cluster (`-c`). */
   damages?: boolean
   /** Fail if one node's power or disk costs an acks=all record, even where the broker's settings permit that. */
@@ -65,8 +71,8 @@ export interface LabOptions {
      */
     testsDiskFaults?: boolean | 'if-possible'
     /**
-     * Traces the writes of an external broker that has `state` and `disk`, so that `rapidFaults` and `incident` check
-     * Raft's rules on each of them. Where that cannot be done, the lab runs without that check.
+     * Traces the writes of an external broker that has `state` and `disk`, so that `rapidFaults`, `incident` and
+     * `nemesis` check Raft's rules on each of them. Default: true. Without the tracer, those calls leave that claim open.
      */
     tracesLogs?: boolean
   }

@@ -1,5 +1,6 @@
 // What a run was asked to do, as data. The report stores it, and the rerun command is rendered from it.
 
+import type {ClaimId} from '../base/contracts/claims.ts'
 import type {FileSystemModel} from '../base/contracts/power-loss.ts'
 import {secretsGiven, secretsInShell} from '../base/redaction/collect.ts'
 import {KnownSecrets, knownSecrets} from '../base/redaction/known-secrets.ts'
@@ -59,6 +60,8 @@ export interface RunOptions {
   seed?: string
   /** A partial result exits 0. */
   allowPartial?: boolean
+  /** The claims that may stay untested. */
+  waive?: ClaimId[]
   /** A warning fails the run. */
   strict?: boolean
 }
@@ -164,6 +167,7 @@ const OF_PROGRAM = [
   'fileSystem',
   'promise',
   'rate',
+  'waive',
   'strict',
 ] as const
 

@@ -1,3 +1,4 @@
+import type {Claim} from '../base/contracts/claims.ts'
 import type {CrashCoverage} from '../base/contracts/crash-search.ts'
 import type {SafeSetting} from '../base/contracts/engine.ts'
 import type {Limit} from '../base/contracts/limits.ts'
@@ -46,6 +47,7 @@ export type HostLine =
       faults?: string[]
       rapidFaults?: RapidCounts
       leftOpen?: OpenItem[]
+      claims?: Claim[]
       records?: RecordCounts
       loss?: DataLoss
       /** The settings that could be changed to prevent a loss. */

@@ -28,11 +28,6 @@ export function basisOf(verdicts: readonly Verdict[], ownChecks = "the lab's own
   return {evidence, lacks, summary: absent ? `${sources}; ${absent}` : sources}
 }
 
-/** The summary without the lacks, which the terminal lists with their reasons. */
-export function evidenceWords({summary}: Basis): string {
-  return summary.split('; ')[0]
-}
-
 /** The checks that are not registered are those of workloads, and the combined check of a history. */
 function sourceOf({check, source}: Verdict): EvidenceSource | 'lab-assertion' {
   if (check === 'lab-assertion') return source ?? check

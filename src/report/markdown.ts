@@ -4,6 +4,7 @@ import {isViolation, outcomeOf, type VerdictLine} from '../checks/verdict.ts'
 import {hardStateWords} from '../checks/words.ts'
 import {coverageWords, describeCoverage, gapsOf} from '../search/crash/summary/coverage-words.ts'
 import {goneLines} from './accepted-findings.ts'
+import {claimTable} from './claim-table.ts'
 import {claimRows} from './claims.ts'
 import {clockAdvice} from './clock-words.ts'
 import {runsOfFailure} from './distinct-failures.ts'
@@ -43,7 +44,8 @@ export function markdownReport(report: Report): string {
   for (const [label, claim] of claimRows(report))
     out.push(`${label[0].toUpperCase()}${label.slice(1)}: ${text(claim)}`, '')
   out.push(...openWorkSection(report))
-  if (report.basis) out.push(`Based on ${text(report.basis.summary)}.`, '')
+  const claims = claimTable(report.claims).map(row => `| ${row.map(text).join(' | ')} |`)
+  if (claims.length > 0) out.push('| Claim | Evidence |', '|---|---|', ...claims, '')
   if (report.coverage) out.push(`Coverage: ${text(coverageWords(report.coverage))}.`, '')
   const {records} = report
   if (records) out.push(`${recordsLine(records, report)}.`, '', ...records.examples.flatMap(e => [`- ${text(e)}`, '']))

@@ -1,4 +1,5 @@
 import type {AcceptedReport} from '../base/contracts/accepted-findings.ts'
+import type {Claim} from '../base/contracts/claims.ts'
 import type {CrashCoverage} from '../base/contracts/crash-search.ts'
 import type {Limit} from '../base/contracts/limits.ts'
 import type {RapidCounts} from '../base/contracts/rapid-faults.ts'
@@ -60,6 +61,8 @@ export interface Report {
   acceptedFindings?: AcceptedReport
   /** What the run's last crash search tried. */
   coverage?: CrashCoverage
+  /** What a pass had to show, each with its evidence. */
+  claims?: Claim[]
   /** What the result rests on. Absent if no check reached a verdict. */
   basis?: Basis
   /** What the run has not tested, although the program could lose data there. The last line names each. */

@@ -1,15 +1,17 @@
 // The required work of one run, and its conclusion as reports store it.
+
 import type {WorkItem} from '../base/contracts/work.ts'
 import {type Circumstances, conclude} from '../checks/conclusion.ts'
 import {outcomeOf, type Verdict} from '../checks/verdict.ts'
 import {workOf} from '../checks/work-of-verdicts.ts'
 import {GONE_TITLE} from './accepted-findings.ts'
+import {openClaims} from './claim-table.ts'
 import type {Report, SummaryReport} from './report.ts'
 
 export type Concluded = Pick<Report, 'result' | 'partial' | 'exitCode' | 'required' | 'closed' | 'open'>
 
 type Run = Partial<
-  Pick<Report, 'cluster' | 'coverage' | 'request' | 'interrupted' | 'error' | 'leftOpen' | 'timeLimitMs'>
+  Pick<Report, 'claims' | 'cluster' | 'coverage' | 'request' | 'interrupted' | 'error' | 'leftOpen' | 'timeLimitMs'>
 >
 
 /** For a last line, if the result is a failure although no check has failed. */
@@ -27,9 +29,9 @@ export function concluded(work: readonly WorkItem[], circumstances: Circumstance
 }
 
 /** A search that has failed or was interrupted may have no verdict that lists its work. */
-export function workOfRun(verdicts: readonly Verdict[], {coverage, leftOpen = []}: Run): WorkItem[] {
+export function workOfRun(verdicts: readonly Verdict[], {claims, coverage, leftOpen = []}: Run): WorkItem[] {
   const unlisted = verdicts.some(verdict => verdict.work) ? [] : (coverage?.work ?? [])
-  return [...workOf(verdicts), ...unlisted.filter(item => item.result === 'open'), ...leftOpen]
+  return [...workOf(verdicts), ...unlisted.filter(item => item.result === 'open'), ...leftOpen, ...openClaims(claims)]
 }
 
 /** Is a verdict or a setting of the run shown as WARNING? */

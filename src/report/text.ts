@@ -100,9 +100,10 @@ export function suspectLine(text: string): string {
   return `NOTE  checking a failure that was seen once: ${cut(text)}`
 }
 
-/** What is open, by name. */
-export function openWorkList(of: Partial<Concluded>): string[] {
-  return hasOpenWork(of) ? openLines(of.open ?? []).map(line => oneLine(line)) : []
+/** What is open, by name. A run's own table has its claims. */
+export function openWorkList(of: Partial<Concluded> & Pick<Report, 'claims'>): string[] {
+  const open = of.open?.filter(({kind}) => kind !== 'claim' || !of.claims)
+  return hasOpenWork({...of, open}) ? openLines(open ?? []).map(line => oneLine(line)) : []
 }
 
 type Totals = Pick<Report, 'counts' | 'coverage' | 'loss' | 'cluster' | 'limits'> & Partial<Concluded>
@@ -186,8 +187,8 @@ export function settingsNotes({notes = [], searchOnly = []}: ClusterReport): str
 const MATCH_WORDS = {same: 'same', 'not exact': 'not exact', differs: 'DIFFERS'} as const
 
 /** The result of a row of the BEFORE/AFTER table, and the text that follows it. */
-export function matchWords({match}: BeforeAfter): {word: string; why: string} {
-  if (!match) return {word: 'not seen', why: ''}
+export function matchWords({after, match}: BeforeAfter): {word: string; why: string} {
+  if (!match) return {word: after ? 'not checked' : 'not seen', why: ''}
   const why = match.why === undefined ? '' : `${match.result === 'same' ? ',' : ':'} ${oneLine(match.why)}`
   return {word: MATCH_WORDS[match.result], why}
 }

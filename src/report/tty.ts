@@ -18,7 +18,7 @@ import {hardStateWords} from '../checks/words.ts'
 import {runName} from '../lab/request.ts'
 import type {BeforeAfter, ClusterReport, NumberedVerdict, StepReport} from '../lab/results.ts'
 import {progressAtEnd} from '../search/crash/summary/progress.ts'
-import {evidenceWords} from './basis.ts'
+import {claimTable} from './claim-table.ts'
 import {clockWords} from './clock-words.ts'
 import {adviceInstructions, INCIDENT_COLUMNS, incidentRows} from './durability-table.ts'
 import {causeOf, findingsIn, unknownsIn, type VerdictGroup} from './findings.ts'
@@ -384,7 +384,15 @@ export function afterSteps(report: Report, look: Look): string[] {
     ...adviceInstructions(report.steps).flatMap(note),
     ...openWorkLines(report, look),
     ...clockWords(report).flatMap(text => hanging('time  ', oneLine(text), look.columns)),
+    ...claimLines(report, look),
   ]
+}
+
+/** The evidence of each claim. A failure stands without it. */
+function claimLines({claims, interrupted, result}: Report, {columns}: Look): string[] {
+  const rows = result === 'fail' || interrupted ? [] : claimTable(claims)
+  const width = Math.max(...rows.map(([title]) => title.length)) + 2
+  return rows.flatMap(([title, text]) => hanging(`${INDENT}${title.padEnd(width)}`, oneLine(text), columns))
 }
 
 /** The required work that has no verdict. */
@@ -408,25 +416,21 @@ export function errorLine({message, next}: NonNullable<Report['error']>, look: L
 }
 
 /**
- * The verdict and the counts, and what a passed or partial run rests on, or how to repeat any other result. If that is
- * too long for one line, the verdict begins the last of them.
+ * The verdict and the counts, and how to repeat a run that is neither passed nor partial. If that is too long for one
+ * line, the verdict begins the last of them.
  */
 export function lastLine(report: Report, look: Look): string {
-  const {basis, loss, result} = report
+  const {loss, result} = report
   const isClean = result === 'pass' || report.partial === true
   const tone = result === 'fail' ? 'bad' : result === 'pass' && !loss ? 'good' : 'warn'
   const took = isClean ? `    ${seconds(report.tookMs)}` : ''
   const parts = [...resultParts(report), report.interrupted && 'interrupted']
   const lines = lastLines(report, parts, look.columns && look.columns - took.length).map(line => look.paint(line, tone))
   const totals = lines.join('\n') + took
-  const based = basis && !report.cluster?.command ? [`based on ${oneLine(evidenceWords(basis))}`] : []
+  if (isClean) return totals
   const again = spelled(oneLine(report.again), look)
-  const line = [totals, ...(isClean ? based : [`rerun: ${again}`])].join('    ')
-  if (lines.length === 1 && fits(line, look)) return line
-  const before = isClean
-    ? based.map(text => wrapText(text, look.columns))
-    : [withCommand('rerun:', again, look.columns)]
-  return [...before, totals].join('\n')
+  const line = `${totals}    rerun: ${again}`
+  return lines.length === 1 && fits(line, look) ? line : `${withCommand('rerun:', again, look.columns)}\n${totals}`
 }
 
 /** `Interrupted in step 3. Temporary cluster removed, 3 processes stopped. Report (interrupted): …` */

@@ -1,7 +1,6 @@
 // Decides whether a run has lossy disks, and whether its kills are power losses.
 
-import {offers, unmetNeed} from '../base/contracts/capabilities.ts'
-import type {EngineContract} from '../base/contracts/engine.ts'
+import {unmetNeed} from '../base/contracts/capabilities.ts'
 import type {ClusterSnapshot} from '../base/contracts/supervisor-protocol.ts'
 import {ChronikError} from '../base/errors.ts'
 import {unsyncedDirOf} from '../cluster/supervisor/files/spec.ts'
@@ -20,48 +19,69 @@ interface Started<Up> {
   up: Up
   /** Every kill is a power loss. */
   powerLoss: boolean
-  /** Why the cluster does not offer a power loss that the lab can do without. */
+  /** Why the lab has no power loss, if that is because the program does not promise to survive one. */
   whyNot?: string
+  /** Why it has none, if that is because of the machine, the cluster or what the program does. */
+  obstacle?: string
+  /** Why the nodes were started again without the tracer. */
+  whyUntraced?: string
 }
+
+type When = true | 'if-unsupported' | 'if-promised'
 
 /** Starts the cluster with the disks that the lab asks for. */
 export async function withDisks<Up>(
   request: Request,
-  {cluster: {disk, powerLossOptional, testsFsync, testsDiskFaults, tracesLogs} = {}}: Pick<Lab['about'], 'cluster'>,
+  {cluster = {}, needs}: Pick<Lab['about'], 'cluster' | 'needs'>,
   start: (isLossy: boolean) => Promise<Up>,
 ): Promise<Started<Up>> {
-  if (request.powerLoss || (disk && !powerLossOptional)) return {up: await start(true), powerLoss: true}
-  const when = powerLossOptional || (testsFsync && 'if-promised')
-  let whyNot = when ? (request.whyNoPowerLoss ?? whyNoPowerLoss(request, when)) : undefined
-  const testsPowerLoss = (disk || testsFsync) && whyNot === undefined
+  const {disk, testsFsync, testsDiskFaults, tracesLogs} = cluster
+  // Such a lab is skipped without a power loss, and its claim says why.
+  const optional = cluster.powerLossOptional || (disk && needs?.includes('power-loss') && 'if-unsupported')
+  if (request.powerLoss || (disk && !optional)) return {up: await start(true), powerLoss: true}
+  const when = optional || (testsFsync && 'if-promised')
+  const whyNot = when ? whyNotPromised(request, when) : undefined
+  const obstacle = when && whyNot === undefined ? whyImpossible(request, when) : undefined
+  const testsPowerLoss = Boolean(disk || testsFsync) && (whyNot ?? obstacle) === undefined
   // A simulated disk injects its own faults, and a named cluster has the disks that it was created with.
   const {cannot, lacks} = contractOf(request)
   const wantsInterception = testsDiskFaults || (tracesLogs && !unmetNeed(lacks, ['raft-state', 'disk-reader']))
   const needsInterception = wantsInterception && !request.cluster && cannot.disk !== undefined
   const mustIntercept = needsInterception && testsDiskFaults === true
-  if (testsPowerLoss || mustIntercept || (needsInterception && request.whyNoPowerLoss === undefined))
+  let whyUntraced = request.whyNoPowerLoss
+  if (testsPowerLoss || mustIntercept || (needsInterception && whyUntraced === undefined))
     try {
-      return {up: await start(true), powerLoss: disk !== undefined && whyNot === undefined, whyNot}
+      return {up: await start(true), powerLoss: disk !== undefined && testsPowerLoss, whyNot, obstacle}
     } catch (error) {
       if (!(error instanceof ChronikError) || mustIntercept) throw error
       // A program may need what the tracer refuses, such as io_uring. If it is broken, its second start fails too.
       const failsIfTracked = (when === 'if-promised' || !testsPowerLoss) && error.code === 'CHRONIK_NODE_FAILED'
       if (!failsIfTracked && error.code !== 'CHRONIK_NOT_APPLICABLE') throw error
-      whyNot = failsIfTracked ? 'the program does not start while its writes are tracked' : error.message
+      whyUntraced = failsIfTracked ? 'the program does not start while its writes are tracked' : reasonOf(error)
     }
-  return {up: await start(false), powerLoss: false, whyNot}
+  const up = await start(false)
+  return {
+    up,
+    powerLoss: false,
+    whyNot,
+    obstacle: whyNot === undefined ? (obstacle ?? whyUntraced) : undefined,
+    whyUntraced,
+  }
 }
 
-/** The reason why `raft-rules` does not apply to a cluster whose writes are not traced. */
+/** `Cannot simulate power loss: it needs Linux.` gives `it needs Linux`. */
+function reasonOf({message}: ChronikError): string {
+  return message.replace(/^Cannot simulate power loss: |\.$/g, '')
+}
+
+/** Why Raft's rules cannot be applied to the disks of a cluster whose writes are not traced. */
 export function whyLogsAreUntraced(
   request: Pick<Request, 'cluster'>,
   {cluster}: Pick<Lab['about'], 'cluster'>,
-  contract: Pick<EngineContract, 'offers'>,
+  whyUntraced = 'chronik cannot trace these nodes',
 ): string {
-  const needs = '`raft-rules` needs traced writes'
-  if (request.cluster) return `${needs}, which a named cluster does not have`
-  if (cluster?.tracesLogs || offers(contract, 'simulated-disk')) return `${needs}, and chronik cannot trace these nodes`
-  return `${needs}, and the lab does not set \`cluster.tracesLogs\``
+  if (request.cluster) return 'the writes of a named cluster are not traced; omit -c'
+  return cluster?.tracesLogs ? whyUntraced : 'the lab turns `cluster.tracesLogs` off'
 }
 
 /** Why the writes of these running nodes cannot be tracked, as far as they have shown that yet. */
@@ -74,11 +94,15 @@ export function whyWritesAreUntracked({dir, nodes}: ClusterSnapshot): string | u
   return undefined
 }
 
-function whyNoPowerLoss(request: Request, when: true | 'if-unsupported' | 'if-promised'): string | undefined {
-  const {cannot, rules} = contractOf(request)
-  if (when === 'if-unsupported') return cannot['power-loss']
-  if (request.cluster) return 'a named cluster loses power only with --power-loss'
-  if (cannot['power-loss'] !== undefined) return cannot['power-loss']
+function whyImpossible(request: Request, when: When): string | undefined {
+  const isNamed = request.cluster && when !== 'if-unsupported'
+  if (isNamed) return 'a named cluster loses power only with --power-loss, on lossy disks'
+  return request.whyNoPowerLoss ?? contractOf(request).cannot['power-loss']
+}
+
+function whyNotPromised(request: Request, when: When): string | undefined {
+  if (when === 'if-unsupported' || request.cluster) return undefined
+  const {rules} = contractOf(request)
   const {properties = {}, release} = request.engineOptions ?? {}
   if (when === true) {
     const lacked = rules.createsBeforeFsync ? lackedForSync(rules, properties, release) : undefined

@@ -1,4 +1,5 @@
 // Gives the steps of a run their findings, while it goes on and at its end.
+import type {Claim} from '../base/contracts/claims.ts'
 import type {OpenItem} from '../base/contracts/work.ts'
 import {labelled} from '../checks/verdict.ts'
 import {runName} from '../lab/request.ts'
@@ -36,6 +37,16 @@ export function endOfStep(run: ResolvedRun, events: Pick<HostEvents, 'steps' | '
   const step = judgedSteps(run, events)[events.steps.length - 1]
   const shown = step.checks.filter(({finding}) => finding?.of === 'faults' && finding.details.isRapid)
   return [{say: 'stepDone', step}, ...shown.map(verdict => ({say: 'show', verdict}) as const)]
+}
+
+/** The user has accepted that a failure ends the faults, and the last line says so. That waives what was to follow. */
+export function claimsAfterAccepted(steps: readonly StepReport[], {end}: Pick<HostEvents, 'end'>): Claim[] | undefined {
+  const verdicts = verdictsOf({steps})
+  const areAccepted = verdicts.some(({accepted}) => accepted) && verdicts.every(({result}) => result !== 'fail')
+  if (!end?.claims?.length) return undefined
+  return end.claims.map(claim =>
+    areAccepted && claim.reason === 'after a failure' ? {...claim, result: 'waived', reason: undefined} : claim,
+  )
 }
 
 /** An accepted failure may have ended its lab. The run then has no verdict on the remaining steps. */

@@ -5,6 +5,7 @@ import type {OpenItem} from '../base/contracts/work.ts'
 import {realWallMs} from '../base/io/node/real-time.ts'
 import {count} from '../base/plural.ts'
 import {parseDuration} from '../base/units.ts'
+import {untestedClaim} from '../checks/claims/index.ts'
 import {contractOf, DEFAULT_ENGINE} from '../engines/index.ts'
 import type {Lab} from '../lab/api.ts'
 import {DEFAULT_LIMIT_MS, RestartSearch} from '../search/restart/search.ts'
@@ -60,7 +61,15 @@ export async function onOwnServers(run: HostedRun, lab: Lab, signal: AbortSignal
     else await runGuarded(lab, context)
   }
   const end = await runWithoutCluster(context, work, async () => servers?.close())
-  return {...end, findings: search?.tally.notes, leftOpen: search && isShare ? leftOpenBy(search, lab) : undefined}
+  // A saved case has the restarts of its finding only.
+  const obstacle = run.lab.foreign ? undefined : servers?.obstacle
+  const claims = obstacle === undefined ? undefined : [untestedClaim('power-loss', obstacle, request.waive)]
+  return {
+    ...end,
+    claims,
+    findings: search?.tally.notes,
+    leftOpen: search && isShare ? leftOpenBy(search, lab) : undefined,
+  }
 }
 
 /** Tells `verify all` that the suite's share of the time was too short. */

@@ -26,7 +26,9 @@ export class RestartServers implements Servers {
   readonly servesWithinMs: number
   readonly controlMinMs = 1_000
   readonly release: string | undefined
-  whyNoPowerLoss: string | undefined
+  readonly whyNoPowerLoss: string | undefined
+  /** Why the machine or the engine file prevents a power loss that the program promises to survive. */
+  readonly obstacle: string | undefined
   readonly #run: HostedRun
   readonly #lab: Lab
   readonly #engine: Engine
@@ -49,16 +51,15 @@ export class RestartServers implements Servers {
     this.servesWithinMs = 2 * rules.leaderWithinMs
     const settings = {...this.#syncSetting, ...run.engineOptions?.properties}
     const lacked = run.request.promise === 'synced' ? undefined : lackedForSync(rules, settings, release)
-    this.whyNoPowerLoss = cannot['power-loss'] ?? (lacked && `without ${lacked}, a power loss may remove data`)
+    const whyImpossible = process.platform === 'linux' ? cannot['power-loss'] : 'tracking writes needs Linux'
+    this.obstacle = lacked === undefined ? whyImpossible : undefined
+    this.whyNoPowerLoss = this.obstacle ?? (lacked && `without ${lacked}, a power loss may remove data`)
   }
 
   static async of(run: HostedRun, lab: Lab): Promise<RestartServers> {
     const engine = await engineOf(run)
     const calls = await generatedCallsOf(engine.definition, run.engineOptions)
-    const servers = new RestartServers(run, lab, engine, calls, await releaseOf(run))
-    // Writes are tracked only on Linux.
-    if (process.platform !== 'linux') servers.whyNoPowerLoss ??= 'it needs Linux'
-    return servers
+    return new RestartServers(run, lab, engine, calls, await releaseOf(run))
   }
 
   /** What makes the broker promise to survive a power loss, unless the user has decided that. */

@@ -24,6 +24,7 @@ import {hasCommand, redactRequest, rerunCommand} from '../lab/request.ts'
 import type {NumberedVerdict} from '../lab/results.ts'
 import type {HostLine} from '../lab/run-events.ts'
 import {basisOf} from '../report/basis.ts'
+import {waivedClaims} from '../report/claim-table.ts'
 import {writeReports} from '../report/json.ts'
 import {limitsOfRun} from '../report/limits.ts'
 import {countsOf, type Report} from '../report/report.ts'
@@ -36,7 +37,7 @@ import {engineRemedies, withChanges} from './durability/changed-run.ts'
 import {rememberEngineFile} from './engine-files.ts'
 import {withFindingFiles} from './finding-files.ts'
 import {HostEvents} from './host-events.ts'
-import {endOfStep, judgedSteps, openAfterAccepted} from './judged-steps.ts'
+import {claimsAfterAccepted, endOfStep, judgedSteps, openAfterAccepted} from './judged-steps.ts'
 import {diskFilesWithSecrets, redactFolder} from './redaction.ts'
 import {type HostedRun, type ResolvedRun, withSeed} from './resolved-run.ts'
 import {skippingOf} from './run-clock.ts'
@@ -280,7 +281,9 @@ export function assemble(
   const coverage = events.search?.coverage
   const notes = events.end?.findings ?? []
   const leftOpen = [...(events.end?.leftOpen ?? []), ...openAfterAccepted(run, steps, events)]
+  const claims = claimsAfterAccepted(steps, events)
   const unfinished = {
+    claims,
     leftOpen: leftOpen.length > 0 ? leftOpen : undefined,
     timeLimitMs: run.endsAtWallMs && Math.max(0, Math.round(run.endsAtWallMs - o.startedWallMs)),
   }
@@ -311,7 +314,10 @@ export function assemble(
     counts: countsOf(verdicts),
     coverage,
     basis: basisOf(verdicts, run.app ? "the program's input and output" : events.search && 'recoveries from crashes'),
-    limits: limitsOfRun({steps, coverage, records: events.end?.records}, events.end?.limits),
+    limits: limitsOfRun({steps, coverage, records: events.end?.records}, [
+      ...(events.end?.limits ?? []),
+      ...waivedClaims(claims),
+    ]),
     records: events.end?.records,
     promise: run.request.promise,
     interrupted: o.interrupted,

@@ -5,13 +5,13 @@ import {about, change, fault, window} from '../checks/evidence.ts'
 import {fakeRun} from './fake-run.ts'
 
 /** Its evidence has two leaders in one term, and writes that were not acknowledged in time. */
-function brokenRun(more = {}, damages = false) {
+function brokenRun(more = {}) {
   const book = new EvidenceBook(() => performance.now())
   const interrupt = new AbortController()
   book.evidence.changes.push(change(1, {role: 'leader'}), change(2, {role: 'leader', vote: 2}))
   const send = {number: 1, process: 'p', topic: 't', partition: 0, value: 'a', invokedAtMs: 0, endedAtMs: 1}
   book.evidence.history.push({...send, do: 'send', result: 'ok', offset: 0})
-  const run = fakeRun({book, damages, signal: interrupt.signal, about: () => ({...about, ...more})})
+  const run = fakeRun({book, signal: interrupt.signal, about: () => ({...about, ...more})})
   const results = () => run.verdicts.map(({check, result}) => `${check} ${result}`)
   return {book, interrupt, run, results}
 }
@@ -23,10 +23,23 @@ it('a broken invariant fails a lab that has not asked for its check', async () =
   expect(results()).toEqual(['lab-assertion pass', 'one-leader-per-term fail'])
 })
 
-it('it does not fail a lab that may have restored an older copy of a disk', () => {
-  const {run, results} = brokenRun({}, true)
-  run.close()
-  expect(results()).toEqual([])
+it.each([
+  ['by its own means', ({run}) => run.noticeUnrecordedDamage()],
+  ['with a call', ({book}) => book.damaged(2, {what: 'wipe'})],
+] as Array<
+  [string, (lab: ReturnType<typeof brokenRun>) => void]
+>)('if a lab changes files %s, the invariants hold up to that moment', (_, damage) => {
+  const before = brokenRun()
+  damage(before)
+  before.run.close()
+  expect(before.results()).toEqual(['one-leader-per-term fail'])
+
+  const after = brokenRun()
+  const second = after.book.evidence.changes.splice(1)
+  damage(after)
+  after.book.evidence.changes.push(...second)
+  after.run.close()
+  expect(after.results()).toEqual([])
 })
 
 it('an exit after the last check of exits fails the lab', async () => {

@@ -1,7 +1,7 @@
 import {expect, it} from 'vitest'
 import {ChronikError, EXIT} from '../../src/base/errors.ts'
 import type {ClusterPlace} from '../../src/cluster/supervisor/registry.ts'
-import {whyLogsAreUntraced, withDisks} from '../../src/run/disks.ts'
+import {withDisks} from '../../src/run/disks.ts'
 
 const OPTIONAL = {cluster: {disk: 'lossy', powerLossOptional: true}} as const
 const start = async (powerLoss: boolean) => powerLoss
@@ -19,7 +19,7 @@ it.each([
 })
 
 it('goes on without power loss only if neither the lab nor the user requires it', async () => {
-  expect(await withDisks({}, OPTIONAL, refuse)).toEqual({powerLoss: false, whyNot: 'cannot trace'})
+  expect(await withDisks({}, OPTIONAL, refuse)).toMatchObject({powerLoss: false, obstacle: 'cannot trace'})
   await expect(withDisks({powerLoss: true}, OPTIONAL, refuse)).rejects.toThrow('cannot trace')
   await expect(withDisks({}, {cluster: {disk: 'lossy'}}, refuse)).rejects.toThrow('cannot trace')
 })
@@ -44,10 +44,11 @@ it.each(['CHRONIK_NOT_APPLICABLE', 'CHRONIK_NODE_FAILED'])('such a lab runs on p
     if (isLossy) throw new ChronikError(code, EXIT.labState, 'no')
     return 'plain'
   }
-  expect(await withDisks({}, TESTS_FSYNC, startPlain)).toEqual({
+  expect(await withDisks({}, TESTS_FSYNC, startPlain)).toMatchObject({
     up: 'plain',
     powerLoss: false,
-    whyNot: expect.any(String),
+    whyNot: undefined,
+    obstacle: expect.any(String),
   })
   await expect(withDisks({powerLoss: true}, TESTS_FSYNC, startPlain)).rejects.toMatchObject({code})
 })
@@ -78,11 +79,11 @@ it.each([
 })
 
 it.each([
-  [{}, {}, [], true],
-  [{}, {tracesLogs: true}, [], false],
-  [{cluster: {} as ClusterPlace}, {}, [], false],
-  [{}, {}, ['simulated-disk'], false],
-] as const)('untraced logs of %j, %j, %j name the check, and the option: %s', (request, cluster, offers, helps) => {
-  const why = whyLogsAreUntraced(request, {cluster}, {offers: [...offers]})
-  expect([why.includes('raft-rules'), why.includes('tracesLogs')]).toEqual([true, helps])
+  [{cluster: {} as ClusterPlace}, TESTS_FSYNC, true],
+  [{whyNoPowerLoss: 'cannot trace'}, TESTS_FSYNC, true],
+  [{engine: 'kafka', whyNoPowerLoss: 'cannot trace'}, TESTS_FSYNC, false],
+  [{engine: 'kafka', whyNoPowerLoss: 'cannot trace'}, {cluster: {disk: 'lossy'}, needs: ['power-loss']}, true],
+] as const)('with %j, a lab with %j meets an obstacle: %s', async (request, lab, isObstacle) => {
+  const {obstacle, up, whyNot} = await withDisks(request, lab, start)
+  expect([up, obstacle !== undefined, whyNot !== undefined]).toEqual([false, isObstacle, !isObstacle])
 })

@@ -30,7 +30,6 @@ export const NEEDS: Readonly<Record<Need, {absent: string; requires?: readonly N
   'disk-records': {absent: 'no reader for records', requires: ['disk-reader']},
   'disk-contents': {absent: 'no reader for Raft entries', anyOf: ['disk-entries', 'disk-records']},
   'disk-details': {absent: 'no details of log files', requires: ['disk-entries']},
-  'traced-logs': {absent: 'no traced writes', requires: ['raft-state', 'disk-entries']},
   damage: {absent: 'no file damage'},
   offsets: {absent: 'no offsets'},
   'repeatable-reads': {absent: 'reads consume'},

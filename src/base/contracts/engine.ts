@@ -48,8 +48,6 @@ export type Capability =
   | 'disk-records'
   /** The segments and payloads of the logs, in a format that chronik can also encode. */
   | 'disk-details'
-  /** Each write to those logs is traced. A lab asks for that with `tracesLogs`. */
-  | 'traced-logs'
   /** A list of the files that may be damaged. */
   | 'damage'
   /** The broker keeps records in order, at offsets. A queue or a key-value store does not. */

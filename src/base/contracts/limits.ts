@@ -24,7 +24,7 @@ export type LimitId =
   | 'votes'
   | 'last-index'
   | 'entry-contents'
-  | 'raft-rules'
+  | 'waived'
   | 'missed-moment'
   | 'undrawn-faults'
   | 'stale-reads'

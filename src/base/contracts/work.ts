@@ -6,6 +6,7 @@
  */
 export type WorkKind =
   | 'check'
+  | 'claim'
   | 'suite'
   | 'run'
   | 'trace'
@@ -24,6 +25,7 @@ export const OPEN_REASONS = [
   'inexact trace',
   'no verdict',
   'no report',
+  'not tested',
   'after a failure',
 ] as const
 export type OpenReason = (typeof OPEN_REASONS)[number]

@@ -20,7 +20,7 @@ type Behind = {
   /** What another node has committed. */
   commit?: Index
   /** The index has not changed since this event. */
-  stuckSince?: 'the heal' | 'its restart'
+  stuckSince?: 'the heal' | 'its restart' | 'the wait began'
 }
 
 type Writes = {

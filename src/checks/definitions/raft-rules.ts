@@ -1,16 +1,18 @@
+import {offers} from '../../base/contracts/capabilities.ts'
 import {BROKEN_RULE, RAFT_RULES} from '../../base/contracts/raft-story.ts'
 import {count} from '../../base/plural.ts'
 import {described} from '../anomalies/index.ts'
 import {defineCheck} from '../check.ts'
 import type {PushedChange} from '../evidence.ts'
 import {Permissions} from '../promise/permissions.ts'
+import {examinedIn, occasionsOf} from '../raft/examined.ts'
 import {RaftHistory} from '../raft/history.ts'
 import type {LogRecording} from '../raft/recording.ts'
 import {type Commit, commitsIn} from '../raft/rules/commits.ts'
 import {violationsIn} from '../raft/rules/index.ts'
 import {accountOf} from '../raft/story.ts'
 import {entryWords} from '../raft/violation.ts'
-import {fail, type Judgement, labelled, notTested, pass} from '../verdict.ts'
+import {fail, type Judgement, labelled, notApplicable, pass, unknown} from '../verdict.ts'
 
 /** Rapid faults repeat the check after each round. A recording never changes, so it has to pass only once. */
 const withoutViolation = new WeakSet<LogRecording>()
@@ -19,24 +21,25 @@ export const raftRules = defineCheck({
   name: 'raft-rules',
   title: "the votes, logs and commits follow Raft's rules",
   description:
-    "Under rapid faults and in `explore`, each write to a node's disk is compared with [Raft's rules](raft-program.md#rafts-rules). A failure names the first broken rule, and its node.",
+    "Under rapid faults, a nemesis and an incident, each write to a node's disk is compared with [Raft's rules](raft-program.md#rafts-rules). A failure names the first broken rule, and its node.",
   source: 'disk contents',
-  needs: ['traced-logs'],
-  evidence: ['recordings'],
+  needs: ['raft-state', 'disk-entries'],
+  evidence: [],
   judge: (e, about) => {
+    const expected = 'no write breaks a rule'
+    if (offers(about.engine, 'simulated-disk')) return notApplicable('the writes to a simulated disk are not traced')
+    if (e.recordings.length === 0)
+      return unknown({reason: 'no evidence', expected, seen: 'no recording', because: 'no writes were traced'})
     const permissions = new Permissions(e, about)
     for (const recording of e.recordings) {
       const failure = withoutViolation.has(recording) ? undefined : failureIn(recording, e.changes, permissions)
       if (failure) return failure
       withoutViolation.add(recording)
     }
-    if (!e.recordings.some(({writes}) => writes.some(({adds}) => adds)))
-      return notTested({
-        id: 'raft-rules',
-        what: "Raft's rules on the disks",
-        why: 'No traced write has added an entry. The `disk` function may return none, the program may write its log through a mapping, or the nodes may have lost power.',
-      })
-    return pass({expected: 'no write breaks a rule', seen: coverageWords(e.recordings)})
+    const examined = examinedIn(e)
+    // The claim is then open.
+    if (examined.appends === 0) return notApplicable('no traced write has added an entry')
+    return pass({expected, seen: coverageWords(e.recordings), occasions: occasionsOf(examined)})
   },
 })
 

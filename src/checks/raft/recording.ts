@@ -62,4 +62,6 @@ export interface LogRecording {
   acknowledgements: Acknowledgement[]
   /** The time of the faults after `toMs`, whose writes were not read. */
   unreadMs: number
+  /** It is empty because of the faults themselves, such as a power loss or a change of the voters. */
+  isDiscarded?: true
 }

@@ -31,6 +31,7 @@ import {rateFlag} from '../rate.ts'
 import {seedFlag} from '../seed.ts'
 import {exitFlags} from '../strict.ts'
 import {painted, terminalColumns} from '../terminal.ts'
+import {waiveFlag} from '../waive.ts'
 
 type ExploreFlags = Interfaces.InferredFlags<typeof Explore.flags>
 
@@ -78,6 +79,7 @@ export default class Explore extends BaseCommand {
       helpValue: 'FILE',
       summary: 'the findings that this file lists with a reason do not fail the search',
     }),
+    waive: waiveFlag,
     ...exitFlags,
     'allow-partial': {
       ...exitFlags['allow-partial'],
@@ -203,6 +205,7 @@ export default class Explore extends BaseCommand {
       plant,
       rate,
       fileSystem,
+      waive: flags.waive,
     }
     const scope = {engine: engine.engine, fileSystem}
     const accepted = flags.accepted === undefined ? undefined : acceptedList(flags.accepted, scope, false)

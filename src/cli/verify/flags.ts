@@ -15,6 +15,7 @@ import {fileSystemFlag} from '../file-system.ts'
 import {rateFlag} from '../rate.ts'
 import {seedFlag} from '../seed.ts'
 import {exitFlags} from '../strict.ts'
+import {waiveFlag} from '../waive.ts'
 
 function withProperties<T extends Record<string, object>>(properties: object, flags: T): T {
   const entries = Object.entries(flags).map(([name, flag]) => [name, {...flag, ...properties}])
@@ -140,6 +141,7 @@ export const runFlags = {
       helpValue: 'FILE',
       summary: 'the findings that this file lists with a reason do not fail the run',
     }),
+    waive: waiveFlag,
     ...exitFlags,
   }),
 } satisfies Record<KebabCase<keyof RunOptions>, unknown>

@@ -19,6 +19,7 @@ import {
 } from '../../checks/evidence.ts'
 import {type Action, changesNodes} from '../../cluster/faults/catalogue.ts'
 import {EqualParts} from './equal-parts.ts'
+import {HeldSyncs} from './held-syncs.ts'
 import type {FileDamage} from './node-files.ts'
 import {NodesDown} from './nodes-down.ts'
 import {unrequestedExit} from './unrequested-exit.ts'
@@ -32,6 +33,8 @@ const STILL: ReadonlySet<string> = new Set([...DEAD, 'paused'])
 /** Collects what checks judge. All times are on the run's time axis. */
 export class EvidenceBook {
   onChange: EvidenceBook['change'] | undefined
+  /** Runs before the lab's change of a node's files is recorded. */
+  onDamage: (() => void) | undefined
   readonly evidence: EvidenceSet = emptyEvidence()
   readonly now: () => number
   readonly #cpuWaits: () => CpuWaits
@@ -40,6 +43,7 @@ export class EvidenceBook {
   readonly #firstResponses = new Set<string>()
   readonly #parts = new EqualParts()
   readonly #down = new NodesDown()
+  readonly #heldSyncs = new HeldSyncs()
   /** When each node was first observed down or paused. */
   readonly #stillMs = new Map<NodeId, number>()
   readonly #withoutMajority = new Map<WindowRecord, string>()
@@ -193,12 +197,14 @@ export class EvidenceBook {
   ): void {
     if (action.do === 'heal') {
       this.#healed(result, o.doneAtMs, !action.who && !action.faults)
+      this.#heldSyncs.healed(result)
       this.#disksFail &&= o.snapshot.faults?.some(f => f.kind === 'disk') ?? false
     }
     if (action.do === 'resume')
       for (const fault of this.evidence.faults)
         if (fault.what === 'pause' && fault.nodes.every(n => !this.#stillMs.has(n))) fault.healedAtMs ??= o.doneAtMs
     if (action.do === 'partition' || action.do === 'link') this.#cutOff(action, result, o)
+    if (action.do === 'disk' && action.trouble.holdsSyncs) this.#heldSyncs.began(result, o.doneAtMs)
     if (action.do === 'request') this.#armed(result, o.atMs)
     if (changesNodes(action))
       for (const {node, event} of result.did) {
@@ -227,8 +233,10 @@ export class EvidenceBook {
     const missed = nodes.filter(n => !landed(n))
     const ended = action.do === 'pause' ? [] : nodes.filter(landed).map(n => o.before.get(n) ?? '')
     const seenMs = nodes.map(n => this.#stillMs.get(n) ?? o.doneAtMs)
+    const isPowerLoss = action.do === 'kill' && action.powerLoss
+    const heldSyncs = action.do === 'pause' ? undefined : this.#heldSyncs.ended(nodes, o.snapshot.nodes.length)
     this.evidence.faults.push({
-      what: action.do === 'kill' && action.powerLoss ? 'power loss' : action.do,
+      what: isPowerLoss ? 'power loss' : action.do,
       nodes,
       atMs: o.atMs,
       landed: nodes.length > 0 && missed.length === 0,
@@ -236,6 +244,7 @@ export class EvidenceBook {
       landedAtMs: Math.min(o.doneAtMs, Math.max(o.atMs, ...seenMs)),
       doneAtMs: o.doneAtMs,
       ended,
+      ...(isPowerLoss && heldSyncs && {heldSyncs}),
       ...(result.did.some(d => d.removed) ? {removed: result.did.flatMap(d => d.removed ?? [])} : {}),
       forMs: action.do === 'pause' ? action.forMs : undefined,
       ...(result.did[0]?.event === undefined ? {} : {event: result.did[0].event}),
@@ -310,6 +319,7 @@ export class EvidenceBook {
 
   /** Records that the lab changed the files of a stopped node. */
   damaged(node: NodeId, {what, file, at}: FileDamage): void {
+    this.onDamage?.()
     const atMs = this.now()
     const why = file === undefined ? 'every file' : at === undefined ? file : `${file}@${at}`
     this.evidence.faults.push({what, nodes: [node], atMs, landed: true, landedAtMs: atMs, ended: [], file, why})

@@ -8,11 +8,11 @@ import {count} from '../../base/plural.ts'
 import {SeededRandom} from '../../base/random.ts'
 import {formatDuration} from '../../base/units.ts'
 import {type IncidentContext, type Incidents, type RunningLab, SAFETY} from '../schedule/incidents.ts'
-import type {IncidentResult} from '../schedule/model.ts'
+import type {IncidentResult, ScheduleStep} from '../schedule/model.ts'
 import type {RapidResult, RapidSpec} from './api.ts'
 import {calibrate} from './election-time.ts'
 import {Pace} from './pace.ts'
-import {drawRound, PATTERNS, type RoundPart, supportedPatterns} from './patterns/round.ts'
+import {drawRound, PATTERNS, supportedPatterns} from './patterns/round.ts'
 import {RapidRequests} from './requests.ts'
 import {RapidSteps} from './steps.ts'
 
@@ -39,6 +39,8 @@ export interface RapidContext extends IncidentContext {
 
 /** One execution of `rapidFaults`, within a step of a lab. */
 export class RapidFaults {
+  /** The incidents from which the cluster has recovered. */
+  recoveries = 0
   readonly #context: RapidContext
   readonly #random: SeededRandom
   readonly #requests: RapidRequests
@@ -65,13 +67,28 @@ export class RapidFaults {
   }
 
   get counts(): RapidCounts {
-    const {faults, leaderChanges, patterns} = this.#steps
+    const {faults, patterns} = this.#steps
     return {
       faults,
-      leaderChanges: this.#context.incidents.watch.seesElections ? leaderChanges : undefined,
+      leaderChanges: this.#context.incidents.watch.seesElections ? this.#countedChanges : undefined,
       patterns: [...patterns],
       electionMs: this.#pace.electionMs,
     }
+  }
+
+  get leaderChanges(): {seen: number; read: number} {
+    const {leaderChanges} = this.#steps
+    return {seen: leaderChanges.seen, read: leaderChanges.readIn(this.#context.evidence.recordings)}
+  }
+
+  /**
+   * Only those whose writes were read, if any can be. Otherwise more faults would not help: the claim of Raft's rules is
+   * then open or waived, or rests on the nodes' reports.
+   */
+  get #countedChanges(): number {
+    const {claims, cluster, evidence} = this.#context
+    const canBeRead = evidence.recordings.some(({writes}) => writes.length > 0) && !cluster.losesPower
+    return this.leaderChanges[canBeRead && !claims.waived.includes('raft-rules') ? 'read' : 'seen']
   }
 
   async run(spec: RapidSpec): Promise<RapidResult> {
@@ -97,7 +114,7 @@ export class RapidFaults {
       return true
     }
     await this.#requests.settle()
-    if (await incidents.checkSafety({hasProblem: true})) return false
+    if (await incidents.checkSafety()) return false
     if (measured.problem === 'no effect') await run.check('fault-happened')
     else
       run.check.that('an isolated leader is replaced', undefined, {
@@ -118,18 +135,22 @@ export class RapidFaults {
     const isOver = (): boolean => (isComplete() && realMs() >= untilMs) || leftMs() <= 0
     let roundsWithoutChange = 0
     do {
-      const before = rapidWorkOf(this.counts)
+      const [before, seenBefore] = [rapidWorkOf(this.counts), this.leaderChanges.seen]
       for (const parts of drawRound(names, this.#random, this.#steps.faults === 0)) {
-        const outcome = await this.#incident(parts, isOver, wanted)
+        let outcome = await this.#incident(this.#steps.of(parts, isOver), wanted)
+        while (outcome.isHealthy && this.#steps.isInterrupted && !isOver())
+          outcome = await this.#incident(this.#steps.resume(isOver), wanted)
         if (!outcome.isHealthy) return outcome
         if (isOver()) break
       }
       rounds++
       roundsWithoutChange = rapidWorkOf(this.counts) > before ? 0 : roundsWithoutChange + 1
-      if (roundsWithoutChange > 0) this.#pace.slowDown()
+      if (roundsWithoutChange > 0 && this.leaderChanges.seen === seenBefore) this.#pace.slowDown()
     } while (!isOver() && roundsWithoutChange < ROUNDS_WITHOUT_CHANGE_MAX)
 
-    await run.check('writes-resume', 'raft-rules', ...SAFETY)
+    // Without a recording, the claim says why there is none.
+    const rules = this.#context.evidence.recordings.length > 0 || !this.#context.hasReadableWrites()
+    await run.check('writes-resume', ...(rules ? (['raft-rules'] as const) : []), ...SAFETY)
     if (!isComplete()) this.#reportTooFew(wanted)
     return {isHealthy: true, acceptsWrites: true}
   }
@@ -153,11 +174,11 @@ export class RapidFaults {
       .filter(name => asked === undefined || asked === 'all' || asked.includes(name))
   }
 
-  async #incident(parts: readonly RoundPart[], isOver: () => boolean, wanted: number): Promise<Outcome> {
+  async #incident(steps: AsyncIterable<ScheduleStep>, wanted: number): Promise<Outcome> {
     const {cluster, extendLimit, incidents, onProgress} = this.#context
     const show = (activity: string): void => onProgress(`${this.#doneOf(wanted)}: ${activity}`)
     extendLimit(RECOVERY_FAILOVERS * cluster.failoverTimeoutMs)
-    const outcome = await incidents.run(this.#steps.of(parts, isOver), {
+    const outcome = await incidents.run(steps, {
       step: result => {
         this.#steps.ended(result)
         show('injecting faults, and waiting for the recovery')
@@ -170,6 +191,7 @@ export class RapidFaults {
         show('checking the history and the logs')
       },
     })
+    if (outcome.isHealthy) this.recoveries++
     return this.#steps.reportShortfall() ? {...outcome, isHealthy: false} : outcome
   }
 }

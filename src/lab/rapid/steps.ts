@@ -11,8 +11,10 @@ import {fail} from '../../checks/verdict.ts'
 import {changesNodes} from '../../cluster/faults/catalogue.ts'
 import {after} from '../../workloads/after.ts'
 import type {IncidentContext} from '../schedule/incidents.ts'
+import {endsProcess} from '../schedule/injector.ts'
 import type {LeaderWatch} from '../schedule/leader-watch.ts'
 import {isFault, type ScheduleStep, type StepResult} from '../schedule/model.ts'
+import {LeaderChanges} from './leader-changes.ts'
 import type {Pace} from './pace.ts'
 import type {RoundPart} from './patterns/round.ts'
 import type {RapidSituation, RapidStep, Shortfall} from './patterns/step.ts'
@@ -34,13 +36,16 @@ export interface StepsContext extends Pick<IncidentContext, 'cluster' | 'evidenc
 export class RapidSteps {
   /** Heals are not counted. */
   faults = 0
-  leaderChanges = 0
+  readonly leaderChanges = new LeaderChanges()
   /** Those that have begun. */
   readonly patterns = new Set<RapidPattern>()
   readonly #context: StepsContext
   /** The steps of the current incident so far, and the numbers of those that have not ended. */
-  #drawn: ScheduleStep[] = []
+  #steps: ScheduleStep[] = []
   readonly #running = new Set<number>()
+  #draws: Iterator<RapidStep, undefined> = [].values()
+  /** It was drawn, but the cluster has to recover first. */
+  #postponed: RapidStep | undefined
   #wasApplied = false
   #shortfall: (Shortfall & {busy?: string}) | undefined
 
@@ -48,36 +53,57 @@ export class RapidSteps {
     this.#context = context
   }
 
+  /** Whether the last incident has ended early, for a recovery. `resume` then gives its further steps. */
+  get isInterrupted(): boolean {
+    return this.#postponed !== undefined
+  }
+
+  /** The steps of the next incident. */
+  of(parts: readonly RoundPart[], isOver: () => boolean): AsyncGenerator<ScheduleStep> {
+    this.#draws = this.#drawn(parts)
+    this.#postponed = undefined
+    return this.resume(isOver)
+  }
+
   /** Requests go to every node until the last step has lasted its time. */
-  async *of(parts: readonly RoundPart[], isOver: () => boolean): AsyncGenerator<ScheduleStep> {
-    const {random, requests, run, watch} = this.#context
+  async *resume(isOver: () => boolean): AsyncGenerator<ScheduleStep> {
+    const {requests, run, watch} = this.#context
     const stopRequests = requests.start()
-    this.#drawn = []
+    this.#steps = []
+    this.leaderChanges.recovered(run.now())
     try {
-      for (const {name, draw} of parts) {
-        const beganMs = run.now()
-        watch.update()
-        this.patterns.add(name)
-        const pattern = draw(() => this.#situation, random)[Symbol.iterator]()
-        let next = pattern.next()
-        for (; !next.done; next = pattern.next()) {
-          // A further fault could hide a finding, or be blamed for it.
-          if (this.#hasFinding) return
-          yield* this.#stepsOf(next.value)
-          if (isOver()) return
+      let step = this.#postponed ?? this.#draws.next().value
+      this.#postponed = undefined
+      // A further fault could hide a finding, or be blamed for it.
+      for (; step && !this.#hasFinding; step = this.#draws.next().value) {
+        const isBeforeRestart = step.actions?.some(endsProcess) ?? false
+        if (this.leaderChanges.needsRecovery(watch.newestAcknowledgedMs, {isBeforeRestart})) {
+          this.#postponed = step
+          return
         }
-        // A pattern falls short only after many attempts, so only a starved machine explains that all have failed.
-        if (next.value)
-          this.#shortfall = {...next.value, busy: timeoutClock.describeBusySince(beganMs, STARVED_PERCENT)}
+        yield* this.#stepsOf(step)
+        if (isOver()) return
       }
     } finally {
       stopRequests()
     }
   }
 
+  *#drawn(parts: readonly RoundPart[]): Generator<RapidStep, undefined> {
+    const {random, run, watch} = this.#context
+    for (const {name, draw} of parts) {
+      const beganMs = run.now()
+      watch.update()
+      this.patterns.add(name)
+      const shortfall = yield* draw(() => this.#situation, random)
+      // A pattern falls short only after many attempts, so only a starved machine explains that all have failed.
+      if (shortfall) this.#shortfall = {...shortfall, busy: timeoutClock.describeBusySince(beganMs, STARVED_PERCENT)}
+    }
+  }
+
   /** Takes what became of a step. */
   ended({outcome, step}: Omit<StepResult, 'incident'>): void {
-    const drawn = this.#drawn[step]
+    const drawn = this.#steps[step]
     this.#running.delete(step)
     this.#wasApplied = outcome === 'applied'
     if (this.#wasApplied && isFault(drawn)) this.faults += drawn.do === 'network' ? drawn.faults.length : 1
@@ -124,11 +150,12 @@ export class RapidSteps {
     if (traffic) watch.sawTraffic(traffic, await cluster.traffic(), this.#situation.nodes)
     watch.update()
     // A starved cluster elects leaders all the time, and would otherwise complete the work with a single fault.
-    if (watch.leaderships.length > leadersBefore && this.faults > 0) this.leaderChanges++
+    const [elected] = this.faults > 0 ? watch.leaderships.slice(leadersBefore) : []
+    if (elected) this.leaderChanges.add({atMs: elected.atMs, lackedWrites: writesOnlyTo !== undefined})
   }
 
   #numbered(step: ScheduleStep): ScheduleStep {
-    this.#running.add(this.#drawn.push(step) - 1)
+    this.#running.add(this.#steps.push(step) - 1)
     return step
   }
 

@@ -8,13 +8,15 @@ import type {CheckName} from '../../checks/definitions/index.ts'
 import {isUnexpectedExit} from '../../checks/definitions/process.ts'
 import type {Evidence} from '../../checks/evidence.ts'
 import type {Judgement, Verdict} from '../../checks/verdict.ts'
+import type {Action} from '../../cluster/faults/catalogue.ts'
 import type {Throttle} from '../../workloads/throttle.ts'
 import type {LabContext} from '../api.ts'
+import type {RunClaims} from '../claims.ts'
 import type {LabCluster} from '../cluster.ts'
 import type {FoundFailure} from '../found-failure.ts'
 import {ALWAYS_HOLD} from '../implied-checks.ts'
 import type {LabLoad} from '../load.ts'
-import {Injector} from './injector.ts'
+import {changesDisks, Injector} from './injector.ts'
 import {InvariantWatch} from './invariant-watch.ts'
 import {type LeaderSource, LeaderWatch} from './leader-watch.ts'
 import type {Incident, IncidentListener, IncidentResult, ScheduleStep} from './model.ts'
@@ -26,10 +28,10 @@ import {type Explanation, explanationOf} from './story/explanation.ts'
 import {Timeline} from './timeline.ts'
 
 /**
- * The real time for reading the writes of an incident. After one without a failure, it is a share of that incident's
- * time, because a `disk` function that reads its whole log gets slower with each entry.
+ * The real time for reading the writes of an incident: a fixed time, and a multiple of the incident's own. It only ends
+ * a `disk` function that gets slower with each entry. The leader changes that are left unread do not count.
  */
-const READING = {share: 0.15, afterFailureMs: 45_000}
+const READING = {ms: 45_000, timesIncident: 2}
 
 /** These hold under any fault that leaves the files intact, and need no final read. */
 export const SAFETY: readonly CheckName[] = [...ALWAYS_HOLD, 'same-state', 'one-record-per-offset']
@@ -52,6 +54,9 @@ export interface IncidentContext {
   run: RunningLab
   evidence: Evidence
   rules: Pick<EngineRules, 'localReads'>
+  claims: RunClaims
+  /** The engine has all that Raft's rules on the disks need. */
+  hasReadableWrites(): boolean
   /** `--no-shortcuts`: the logs are read after every write, without a time limit. */
   readsEveryWrite: boolean
   /** Moves the lab's time limit, which cannot know how long a program needs. */
@@ -140,7 +145,7 @@ export class Incidents {
       }
       const {acceptsWrites, reportProblem} = await awaitRecovery(waiting)
       await options.beforeChecks?.(acceptsWrites)
-      const hasFailed = await this.checkSafety({hasProblem: reportProblem !== undefined})
+      const hasFailed = await this.checkSafety()
       // This follows the checks of safety, because a report leads with its first failure. An exit needs no second one.
       if (acceptsWrites || !this.#hasReportedExit) await reportProblem?.()
       return {...outcome, acceptsWrites, isHealthy: !hasFailed && !reportProblem}
@@ -152,7 +157,7 @@ export class Incidents {
   /** The run has failed for certain, so it waits only briefly for a recovery, and for the final read. */
   async #endAfterBrokenInvariant(): Promise<Pick<IncidentResult, 'acceptsWrites'>> {
     const {cluster, load, throttle} = this.#context
-    await this.checkSafety({hasProblem: true})
+    await this.checkSafety()
     throttle.isSuspended = false
     const within = {withinMs: cluster.failoverTimeoutMs, what: 'after healing', mayTimeOut: true}
     const acceptsWrites = (await load.acknowledged(1, within)) > 0
@@ -162,34 +167,61 @@ export class Incidents {
 
   /** Records each write from now on, while no fault is in force. A recording that is in progress goes on. */
   async beginRecording(): Promise<void> {
-    const {cluster, evidence, readsEveryWrite, run} = this.#context
-    if (this.#damaged.size > 0 || this.#recordingSinceMs !== undefined) return
+    const {claims, cluster, evidence, hasReadableWrites, readsEveryWrite, run} = this.#context
+    if (this.#damaged.size > 0 || this.#recordingSinceMs !== undefined || !hasReadableWrites()) return
+    claims.required.add('raft-rules')
+    if (claims.obstacles['raft-rules'] !== undefined) return
     const {now, signal} = run
-    this.#recorder ??= await recorderFor(cluster, this.#group, {evidence, now, readsEveryWrite, signal})
-    this.#recorder?.begin()
+    const recorder =
+      this.#recorder ?? (await recorderFor(cluster, this.#group, {evidence, now, readsEveryWrite, signal}))
+    if ('whyNot' in recorder) return claims.obstruct('raft-rules', recorder.whyNot)
+    this.#recorder = recorder
+    recorder.begin()
     this.#recordingSinceMs = realMs()
   }
 
+  /** Applies Raft's rules to the writes under faults that are no incident, such as those of a nemesis. */
+  async recordDuring<T>(faults: () => Promise<T>): Promise<T> {
+    const {run} = this.#context
+    await this.beginRecording()
+    const result = await faults()
+    await this.#endRecording()
+    run.reportFailures(this.#failuresOfRules())
+    return result
+  }
+
+  /** The lab may change disks or voters by an action of its own too. */
+  beforeAction(action: Action): void {
+    if (changesDisks(action as ScheduleStep)) this.#discardRecorder()
+  }
+
   /** Ends the recording, and reports the checks that fail. A broken rule explains the others, so it is first. */
-  async checkSafety({hasProblem}: {hasProblem: boolean}): Promise<boolean> {
-    const {extendLimit, readsEveryWrite, run, throttle} = this.#context
+  async checkSafety(): Promise<boolean> {
+    const {run} = this.#context
     this.watch.update()
     const failures = run.findFailures(this.#damaged.size > 0 ? ['one-record-per-offset'] : SAFETY)
-    if (this.#recordingSinceMs !== undefined) {
-      const usualMs = READING.share * (realMs() - this.#recordingSinceMs)
-      const beganMs = run.now()
-      this.#recordingSinceMs = undefined
-      // Without a time limit, the writes that are made during one reading could make each reading longer than the last.
-      const wasSuspended = throttle.isSuspended
-      throttle.isSuspended ||= readsEveryWrite
-      try {
-        await this.#recorder?.end(failures.length > 0 || hasProblem ? READING.afterFailureMs : usualMs)
-      } finally {
-        throttle.isSuspended = wasSuspended
-      }
-      extendLimit(run.now() - beganMs)
+    await this.#endRecording()
+    return run.reportFailures([...this.#failuresOfRules(), ...failures])
+  }
+
+  #failuresOfRules(): FoundFailure[] {
+    return this.#context.run.findFailures(['raft-rules'])
+  }
+
+  async #endRecording(): Promise<void> {
+    const {extendLimit, run, throttle} = this.#context
+    if (this.#recordingSinceMs === undefined) return
+    const withinMs = READING.ms + READING.timesIncident * (realMs() - this.#recordingSinceMs)
+    const [beganMs, wasSuspended] = [run.now(), throttle.isSuspended]
+    this.#recordingSinceMs = undefined
+    // The writes that are made during one reading could make each reading longer than the last.
+    throttle.isSuspended = true
+    try {
+      await this.#recorder?.end(withinMs)
+    } finally {
+      throttle.isSuspended = wasSuspended
     }
-    return run.reportFailures([...run.findFailures(['raft-rules']), ...failures])
+    extendLimit(run.now() - beganMs)
   }
 
   /** A restart in a later incident could rebuild a replica that differs now. */

@@ -349,11 +349,11 @@ export class Injector {
   }
 }
 
-function endsProcess(step: ScheduleStep): boolean {
+export function endsProcess(step: ScheduleStep): boolean {
   return ['kill', 'stop', 'restart', 'bounce', 'wipe', 'corrupt'].includes(step.do)
 }
 
-function changesDisks(step: ScheduleStep): boolean {
+export function changesDisks(step: ScheduleStep): boolean {
   const isLossy = (step.do === 'kill' && step.powerLoss) || (step.do === 'disk' && causesErrors(step.trouble))
   return isLossy || isDamage(step) || changesNodes(step)
 }

@@ -1,16 +1,23 @@
-// The one definition of a recovered cluster. No node exits, every node catches up while nothing is written, and then
-// every partition accepts writes. New entries and snapshots would repair a follower that is stuck, and so hide its bug.
+// The one wait for a recovery, which judges its own result. After an incident, no node exits, every node catches up
+// while nothing is written, and then every partition accepts writes. New entries and snapshots would repair a follower
+// that is stuck, and so hide its bug. A step of a lab waits only for the nodes, while its load goes on.
+
 import {isDown, type NodeReading} from '../../base/contracts/supervisor-protocol.ts'
 import type {NodeId} from '../../base/ids.ts'
 import {timeoutClock} from '../../base/io/node/timeout-clock.ts'
+import {nodeNames} from '../../base/node-names.ts'
 import {formatDuration, STARVED_PERCENT} from '../../base/units.ts'
 import {anomaly, type KnownAnomaly} from '../../checks/anomalies/index.ts'
 import {notCaughtUp} from '../../checks/catch-up.ts'
-import {excused} from '../../checks/timeouts.ts'
-import {fail, type Judgement, unknown} from '../../checks/verdict.ts'
+import {dueTo, excused} from '../../checks/timeouts.ts'
+import {fail, type Judgement, pass, unknown} from '../../checks/verdict.ts'
 import type {Throttle} from '../../workloads/throttle.ts'
 import type {ClusterState, Condition, LabContext} from '../api.ts'
-import type {LabCluster} from '../cluster.ts'
+import {hasExited, type LabCluster} from '../cluster.ts'
+import {described} from '../condition-info.ts'
+import type {CatchUpOptions} from '../conditions.ts'
+import {measureNodeCpu} from '../node-cpu.ts'
+import {exitWords} from '../unexpected-exits.ts'
 import {CATCHES_UP, RECOVERS} from './model.ts'
 
 /** The limit of each wait, in failover timeouts. */
@@ -24,10 +31,16 @@ const UNLISTED_SHARE = 0.15
  */
 const LEADERS_COMMIT_SHARE = 0.25
 
-export interface RecoveryContext extends Pick<LabContext, 'check' | 'load' | 'now'> {
+/** A node that has used so much CPU time without advancing was not kept from it by a busy machine. */
+const ENOUGH_CPU_MS = 1_000
+
+export interface CatchUpContext extends Pick<LabContext, 'now'> {
   cluster: LabCluster
   readings: readonly NodeReading[]
   found(title: string, judgement: Judgement): void
+}
+
+export interface RecoveryContext extends CatchUpContext, Pick<LabContext, 'check' | 'load'> {
   /** The caller has suspended it before the heal. It is resumed here. */
   throttle: Pick<Throttle, 'isSuspended'>
   /** These nodes may refuse to start, or stay behind. */
@@ -51,24 +64,89 @@ export function recoveryWords({failoverTimeoutMs}: Pick<LabCluster, 'failoverTim
   return `every node catches up without further writes, and then every partition accepts writes, each within ${limit}`
 }
 
+/** Returns when the last of the nodes was seen to have caught up. Undefined: the verdict says why one has not. */
+export async function awaitCatchUp(
+  context: CatchUpContext & {exited(): NodeId[]},
+  options: CatchUpOptions,
+): Promise<number | undefined> {
+  const {cluster, found, now} = context
+  const {nodes = cluster.nodes, withinMs = FAILOVERS * cluster.failoverTimeoutMs} = options
+  const ids = nodes.map(({id}) => id)
+  const behind = new NodesBehind(context, ids)
+  const crashed = (): NodeId[] =>
+    cluster.snapshot().nodes.flatMap(node => (behind.nodes.includes(node.id) && hasExited(node) ? node.id : []))
+  const awaited = `${nodeNames(ids)} to catch up`
+  await cluster.seen(
+    described(state => behind.haveCaughtUp(state) || crashed().length > 0, {awaited}),
+    {withinMs},
+  )
+  const state = cluster.has('replica-state') ? 'caught up' : 'ready'
+  const title = `${ids.length === cluster.nodes.length ? 'all' : 'restarted'} nodes are ${state}`
+  const expected = `${nodeNames(ids)} ${state} within ${formatDuration(withinMs)}`
+  if (behind.nodes.length === 0) {
+    found(title, pass({expected, seen: `${state}: ${nodeNames(ids)}`, nodes: ids, occasions: ids.length}))
+    return now()
+  }
+  // An unexpected exit has a verdict of its own.
+  const exited = context.exited().filter(id => behind.nodes.includes(id))
+  if (exited.length > 0) found(title, unknown({expected, seen: exitWords(exited), ...dueTo('node exited')}))
+  else found(title, behind.judge(expected, behind.anomalies('the wait began')))
+  return undefined
+}
+
+/** The awaited nodes that have not reached what was committed when the wait began. */
+class NodesBehind {
+  readonly beganMs: number
+  readonly #context: CatchUpContext
+  readonly #conditions: Map<NodeId, Condition<ClusterState>>
+  readonly #cpuMsOf: (node: NodeId) => number
+
+  constructor(context: CatchUpContext, ids: readonly NodeId[]) {
+    const {cluster, now} = context
+    this.#context = context
+    this.beganMs = now()
+    this.#conditions = new Map(cluster.nodes.filter(({id}) => ids.includes(id)).map(({id, caughtUp}) => [id, caughtUp]))
+    this.#cpuMsOf = measureNodeCpu(cluster.snapshot().nodes.filter(({id}) => ids.includes(id)))
+  }
+
+  get nodes(): NodeId[] {
+    return [...this.#conditions.keys()]
+  }
+
+  haveCaughtUp(state: ClusterState): boolean {
+    for (const [id, caughtUp] of this.#conditions) if (caughtUp(state)) this.#conditions.delete(id)
+    return this.#conditions.size === 0
+  }
+
+  anomalies(event: 'the heal' | 'the wait began'): KnownAnomaly[] {
+    return this.nodes.map(node => notCaughtUp(node, this.#context.readings, {atMs: this.beganMs, event}))
+  }
+
+  /** A slow node still advances. One that repeats a step without end may itself keep the machine busy. */
+  judge(expected: string, anomalies: readonly KnownAnomaly[]): Judgement {
+    const failed = fail({expected, anomalies})
+    const stuck = anomalies.filter(({facts}) => facts.stuckSince !== undefined).flatMap(({nodes}) => nodes)
+    if (stuck.some(node => this.#cpuMsOf(node) >= ENOUGH_CPU_MS)) return failed
+    const busy = timeoutClock.describeBusySince(this.beganMs, stuck.length > 0 ? STARVED_PERCENT : undefined)
+    return busy === undefined ? failed : excused(failed, 'busy machine', busy)
+  }
+}
+
 class RecoveryWait {
   readonly #context: RecoveryContext
   readonly #withinMs: number
-  readonly #beganMs: number
-  /** The nodes that have not reached what was committed at the heal. */
-  readonly #behind: Map<NodeId, Condition<ClusterState>>
+  readonly #behind: NodesBehind
   /** Those of them that had not caught up with their leaders either, at the last look. */
   #stuck: NodeId[]
   #listedAtMs: number
 
   constructor(context: RecoveryContext) {
-    const {cluster, damaged, now} = context
+    const {cluster, damaged} = context
     this.#context = context
     this.#withinMs = FAILOVERS * cluster.failoverTimeoutMs
-    this.#beganMs = now()
-    this.#listedAtMs = this.#beganMs
-    this.#behind = new Map(cluster.nodes.filter(({id}) => !damaged.has(id)).map(({id, caughtUp}) => [id, caughtUp]))
-    this.#stuck = [...this.#behind.keys()]
+    this.#stuck = cluster.nodes.map(({id}) => id).filter(id => !damaged.has(id))
+    this.#behind = new NodesBehind(context, this.#stuck)
+    this.#listedAtMs = this.#behind.beganMs
   }
 
   async run(): Promise<Recovery> {
@@ -85,16 +163,15 @@ class RecoveryWait {
     if (acknowledged < WRITES && damaged.size > 0) return this.#unknown('no writes; files were damaged')
     if (acknowledged < WRITES) return {acceptsWrites: false, reportProblem: () => check('writes-resume')}
 
-    if (this.#behind.size > 0) await cluster.seen(state => this.#hasExit || this.#haveCaughtUp(state), within)
+    const behind = this.#behind
+    if (behind.nodes.length > 0) await cluster.seen(state => this.#hasExit || behind.haveCaughtUp(state), within)
     if (this.#hasExit) return this.#unknown('a node is down')
-    if (this.#behind.size > 0) {
-      const since = {atMs: this.#beganMs, event: 'the heal'} as const
-      const anomalies = [...this.#behind.keys()].map(node => notCaughtUp(node, this.#context.readings, since))
+    if (behind.nodes.length > 0) {
       const unfinished = this.#context.hasUnfinishedChange ? 'a change of the members has not ended' : undefined
-      return this.#failure(RECOVERS, anomalies, unfinished)
+      return this.#failure(RECOVERS, behind.anomalies('the heal'), unfinished)
     }
     // A busy machine has extended the first wait, and does not explain why the writes have ended the second.
-    const confirmed = {nodes: stuck, atMs: this.#beganMs, isConfirmed: true} as const
+    const confirmed = {nodes: stuck, atMs: behind.beganMs, isConfirmed: true} as const
     if (stuck.length > 0) return this.#failure(CATCHES_UP, [anomaly('stuck-replica', confirmed, {})])
     return {acceptsWrites: true}
   }
@@ -102,21 +179,12 @@ class RecoveryWait {
   #endOfQuietWait(state: ClusterState): 'caught up' | 'exit' | 'unlisted' | undefined {
     const {cluster, now} = this.#context
     if (this.#hasExit) return 'exit'
-    const isLate = timeoutClock.countedSince(this.#beganMs) > LEADERS_COMMIT_SHARE * this.#withinMs
-    this.#dropCaughtUp(state)
-    this.#stuck = [...this.#behind.keys()].filter(id => !isLate || !cluster.isLevelWithLeaders(id, state))
+    const isLate = timeoutClock.countedSince(this.#behind.beganMs) > LEADERS_COMMIT_SHARE * this.#withinMs
+    this.#behind.haveCaughtUp(state)
+    this.#stuck = this.#behind.nodes.filter(id => !isLate || !cluster.isLevelWithLeaders(id, state))
     if (this.#stuck.length > 0) this.#listedAtMs = now()
     else if (!this.#lacksPartition(state)) return 'caught up'
     return timeoutClock.countedSince(this.#listedAtMs) > UNLISTED_SHARE * this.#withinMs ? 'unlisted' : undefined
-  }
-
-  #dropCaughtUp(state: ClusterState): void {
-    for (const [id, caughtUp] of this.#behind) if (caughtUp(state)) this.#behind.delete(id)
-  }
-
-  #haveCaughtUp(state: ClusterState): boolean {
-    this.#dropCaughtUp(state)
-    return this.#behind.size === 0
   }
 
   get #hasExit(): boolean {
@@ -146,13 +214,9 @@ class RecoveryWait {
   /** `doubt`: why the nodes may be right to stay behind. */
   #failure(title: string, anomalies: readonly KnownAnomaly[], doubt?: string): Recovery {
     const {cluster, damaged, found} = this.#context
-    const failed = fail({expected: recoveryWords(cluster), anomalies})
+    const failed = this.#behind.judge(recoveryWords(cluster), anomalies)
     const because = damaged.size > 0 ? 'files were damaged' : doubt
-    // A slow node still advances. One that repeats a step without end may itself keep the machine busy.
-    const isStuck = anomalies.some(({facts}) => facts.stuckSince !== undefined)
-    const busy = timeoutClock.describeBusySince(this.#beganMs, isStuck ? STARVED_PERCENT : undefined)
-    const decided = busy === undefined ? failed : excused(failed, 'busy machine', busy)
-    const judgement = because === undefined ? decided : unknown({...failed, reason: 'undecided', because})
+    const judgement = because === undefined ? failed : unknown({...failed, reason: 'undecided', because})
     return {acceptsWrites: true, reportProblem: () => found(title, judgement)}
   }
 }

@@ -5,6 +5,7 @@ import {openWords} from '../../checks/open-work.ts'
 import {crashOf, isFoundBySearch, isViolation, labelledGroups, outcomeOf, restartOf} from '../../checks/verdict.ts'
 import type {NumberedVerdict} from '../../lab/results.ts'
 import {coverageWords} from '../../search/crash/summary/coverage-words.ts'
+import {claimTable} from '../claim-table.ts'
 import {claimRows} from '../claims.ts'
 import {findingsIn} from '../findings.ts'
 import {detailsOf, headlineOf} from '../headline.ts'
@@ -54,7 +55,7 @@ export function overview(report: Report, facts: PageFacts): string {
     [facts.hasOffsets ? 'records' : 'values', recordsOf(report)],
     ['settings', settingsOf(report)],
     ...claimRows(report).map(([label, claim]): Row => [label, claimOf(label, claim)]),
-    ['based on', report.basis && text(report.basis.summary)],
+    ...claimTable(report.claims).map(([title, evidence]): Row => [title, text(evidence)]),
   ]
   const table = rows.map(([label, content]) =>
     content ? `<tr><th scope="row">${text(label)}</th><td>${content}</td></tr>` : '',

@@ -4,14 +4,17 @@ import {LabApp} from '../../app/app.ts'
 import {brokersOf} from '../../base/contracts/layout.ts'
 import {timeoutClock} from '../../base/io/node/timeout-clock.ts'
 import type {Address} from '../../base/io/ports.ts'
+import {changesFiles} from '../../checks/damage.ts'
 import type {About} from '../../checks/evidence.ts'
 import {crashOf} from '../../checks/verdict.ts'
 import {knownFindingsOf} from '../../engines/findings/index.ts'
 import type {Lab} from '../../lab/api.ts'
+import type {ClusterHooks} from '../../lab/cluster.ts'
 import {LabConformanceClient} from '../../lab/conformance.ts'
 import type {CreatedTopics} from '../../lab/created-topics.ts'
 import {Deadline} from '../../lab/deadline.ts'
 import {StormWatch} from '../../lab/elections/storm-watch.ts'
+import {ChangedFiles} from '../../lab/evidence/changed-files.ts'
 import {EvidenceRecorder} from '../../lab/evidence/evidence-recorder.ts'
 import {lackingOf} from '../../lab/evidence/lacking.ts'
 import {FailureContext} from '../../lab/failure-context.ts'
@@ -24,6 +27,7 @@ import {RapidFaults} from '../../lab/rapid/rapid-faults.ts'
 import {type ComparisonContext, ReplicaComparison} from '../../lab/replicas/comparison.ts'
 import type {HostLine} from '../../lab/run-events.ts'
 import {type IncidentContext, Incidents} from '../../lab/schedule/incidents.ts'
+import {hasReadableWrites} from '../../lab/schedule/recording/for-cluster.ts'
 import {LabTopics} from '../../lab/topics.ts'
 import {type CrashStatesContext, LabCrashStates} from '../../search/crash/subjects/cluster/cluster-search.ts'
 import type {ClusterVariant} from '../../search/crash/subjects/cluster/routed-subject.ts'
@@ -94,6 +98,7 @@ export class LabParts {
     this.#logs = new LabLogs({...clients, cluster, reader: () => cluster.nodeDisks.reader, now, signal})
     this.#deadline = deadlineOf(run)
     this.context = this.#newContext()
+    cluster.hooks = this.#hooks()
     timeoutClock.waitsFor(snapshot.supervisorPid)
     this.evidenceRecorder = new EvidenceRecorder(run.runDir, {evidence: book.evidence, judged: this.context.judged})
   }
@@ -126,14 +131,35 @@ export class LabParts {
     }
   }
 
-  /**
-   * In `verify all --for`, and in a lab with `testsFsync`, the steps that need a power loss are skipped once the nodes
-   * have shown that their writes cannot be tracked. Any other run ends with the error of its first power loss instead.
-   */
-  ruleOutUntrackedPowerLoss(): void {
-    const {cluster, killTraces, powerLoss} = this.opened
-    const isOptional = this.run.endsAtWallMs !== undefined || (this.lab.about.cluster?.testsFsync && !powerLoss)
-    if (isOptional && killTraces) cluster.addLacks({'power-loss': whyWritesAreUntracked(cluster.snapshot())})
+  /** The steps that need a power loss cannot run once the nodes have shown that their writes cannot be tracked. */
+  noticeUntrackedWrites(): void {
+    const {claims, cluster, killTraces, powerLoss} = this.opened
+    const mayLosePower = powerLoss || this.lab.about.cluster?.testsFsync
+    if (!killTraces || !mayLosePower || !cluster.has('power-loss')) return
+    const why = whyWritesAreUntracked(cluster.snapshot())
+    cluster.addLacks({'power-loss': why})
+    claims.obstruct('power-loss', why)
+  }
+
+  #hooks(): ClusterHooks {
+    const {cluster} = this.opened
+    const hooks = this.context.hooksOf(cluster)
+    if (!this.lab.about.damages) return hooks
+    const files = new ChangedFiles()
+    const {faults} = this.opened.book.evidence
+    let recorded = 0
+    return {
+      ...hooks,
+      beforeAction: action => {
+        const isExplained = faults.slice(recorded).some(changesFiles)
+        if (!isExplained && files.hasChanged(cluster.snapshot().nodes)) this.context.noticeUnrecordedDamage()
+        hooks.beforeAction?.(action)
+      },
+      afterAction: () => {
+        recorded = faults.length
+        files.remember(cluster.snapshot().nodes)
+      },
+    }
   }
 
   #brokerAddresses(): Address[] {
@@ -284,9 +310,11 @@ export class LabParts {
   }
 
   #incidentContext(): IncidentContext {
-    const {book, cluster, rules} = this.opened
+    const {book, claims, cluster, contract, rules} = this.opened
     return {
       cluster,
+      claims,
+      hasReadableWrites: () => hasReadableWrites(contract, cluster.lacks),
       load: this.load,
       throttle: this.#throttle,
       run: this.context,
@@ -330,7 +358,7 @@ export class LabParts {
       failFast: run.failFast ?? false,
       // On an existing cluster, a failure is left in place for inspection.
       continueOnFailure: lab.about.continueOnFailure === true && !run.cluster,
-      damages: lab.about.damages,
+      claims: this.opened.claims,
       limits: lab.about.continueOnFailure ? cluster.waits : undefined,
       only: run.only,
       isBrief: run.request.brief,
@@ -341,7 +369,7 @@ export class LabParts {
       timedSteps: run.lab.isCrashSearch ? cluster.crashPoints.map(({name}) => name) : undefined,
       // The faults of a session are as arbitrary as those of a nemesis.
       hasHadNemesis: () => cluster.hasHadNemesis || this.#session !== undefined,
-      beforeStep: () => this.ruleOutUntrackedPowerLoss(),
+      beforeStep: () => this.noticeUntrackedWrites(),
       waits: cluster.waits,
       replicas: this.#newReplicaComparison(),
       killTraces,

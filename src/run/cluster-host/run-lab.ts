@@ -107,7 +107,7 @@ async function runSteps(parts: LabParts): Promise<void> {
   const {cluster} = parts.opened
   const slowCalls = new SlowCalls(text => emit({say: 'waiting', text}))
   const guard = new ApiGuard(slowCalls)
-  parts.ruleOutUntrackedPowerLoss()
+  parts.noticeUntrackedWrites()
   const unmet = unmetNeed(cluster.lacks, lab.about.needs)
   if (unmet) context.skip({title: lab.about.name}, unmet)
   else await Promise.race([withFinalRead(lab.run(guard.guard(context)), context, load), aborted(signal)])
@@ -116,6 +116,6 @@ async function runSteps(parts: LabParts): Promise<void> {
   await Promise.race([slowCalls.watch('the replicas to be read', context.finishWithReplicas()), aborted(signal)])
 }
 
-async function judgeDisks({context, lab, run}: LabParts): Promise<void> {
-  if (!run.cluster && !lab.about.damages) await context.judgeDisks().catch(() => undefined)
+async function judgeDisks({context, run}: LabParts): Promise<void> {
+  if (!run.cluster) await context.judgeDisks().catch(() => undefined)
 }

@@ -13,10 +13,12 @@ import {connect} from '../../cluster/supervisor/registry.ts'
 import {scratch} from '../../cluster/supervisor/up.ts'
 import {contractOf} from '../../engines/index.ts'
 import type {Lab} from '../../lab/api.ts'
+import {RunClaims} from '../../lab/claims.ts'
 import {type LabClients, labClients} from '../../lab/clients.ts'
 import {LabCluster} from '../../lab/cluster.ts'
 import {EvidenceBook} from '../../lab/evidence/evidence-book.ts'
 import {KillTraces} from '../../lab/kill-traces.ts'
+import {hasReadableWrites} from '../../lab/schedule/recording/for-cluster.ts'
 import {allCodecs} from '../../protocol/kafka/codecs.ts'
 import {HistoryFile} from '../../workloads/history-file.ts'
 import {whyLogsAreUntraced, withDisks} from '../disks.ts'
@@ -46,6 +48,7 @@ export interface OpenedCluster extends Connection {
   powerLoss: boolean
   /** The lab's seed, which is derived from `--seed`. */
   seed: number
+  claims: RunClaims
   book: EvidenceBook
   history: HistoryFile
   killTraces: KillTraces | undefined
@@ -61,8 +64,11 @@ export async function openCluster(
 ): Promise<OpenedCluster> {
   const beganMs = now()
   const start = (isLossy: boolean): Promise<Connection> => startOrConnect(run, lab, isLossy, signal)
+  const {powerLoss: losesPower, promise} = run.request
+  // A built-in suite asks for the tracer if it needs it. What a user's lab will call is not known.
+  const options = {...lab.about, cluster: {tracesLogs: run.lab.foreign, ...lab.about.cluster}}
   const [started, codecs] = await Promise.all([
-    withDisks({...run, powerLoss: run.request.powerLoss, promise: run.request.promise}, lab.about, start),
+    withDisks({...run, powerLoss: losesPower, promise}, options, start),
     allCodecs(),
   ])
   times.upMs = Math.round(now() - beganMs)
@@ -95,8 +101,17 @@ export async function openCluster(
     killTraces,
   })
   const clients = await labClients(cluster)
-  cluster.addLacks({...clients.unsupported, ...lacksOfSettings(inForce, rules), 'power-loss': started.whyNot})
-  if (!tracesKills || run.cluster) cluster.addLacks({'traced-logs': whyLogsAreUntraced(run, lab.about, contract)})
+  // The settings of a named cluster are known only now.
+  const isPromised = missingSyncSetting === undefined || promise === 'synced'
+  const obstacle =
+    isPromised || options.cluster.powerLossOptional || options.cluster.disk ? started.obstacle : undefined
+  const noPowerLoss = started.whyNot ?? started.obstacle
+  cluster.addLacks({...clients.unsupported, ...lacksOfSettings(inForce, rules), 'power-loss': noPowerLoss})
+  // A run of some of the steps makes only the claims of those.
+  const claims = new RunClaims(run.only ? [] : lab.about.claims, run.request.waive)
+  claims.obstruct('power-loss', obstacle)
+  if (hasReadableWrites(contract, cluster.lacks) && (!tracesKills || run.cluster))
+    claims.obstruct('raft-rules', whyLogsAreUntraced(run, options, started.whyUntraced))
   return {
     client,
     snapshot,
@@ -108,6 +123,7 @@ export async function openCluster(
     missingSyncSetting,
     powerLoss,
     seed,
+    claims,
     book,
     history,
     killTraces,

@@ -25,6 +25,7 @@ export function summaryOf(parts: LabParts, {times, error, counted, left}: StageR
     faults: [...new Set(book.evidence.faults.flatMap(({what, landed}) => (landed ? what : [])))],
     rapidFaults: sumRapidCounts(context.rapidRuns.map(({counts}) => counts)),
     leftOpen: context.leftOpen,
+    claims: context.claimsAtEnd(parts),
     records: counted.records,
     loss: counted.loss,
     remedies: {unsafe: inForce.unsafe, fsync},

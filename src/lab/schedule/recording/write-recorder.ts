@@ -63,7 +63,7 @@ export class WriteRecorder {
   endUnread(): void {
     const {evidence, group, now} = this.#options
     const fromMs = this.#fromMs
-    evidence.recordings.push({group, fromMs, ...emptyPeriod(fromMs), unreadMs: now() - fromMs})
+    evidence.recordings.push({group, fromMs, ...emptyPeriod(fromMs), unreadMs: now() - fromMs, isDiscarded: true})
   }
 
   stackOf(id: string): CallStack | undefined {
