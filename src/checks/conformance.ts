@@ -33,7 +33,7 @@ export function judgeConformanceRuns(visits: readonly ConformanceRun[]): Judgeme
   if (!good)
     return unknown({reason: 'undecided', expected, seen: lines[0].text, because: 'every attempt was disturbed', lines})
   const again = lines.length > 0 ? `, at attempt ${lines.length + 1}; before that ${lines[0].text}` : ''
-  return pass({expected, seen: `${good.right} responses${again}`, lines})
+  return pass({expected, seen: `${good.right} responses${again}`, lines, occasions: good.right})
 }
 
 /**

@@ -2,6 +2,7 @@ import type {GroupName, Offset} from '../base/ids.ts'
 import type {Operation} from './evidence.ts'
 import {Anomalies, type Anomaly, type AnomalyKind, KEPT} from './history/anomaly.ts'
 import {type Columns, eachShown, type PartitionColumns, toColumns} from './history/columns.ts'
+import {Compared} from './history/compared.ts'
 import {deletions} from './history/deletions.ts'
 import {type Drain, finalDrain, isLate} from './history/drain.ts'
 import {groupOffsets} from './history/groups.ts'
@@ -29,6 +30,7 @@ export interface HistoryReading {
   /** The number of anomalies of each kind. */
   counts: Partial<Record<AnomalyKind, number>>
   lag: Lag
+  compared: Compared
   /** Values that were sent twice. That is a mistake of the client, after which duplicates prove nothing. */
   sentTwice: string[]
   /** Completed requests for log end offsets and for group offsets. */
@@ -70,20 +72,21 @@ function readAnew(history: readonly Operation[], anomalies = new Anomalies()): H
   const c = toColumns(history)
   const places = new Places(c)
   const lag: Lag = {answers: 0, records: 0, ms: 0}
+  const compared = new Compared()
   const undrained: string[] = []
   const ends = new Map<string, Offset>()
   const drains: Drain[] = []
   for (const p of c.partitions) {
-    inconsistentOffsets(p, c, anomalies)
+    inconsistentOffsets(p, c, anomalies, compared)
     places.read(p)
     const drain = finalDrain(p, c)
     drains.push(drain)
     if (drain.complete) ends.set(p.key, endOf(p, c, drain))
     if (p.sends.length > 0 && !drain.complete) undrained.push(p.key)
     refusedRetries(p, c, drain, anomalies)
-    sendOrder(p, c, drain, anomalies)
-    pollOrder(p, c, anomalies)
-    realTime(p, c, drain, anomalies, lag)
+    sendOrder(p, c, drain, anomalies, compared)
+    pollOrder(p, c, anomalies, compared)
+    realTime(p, c, drain, anomalies, lag, compared)
     deletions(p, c, anomalies)
   }
   // A value may be read at another place than where it was sent, so what is missing is only known at the end.
@@ -96,17 +99,17 @@ function readAnew(history: readonly Operation[], anomalies = new Anomalies()): H
   }
   let unread = 0
   for (const [n, p] of c.partitions.entries()) {
-    const uncovered = lostWrites(p, c, drains[n], found, anomalies)
+    const uncovered = lostWrites(p, c, drains[n], found, anomalies, compared)
     unread += uncovered
     if (!drains[n].complete) continue
     if (uncovered > 0) undrained.push(p.key)
-    vanished(p, c, drains[n], found, anomalies)
+    vanished(p, c, drains[n], found, anomalies, compared)
   }
-  places.judge(anomalies, finalCopies)
+  places.judge(anomalies, finalCopies, compared)
   groupOffsets(c, ends, anomalies)
   const {counts, list} = anomalies
   const lost = (counts['lost-write'] ?? 0) + (counts.unseen ?? 0)
-  return {...countsOf(c, drains), lost, unread, undrained, anomalies: list, counts, lag}
+  return {...countsOf(c, drains), lost, unread, undrained, anomalies: list, counts, lag, compared}
 }
 
 function countsOf(c: Columns, drains: readonly Drain[]) {
@@ -148,11 +151,12 @@ function countsOf(c: Columns, drains: readonly Drain[]) {
   }
 }
 
-function inconsistentOffsets(p: PartitionColumns, c: Columns, anomalies: Anomalies): void {
+function inconsistentOffsets(p: PartitionColumns, c: Columns, anomalies: Anomalies, compared: Compared): void {
   const others = new Map<number, Map<number, number>>()
   eachShown(p, c.history, (offset, value, at) => {
     const slot = p.slotOf(offset)
     const id = c.ids.get(value) as number
+    if (p.shownBy[slot] !== at) compared.offsetsSeenAgain++
     if (p.valueAt[slot] === id) return
     const here = others.get(slot) ?? new Map<number, number>()
     others.set(slot, here)
@@ -211,12 +215,13 @@ class Places {
     return this.#by[id] >= 0
   }
 
-  judge(anomalies: Anomalies, finalCopies: Uint8ClampedArray): void {
+  judge(anomalies: Anomalies, finalCopies: Uint8ClampedArray, compared: Compared): void {
     const {values, history, partitions, sentBy} = this.#c
     const nobodySent = sentBy.every(at => at < 0)
     for (let id = 0; id < values.length; id++) {
       const by = this.#by[id]
       if (by < 0) continue
+      compared.valuesRead++
       const value = values[id]
       const key = partitions[this.#partition[id]].key
       const offset = this.#offset[id]

@@ -45,7 +45,7 @@ export function judgeLateRequest(history: LateRequestHistory): {judgement: Judge
     ...log.map((text, at) => ({label: `${at + 1}`, text})),
     {label: 'read', text: `read_committed returns ${visible.join(', ') || 'nothing'}`},
   ]
-  if (anomalies.length === 0) return {judgement: pass({expected, seen: late.error ?? 'no effect', lines})}
+  if (anomalies.length === 0) return {judgement: pass({expected, seen: late.error ?? 'no effect', lines, occasions: 1})}
   const seen = anomalies.map(describeAnomaly).join('; ')
   const isInherent = ({kind, facts}: KnownAnomaly): boolean =>
     WRONG_OUTCOMES.includes(kind) && late.decides.some(value => value === facts.value)

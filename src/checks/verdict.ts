@@ -234,7 +234,7 @@ export interface Parts {
   entries?: FaultyEntries[]
 }
 
-export function pass(parts: Parts & Pick<Verdict, 'occasions'>): Judgement {
+export function pass(parts: Parts & {occasions: number}): Judgement {
   return {...judgement('pass', parts), occasions: parts.occasions}
 }
 

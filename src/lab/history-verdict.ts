@@ -8,7 +8,7 @@ import {recordCounts, recordCountsLine} from '../checks/record-counts.ts'
 import {type Verdict, worstLoss, worstOfStep} from '../checks/verdict.ts'
 import type {History} from './api.ts'
 
-/** Combines all checks of a client history into one verdict, which has the worst result. */
+/** Combines all checks of a client history into one verdict, which has the worst result. It counts writes. */
 export function historyVerdict(title: string, all: Evidence, about: About, again: string): Verdict {
   const evidence = about.topic === undefined ? all : {...all, history: all.history.filter(o => o.topic === about.topic)}
   // Group checks apply only if the load has consumer groups.
@@ -19,7 +19,8 @@ export function historyVerdict(title: string, all: Evidence, about: About, again
   const result = worstOfStep(parts)
   const worst = parts.find(p => p.result === result) as Verdict
   const anomalies = worst.anomalies && parts.flatMap(part => (part.result === result && part.anomalies) || [])
-  return {...worst, check: 'history', title, anomalies, loss: worstLoss(parts)}
+  const occasions = result === 'pass' ? (parts.find(p => p.check === 'no-lost-write')?.occasions ?? 0) : undefined
+  return {...worst, check: 'history', title, anomalies, loss: worstLoss(parts), occasions}
 }
 
 /** A history in the form of the lab API. */

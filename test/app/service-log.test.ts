@@ -54,7 +54,9 @@ it('gives a hint only if something points to it', () => {
 it('adds logged errors to the first failure only, and none twice', () => {
   const found = {expected: '', seen: '', lines: [{label: '', text: 'a'}]}
   const errors = ['a', 'b'].map(text => ({instance: 1, text}))
-  expect(withLoggedErrors([pass(found), failure(found), failure(found)], errors).map(j => j.lines?.length)).toEqual([
-    1, 2, 1,
-  ])
+  expect(
+    withLoggedErrors([pass({...found, occasions: 1}), failure(found), failure(found)], errors).map(
+      j => j.lines?.length,
+    ),
+  ).toEqual([1, 2, 1])
 })

@@ -25,6 +25,8 @@ import {RecordedCluster} from './raft/recorded-cluster.ts'
 
 interface Trial {
   accepts: Record<string, Partial<EvidenceSet>>
+  /** It passes, but nothing in the evidence could have made it fail. */
+  hasNoOccasion?: Record<string, Partial<EvidenceSet>>
   rejects: Record<string, {evidence: Partial<EvidenceSet>; nodes?: number[]}>
   cannotSee?: Record<string, Partial<EvidenceSet>>
 }
@@ -237,6 +239,8 @@ const SCENARIOS: Record<string, Trial> = {
   'hard-state-fits-log': {
     accepts: {
       'a HardState that fits': {disks: [disk(1)]},
+    },
+    hasNoOccasion: {
       'a log that was just born': {
         disks: [disk(1, {groups: [onDisk({hardState: undefined, entries: 0, lastIndex: 0, terms: [], votes: []})]})],
       },
@@ -312,6 +316,8 @@ const SCENARIOS: Record<string, Trial> = {
         readings: [reading(2, {groups: [group({recovery: report({born: true})})]}, 700)],
         disks: [disk(2)],
       },
+    },
+    hasNoOccasion: {
       'a log of which only the end is known': {
         changes: [change(1, {role: 'leader', term: 9, votes: [2], atMs: 500})],
         disks: [voted(2, [9, 0])],
@@ -724,6 +730,8 @@ const SCENARIOS: Record<string, Trial> = {
         changes: [change(1, {term: 3, incarnation: 'old1', atMs: 10}), change(1, {term: 4, atMs: 20})],
         readings: [reading(1, {incarnation: 'old1', groups: [group({term: 3})]}, 30)],
       },
+    },
+    hasNoOccasion: {
       'an empty disk in the place of the old one': {
         changes: [change(1, {term: 3, incarnation: 'old1', atMs: 10}), change(1, {term: 1, atMs: 20})],
         readings: [
@@ -778,6 +786,8 @@ const SCENARIOS: Record<string, Trial> = {
   'commit-monotonic': {
     accepts: {
       'commits that grow': {changes: [change(1, {commit: 3}), change(1, {commit: 4})]},
+    },
+    hasNoOccasion: {
       'a new life may know less': {changes: [change(1, {commit: 9, incarnation: 'old1'}), change(1, {commit: 8})]},
     },
     rejects: {
@@ -1409,7 +1419,13 @@ const SCENARIOS: Record<string, Trial> = {
   },
   'vote-kept': {
     accepts: {
-      'a vote that is reported again after a restart': {changes: [change(1, {incarnation: 'old1'}), change(1)]},
+      'a vote that is reported again after a restart': {
+        changes: [change(1, {incarnation: 'old1', role: 'leader'}), change(1)],
+      },
+    },
+    hasNoOccasion: {
+      'a vote that is reported once': {changes: [change(1)]},
+      'a restart before the node has acted on its vote': {changes: [change(1, {incarnation: 'old1'}), change(1)]},
     },
     rejects: {
       'a leader that restarts without its vote': {
@@ -1652,6 +1668,11 @@ describe('checks', () => {
         expect(verdict).toMatchObject({check: id, result: 'pass', again: 'again'})
         expect(verdict.expected).not.toBe('')
         expect(verdict.seen).not.toBe('')
+        expect(verdict.occasions).toBeGreaterThan(0)
+      })
+    for (const [what, parts] of Object.entries(trial.hasNoOccasion ?? {}))
+      it(`${id}: has no occasion to fail with ${what}`, () => {
+        expect(judge(parts)).toMatchObject({result: 'pass', occasions: 0})
       })
     for (const [what, {evidence: parts, nodes}] of Object.entries(trial.rejects))
       it(`${id}: rejects ${what}`, () => {

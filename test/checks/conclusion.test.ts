@@ -49,6 +49,21 @@ describe('the exit code', () => {
   })
 })
 
+describe('a pass without an occasion to fail', () => {
+  const idle = {result: 'pass', occasions: 0} as const
+
+  it('does not pass a run, unlike one with an occasion or without a count', () => {
+    expect(conclude(workOf([idle, idle]))).toMatchObject({result: 'unknown', exitCode: 3, required: 0})
+    for (const occasions of [1, undefined])
+      expect(conclude(workOf([idle, {result: 'pass', occasions}]))).toMatchObject({result: 'pass', required: 1})
+  })
+
+  it('does not stand for the checks of a fault that the cluster lacks', () => {
+    const fault = {check: 'fault-happened', result: 'pass', occasions: 1} as const
+    expect(conclude(workOf([fault, {result: 'not applicable', lacks: 'raft-state'}, idle])).result).toBe('unknown')
+  })
+})
+
 describe('a verdict with a list of its own', () => {
   it.each<[Result, WorkItem[], number]>([
     ['unknown', [PASSED, open('out of time')], 0],

@@ -13,7 +13,9 @@ import {summaryOf, totalsLine, workOfFinished} from '../../src/run/batch/summary
 import {sample} from './sample-report.ts'
 
 function verdict(check: NumberedVerdict['check'], need?: Need): NumberedVerdict {
-  const judgement = need ? notOffered({need, reason: `reason for ${need}`}) : pass({expected: '', seen: ''})
+  const judgement = need
+    ? notOffered({need, reason: `reason for ${need}`})
+    : pass({expected: '', seen: '', occasions: 1})
   return {check, number: '1.1', title: check, again: '', ...judgement}
 }
 

@@ -63,6 +63,16 @@ describe('report.html', () => {
   })
 })
 
+it('shows how often a check could have failed, if it has counted that', () => {
+  const report = sample('pass')
+  const pageWith = (occasions?: number): string => {
+    report.steps[0].checks[0].occasions = occasions
+    return htmlReport(report, dir)
+  }
+  expect(pageWith(917)).toMatch(/<small>\(917 /)
+  expect(pageWith(0)).not.toBe(pageWith(undefined))
+})
+
 it("gives the whole time on the cluster's clock", () => {
   const report = {...sample('pass'), skippedMs: 30_000}
   expect(htmlReport(report, dir)).toContain(text(clockWords(report)[0]))

@@ -175,6 +175,7 @@ const check = z.strictObject({
     .optional(),
   calls: z.array(z.strictObject({number: count, text: z.string()})).optional(),
   cites: z.array(cite),
+  occasions: count.optional(),
   loss,
   lacks: z.string().optional(),
   limit: limit.optional(),

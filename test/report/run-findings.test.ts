@@ -42,7 +42,7 @@ const withExits = (...anomalies: ReportedAnomaly[]): Checked => ({
 })
 const loss = {permitted: false, summary: 'LOST 3 of 9'}
 const LOST = failed('no-lost-write', {loss})
-const PASSED: Checked = {...pass({expected: '', seen: ''}), check: 'writes-resume'}
+const PASSED: Checked = {...pass({expected: '', seen: '', occasions: 1}), check: 'writes-resume'}
 
 /** The second step has the rapid faults. */
 function stepsOf(...all: Checked[][]): StepReport[] {

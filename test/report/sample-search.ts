@@ -10,7 +10,7 @@ import {assemble} from '../../src/run/run.ts'
 import {failure} from '../helpers/anomalies.ts'
 
 const TITLE = 'a power loss after rename of data.tmp'
-export const RECOVERED = pass({expected: 'every state recovers', seen: '31 crash states'})
+export const RECOVERED = pass({expected: 'every state recovers', seen: '31 crash states', occasions: 31})
 
 const OPERATIONS: Array<[call: string, path: string, outcome: OperationAtCrash['outcome']]> = [
   ['write', 'wal/000001.log', 'durable'],

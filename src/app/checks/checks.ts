@@ -63,14 +63,15 @@ const everyInputHasItsOutput: AppCheck = about => {
     const because = `${topic} has their ids, but perhaps not their content. If those are dead letters, add --dead-letters ${topic}`
     return unknown({reason: 'undecided', expected, seen: `${share(doubtful, about)} missing`, because})
   }
-  if (!accounts.some(a => a.expected.length > 0))
+  const occasions = accounts.filter(a => a.expected.length > 0).length
+  if (occasions === 0)
     return unknown({
       reason: 'not exercised',
       expected,
       seen: 'no input',
       because: 'no input that has an output was acknowledged',
     })
-  return pass({expected, seen: `${formatCount(accounts.flatMap(a => a.outputs).length)} outputs`})
+  return pass({expected, seen: `${formatCount(accounts.flatMap(a => a.outputs).length)} outputs`, occasions})
 }
 
 /** All that can be checked per input when no output carries its id. */
@@ -81,7 +82,8 @@ const everyInputIsRead: AppCheck = about => {
   const expected = 'every input is read before its offset is committed'
   if (accounts.length === 0)
     return unknown({reason: 'not exercised', expected, seen: 'no commit', because: 'the service committed no offset'})
-  if (skipped.length === 0) return pass({expected, seen: `${formatCount(accounts.length)} read and committed`})
+  if (skipped.length === 0)
+    return pass({expected, seen: `${formatCount(accounts.length)} read and committed`, occasions: accounts.length})
   const lines = [...historiesOf(skipped, seen), ...causesOf(skipped, seen, whyMissing)]
   return serviceFails('input-skipped', skipped.length, {expected, seen: `${share(skipped, about)} never read`, lines})
 }
@@ -108,7 +110,9 @@ const noneTwice: AppCheck = about => {
   const twice = surplusIn(about).filter(a => a.expected.length > 0)
   const expected = 'no more outputs than in the baseline'
   const words = `${share(twice, about)} duplicated`
-  if (twice.length === 0) return pass({expected, seen: 'no duplicate'})
+  const processed = about.accounts.filter(a => a.expected.length > 0 && a.outputs.some(o => o.atMs >= about.fromMs))
+  if (twice.length === 0)
+    return pass({expected, seen: 'no duplicate', occasions: duplicatesAllowed ? 0 : processed.length})
   if (duplicatesAllowed) return notApplicable(`duplicates are allowed: ${words}`)
   const see = {label: 'see', text: '--duplicates allowed, if at-least-once delivery is intended'}
   return serviceFails('output-duplicated', twice.length, {
@@ -122,7 +126,8 @@ const filteredStayOut: AppCheck = about => {
   const {seen} = about
   const leaked = surplusIn(about).filter(a => a.expected.length === 0)
   const expected = 'no output for an input that had none in the baseline'
-  if (leaked.length === 0) return pass({expected, seen: 'none'})
+  const filtered = accountsOfStep(about).filter(a => a.expected.length === 0)
+  if (leaked.length === 0) return pass({expected, seen: 'none', occasions: filtered.length})
   return serviceFails('output-unexpected', leaked.length, {
     expected,
     seen: `${share(leaked, about)} with an output`,
@@ -140,7 +145,12 @@ const committedAfterDone: AppCheck = about => {
   const accounts = accountsOfStep(about).filter(a => a.doneBy && lacksWrites(a, Number.NEGATIVE_INFINITY))
   if (accounts.length === 0) return notApplicable('no offset of an input with an output record was committed')
   const early = accounts.filter(a => isCommittedEarly(a) && !wasSkipped(a, about.seen))
-  if (early.length === 0) return pass({expected, seen: `${formatCount(accounts.length)} committed after their outputs`})
+  if (early.length === 0)
+    return pass({
+      expected,
+      seen: `${formatCount(accounts.length)} committed after their outputs`,
+      occasions: accounts.length,
+    })
   const lost = early.filter(a => missingOn(a) !== undefined)
   const words = `${share(early, about)} committed early`
   if (lost.length === 0) return notApplicable(`${words}, and none of them was lost`)
@@ -165,7 +175,8 @@ const resumes: AppCheck = about => {
   }
   if (about.dropouts) return droppedOut(about.dropouts, seen)
   const waiting = stoodMs === undefined ? [] : pendingIn(about)
-  if (waiting.length === 0) return pass({expected, seen: 'no input is pending'})
+  if (waiting.length === 0)
+    return pass({expected, seen: 'no input is pending', occasions: accountsOfStep(about).length})
   const lines = historiesOf(waiting, seen)
   const wait = `${formatCount(waiting.length)} inputs are pending`
   if (allEnded(seen))
@@ -233,7 +244,8 @@ export const staysUp: AppCheck = ({seen, fromMs, hadRejection}) => {
   if (hadRejection) return notApplicable('an instance may stop when a write fails for good')
   const expected = 'no instance ends by itself'
   const ended = seen.lives.filter(l => l.alone && (l.endedAtMs ?? 0) >= fromMs)
-  if (ended.length === 0) return pass({expected, seen: 'none did'})
+  const running = seen.lives.filter(l => (l.endedAtMs ?? Infinity) >= fromMs)
+  if (ended.length === 0) return pass({expected, seen: 'none did', occasions: running.length})
   const lines = ended
     .slice(0, SHOWN_MAX)
     .flatMap(({instance, endedAtMs = 0, alone}) => [

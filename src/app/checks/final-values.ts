@@ -34,9 +34,10 @@ export function finalValuesMatch({seen, initial, actual, references}: FinalValue
   const expected = 'the final value of each key as in a run without faults'
   const [reference, second = reference] = references
   const keys = differingKeys(actual, reference)
-  const total = formatCount(new Set([...actual.keys(), ...reference.keys()]).size)
+  const occasions = new Set([...actual.keys(), ...reference.keys()]).size
+  const total = formatCount(occasions)
   if (keys.length === 0) {
-    if (differingKeys(initial, reference).length > 0) return pass({expected, seen: `${total} keys match`})
+    if (differingKeys(initial, reference).length > 0) return pass({expected, seen: `${total} keys match`, occasions})
     const because = 'they do not change with further inputs and carry no id, so they cannot show a loss'
     return unknown({reason: 'not exercised', expected, seen: `${total} constant values`, because})
   }

@@ -26,15 +26,17 @@ export const inOrderForEachKey: AppCheck = about => {
   if (firsts.length === 0) return notApplicable('no output has the key of its input')
   const newest = new Map<string, Account>()
   const late: Array<{account: Account; output: Output; behind: Account}> = []
+  let pairs = 0
   for (const {account, output} of firsts.sort((a, b) => a.output.offset - b.output.offset)) {
     // Independent writers have no common order.
     const origin = seen.source === 'none' ? account.writes[0]?.instance : account.input.topic
     const stream = `${origin} ${output.topic} ${output.key}`
     const before = newest.get(stream)
+    if (before) pairs++
     if (before && before.input.number > account.input.number) late.push({account, output, behind: before})
     else newest.set(stream, account)
   }
-  if (late.length === 0) return pass({expected, seen: `${formatCount(firsts.length)} in order`})
+  if (late.length === 0) return pass({expected, seen: `${formatCount(firsts.length)} in order`, occasions: pairs})
   const [{account, output, behind}] = late
   const text = `follows the output of "${behind.input.text}", a later input with the same key (${output.key})`
   const lines = [

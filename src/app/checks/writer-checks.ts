@@ -45,7 +45,11 @@ const everyRecordArrives: AppCheck = about => {
   }
   if (accounts.length === 0)
     return unknown({reason: 'not exercised', expected, seen: 'no record', because: 'the service wrote nothing'})
-  return pass({expected, seen: sent})
+  return pass({expected, seen: sent, occasions: arrived(accounts)})
+}
+
+function arrived(accounts: readonly Account[]): number {
+  return accounts.filter(a => a.outputs.length > 0).length
 }
 
 function mostlyRecurs({accounts, fromMs, seen}: AppCase): boolean {
@@ -77,7 +81,11 @@ const noRecordArrivesTwice: AppCheck = about => {
   })
   const words = `${formatCount(twice.length)} of ${formatCount(accounts.length)} duplicated`
   if (twice.length === 0 || duplicatesAllowed)
-    return pass({expected, seen: twice.length === 0 ? 'no duplicate' : words})
+    return pass({
+      expected,
+      seen: twice.length === 0 ? 'no duplicate' : words,
+      occasions: duplicatesAllowed ? 0 : arrived(accounts),
+    })
   return serviceFails('output-duplicated', twice.length, {
     expected,
     seen: words,
@@ -87,7 +95,7 @@ const noRecordArrivesTwice: AppCheck = about => {
 
 const writesGoOn: AppCheck = ({seen, stoodMs}) => {
   const expected = 'the service resumes writing'
-  if (stoodMs === undefined) return pass({expected, seen: 'it does'})
+  if (stoodMs === undefined) return pass({expected, seen: 'it does', occasions: 1})
   if (allEnded(seen))
     return serviceFails('instance-exit', undefined, {expected, seen: 'no instance runs', lines: [cause(ALL_ENDED)]})
   return serviceFails('service-stalled', undefined, {

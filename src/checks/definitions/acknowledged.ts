@@ -90,7 +90,9 @@ function committedOnQuorum(evidence: Evidence, about: About): Judgement | undefi
   const expected = 'every entry reported as committed before the disks were copied is stored on a quorum of voters'
   if (short.length === 0) {
     const limit = termsWithoutLog(about.lacks) ? '' : '; records are not decoded'
-    return checked.length === 0 ? undefined : pass({expected, seen: `${some(checked)}${limit}`})
+    return checked.length === 0
+      ? undefined
+      : pass({expected, seen: `${some(checked)}${limit}`, occasions: checked.length})
   }
   const anomalies = short.map(({change: {atMs, commit, group, node, term}, term: entryTerm, on, voters}) =>
     anomaly(
@@ -313,7 +315,11 @@ function onDisks(evidence: Evidence, about: About, acks: -1 | 1, areEntriesOnQuo
   const inLogs =
     unapplied.length > 0 ? `; for the newest ${unapplied.length}, committed Raft entries count instead` : ''
   if (short.length === 0)
-    return pass({expected, seen: `all ${sends.length} on ${usual} or more of ${copies.length} disks${inLogs}${limit}`})
+    return pass({
+      expected,
+      seen: `all ${sends.length} on ${usual} or more of ${copies.length} disks${inLogs}${limit}`,
+      occasions: sends.length,
+    })
   const seen = (few: readonly Operation[]): string =>
     `${count(few.length, 'acknowledged record')} of ${sends.length.toLocaleString('en')} on fewer disks`
   if (lacking.length === 0 && unproven !== undefined)

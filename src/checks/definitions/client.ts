@@ -25,6 +25,7 @@ interface Rule<Name extends string = string> extends Pick<Check<Name>, 'name' | 
   unseen?(h: HistoryReading): string | undefined
   because: string
   summary(h: HistoryReading): string
+  occasions(h: HistoryReading): number
   /** Other words for a key-value store or a queue. A failure is reported there even if the rule needs offsets. */
   withoutLog?(terms: Terms): Pick<Rule, 'title' | 'expected'> & Partial<Pick<Rule, 'because' | 'summary'>>
 }
@@ -69,7 +70,11 @@ function judge(r: Rule, evidence: Evidence, about: About): Judgement {
     return {...broken(r, permitted, evidence, about), result: 'not applicable', because, loss: lost}
   }
   const stale = `; ${count(documented.count, 'stale response')}, permitted: ${reasonsOf(documented)}`
-  return pass({expected, seen: `${r.summary(reading)}${documented.count > 0 ? stale : ''}`})
+  return pass({
+    expected,
+    seen: `${r.summary(reading)}${documented.count > 0 ? stale : ''}`,
+    occasions: r.occasions(reading),
+  })
 }
 
 function judgeMissingEvidence(
@@ -184,6 +189,7 @@ export const noLostWrite = rule({
   afterDrain: true,
   because: 'this write was acknowledged',
   summary: h => `${h.acknowledged} acknowledged, ${h.readBack} read back`,
+  occasions: h => h.compared.writes,
   withoutLog: ({item}) => ({
     title: `no acknowledged ${item} is lost`,
     expected: `the final read contains every acknowledged ${item}`,
@@ -200,6 +206,7 @@ export const allReadBack = rule({
   afterDrain: true,
   because: 'an acknowledged record is missing from the final read',
   summary: h => `${h.acknowledged} acknowledged, ${h.readBack} read back (${h.undecided} more indeterminate)`,
+  occasions: h => h.compared.writes,
   withoutLog: ({item, container}) => ({
     title: `the final read returns every acknowledged ${item}`,
     expected: `a read of the whole ${container} returns every acknowledged ${item}`,
@@ -217,6 +224,7 @@ export const oneRecordPerOffset = rule({
   afterDrain: false,
   because: 'clients were served divergent logs',
   summary: h => `${h.acknowledged} acknowledged, no conflicting offsets`,
+  occasions: h => h.compared.offsetsSeenAgain,
   withoutLog: () => ({
     title: 'a key that is written once has one value',
     expected: 'every read of such a key returns the value that was written, or nothing',
@@ -236,6 +244,7 @@ export const noDuplicate = rule({
   unseen: h => (h.sentTwice.length > 0 ? `sent twice by the clients themselves: ${some(h.sentTwice)}` : undefined),
   because: "the broker did not recognise a producer's retry",
   summary: h => `${h.readBack} read back, once each`,
+  occasions: h => h.compared.valuesRead,
   withoutLog: () => ({
     title: 'no value is stored under two keys',
     expected: 'each value is read only under the key that it was written to',
@@ -253,6 +262,7 @@ export const orderKept = rule({
   afterDrain: true,
   because: "the log order differs from the client's order",
   summary: h => `${h.acknowledged} sends and their reads in order`,
+  occasions: h => h.compared.sendPairs + h.compared.readPairs,
 })
 
 export const nothingSkipped = rule({
@@ -265,6 +275,7 @@ export const nothingSkipped = rule({
   afterDrain: true,
   because: 'a consumer skipped existing records',
   summary: h => `${h.readBack} read back, none skipped`,
+  occasions: h => h.compared.readPairs,
   withoutLog: ({item}) => ({
     title: `no read misses a stored ${item}`,
     expected: `a read returns each ${item} that was written before it`,
@@ -283,6 +294,7 @@ export const nothingVanished = rule({
   afterDrain: true,
   because: 'the record was served above the high watermark, or was lost',
   summary: () => 'the final read contains every record read earlier',
+  occasions: h => h.compared.earlierReads,
   withoutLog: ({item}) => ({
     title: `${item}s that were read do not disappear`,
     expected: `the final read contains every ${item} that was read earlier`,
@@ -300,6 +312,7 @@ export const noAbortedRead = rule({
   afterDrain: false,
   because: 'the broker stored a record that it had rejected',
   summary: h => `${h.readBack} read back, all of them sent; ${h.failed} sends were rejected`,
+  occasions: h => h.compared.valuesRead,
   withoutLog: ({item, container}) => ({
     title: `no rejected or unwritten ${item} is read`,
     expected: `every ${item} that is read comes from a write that did not definitely fail`,
@@ -331,6 +344,7 @@ export const realTimeOrder = rule({
     h.lag.answers === 0
       ? 'no stale responses'
       : `in order; ${count(h.lag.answers, 'response')} to a consumer missed up to ${count(h.lag.records, 'record')}, acknowledged ${h.lag.ms.toFixed(1)} ms earlier (allowed: the engine does not promise linearizable reads)`,
+  occasions: h => h.compared.inRealTime,
 })
 
 export const groupOffsetsKept = rule({
@@ -347,4 +361,5 @@ export const groupOffsetsKept = rule({
   because: 'the group would reprocess or skip records',
   summary: h =>
     `${h.questions.groupOffsets} responses, ${h.counts['stale-group-offset'] ? 'the last one' : 'each'} the last commit`,
+  occasions: h => h.questions.groupOffsets,
 })

@@ -81,6 +81,7 @@ export const damageRefused = defineCheck({
           ? `${some(recut)} (expected for this engine)`
           : `${count(damaged.length, 'corrupt log')}, each rejected at the corrupt position`,
       nodes: distinct(damaged.map(d => d.disk.node)),
+      occasions: damaged.length,
     })
   },
 })

@@ -53,6 +53,7 @@ function judgeGroups(
   disks: readonly DiskReading[],
   expected: string,
   sound: (groups: GroupReading[]) => string,
+  occasionsIn: (examined: GroupReading[]) => number,
   look: Look,
 ): Judgement {
   const groups = disks.flatMap(d => d.groups)
@@ -63,7 +64,8 @@ function judgeGroups(
       seen: 'no groups in the disk copies',
       because: 'the disk copies contain no log',
     })
-  const all = disks.flatMap(d => d.groups.flatMap(g => look(d, g)))
+  const looks = disks.flatMap(d => d.groups.map(g => look(d, g)))
+  const all = looks.flatMap(one => one ?? [])
   const found = all.filter(f => !f.unsupported)
   if (found.length === 0 && all.length > 0) {
     const seen = some(all.map(f => describeAnomaly(f.anomaly)))
@@ -78,7 +80,8 @@ function judgeGroups(
       because: 'every node should have a log',
       nodes: without,
     })
-  if (found.length === 0) return pass({expected, seen: sound(groups)})
+  if (found.length === 0)
+    return pass({expected, seen: sound(groups), occasions: occasionsIn(groups.filter((_, at) => looks[at]))})
   return fail({
     expected,
     anomalies: found.map(f => f.anomaly),
@@ -107,15 +110,16 @@ export function withEntries(disks: readonly DiskReading[]): DiskReading[] {
   return withLogs(disks, log => !log.hasNoEntryList)
 }
 
-type Look = (disk: DiskReading, group: GroupReading) => Found[]
+/** Undefined: this log is not examined. */
+type Look = (disk: DiskReading, group: GroupReading) => Found[] | undefined
 
 /** Leaves out the logs that injected faults may have broken. What undecoded bytes may explain is undecided. */
 function unlessExplained(evidence: Evidence, about: About, look: Look): Look {
   const permissions = new Permissions(evidence, about)
   return (disk, group) => {
-    if (permissions.mayHaveBrokenLog(disk.node, group.group, disk.copiedAtMs)) return []
+    if (permissions.mayHaveBrokenLog(disk.node, group.group, disk.copiedAtMs)) return undefined
     const isUndecided = group.damage.length > 0 && group.damage.every(d => d.undecided)
-    return look(disk, group).map(found => (isUndecided ? {...found, unsupported: true} : found))
+    return look(disk, group)?.map(found => (isUndecided ? {...found, unsupported: true} : found))
   }
 }
 
@@ -159,6 +163,7 @@ export const recordsValid = defineCheck({
           'record',
         )} in ${count(groups.length, 'log')}, ${tail}`
       },
+      groups => total(groups, g => g.records),
       unlessExplained(e, about, (disk, group) =>
         group.damage
           .filter(d => !(about.losesUnsynced && d.unflushed))
@@ -186,6 +191,7 @@ export const payloadsDecode = defineCheck({
           total(groups, g => g.records),
           'record',
         )} decoded`,
+      groups => total(groups, g => g.records),
       (disk, group) => [
         ...group.undecodable.map(u => ({
           ...inLog(disk, 'invalid-record', {group: group.group, place: u as Place, why: u.why}),
@@ -215,6 +221,7 @@ export const logWithoutHoles = defineCheck({
           'entry',
           'entries',
         )} in ${count(groups.length, 'log')}`,
+      groups => total(groups, g => g.entries),
       unlessExplained(e, about, (disk, group) => {
         const log = {group: group.group}
         const found = group.holes.map(({from, to}) => inLog(disk, 'gap-in-log', {...log, from, to}))
@@ -258,6 +265,7 @@ export const hardStateFitsLog = defineCheck({
       withEntries(raftLogs(e.disks, about)),
       'its term is at least that of every entry, and its commit index is between the snapshot index and the last index',
       groups => `${count(groups.length, 'HardState')} consistent`,
+      groups => groups.filter(g => g.hardState).length,
       unlessExplained(e, about, (disk, group) => {
         const {hardState} = group
         // Raft does not say in which order a program writes these, or how soon it stores a commit index.
@@ -315,6 +323,7 @@ export const oneVotePerTerm = defineCheck({
         const reported = given > 0 ? `; ${count(given, 'vote')} counted by a leader, each persisted` : ''
         return `${records} in ${count(groups.length, 'log')}${reported}`
       },
+      groups => given + total(groups, g => Math.max(0, g.votes.length - 1)),
       (disk, group) => {
         const counted = votesGiven({...e, changes: elections}, disk, group)
         given += counted.length

@@ -58,14 +58,18 @@ export const persistedStateKept = defineCheck({
         : [],
     )
     const unmatched: string[] = []
+    /** The replicas with committed records that are no Raft logs. */
+    let partitions = 0
     for (const node of distinct(e.disks.map(d => d.node))) {
       const [disk, ...later] = e.disks.filter(d => d.node === node)
       const after = later.at(-1)
       if (!after) continue
       lost.push(...committedRecordsGone(disk, after, e, about).map(gone => ({disk, anomaly: gone})))
-      for (const g of disk.groups)
-        if (g.highWatermark && !after.groups.some(now => now.group === g.group) && !isGone(g, after, e.topicOrders))
-          unmatched.push(`n${node} ${g.group}`)
+      for (const g of disk.groups) {
+        if (!g.highWatermark || isGone(g, after, e.topicOrders)) continue
+        if (!after.groups.some(now => now.group === g.group)) unmatched.push(`n${node} ${g.group}`)
+        else if (!g.hardState) partitions++
+      }
     }
     if (lost.length > 0)
       return fail({
@@ -117,6 +121,7 @@ export const persistedStateKept = defineCheck({
         'entries',
       )}`,
       nodes: distinct(pairs.map(p => p.before.node)),
+      occasions: groups.filter(g => g.hardState || g.records > 0).length + partitions,
     })
   },
 })
@@ -309,6 +314,7 @@ export const leaderInLogs = defineCheck({
         seen: `n${sound.node} reports leading term ${sound.line.term} (${placeWords({file: sound.file, ...sound.line})})`,
         nodes: [sound.node],
         cites,
+        occasions: 1,
       })
     if (led.length > 0)
       return fail({

@@ -67,7 +67,11 @@ export const leaderHasCommitted = defineCheck({
         about,
       )
     if (lacking.length === 0)
-      return pass({expected, seen: `${count(compared, 'new leader')}, each with all committed entries`})
+      return pass({
+        expected,
+        seen: `${count(compared, 'new leader')}, each with all committed entries`,
+        occasions: compared,
+      })
     return fail({
       expected,
       anomalies: lacking.map(anomalyOf),

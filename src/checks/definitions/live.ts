@@ -52,7 +52,11 @@ export const oneLeaderPerTerm = defineCheck({
     if (leaders.size === 0)
       return nothingToCheck({expected, seen: 'no node reported being leader', because: 'no election was seen'}, about)
     if (twice.length === 0)
-      return pass({expected, seen: `${count(leaders.size, 'leadership')} observed, each in a different term`})
+      return pass({
+        expected,
+        seen: `${count(leaders.size, 'leadership')} observed, each in a different term`,
+        occasions: leaders.size,
+      })
     return fail({
       expected,
       anomalies: twice.map(([a, {atMs, group, node, term}]) =>
@@ -129,6 +133,7 @@ export const termMonotonic = defineCheck({
      */
     const kept = new Map<string, TermSeen>()
     const falls: KnownAnomaly[] = []
+    let compared = 0
     const mayStartAnew = startsAnew(e, about)
     const permissions = new Permissions(e, about)
     const seen = withoutLateReports(termsSeen(e))
@@ -148,7 +153,9 @@ export const termMonotonic = defineCheck({
       const last = newest.get(key)
       const mayBeLost = last && (last.synced !== undefined || last.stands) && last.incarnation !== s.incarnation
       const before = mayBeLost ? kept.get(key) : last
-      if (before && s.term < before.term && (s.inOrder || s.incarnation !== before.incarnation))
+      const isLater = before !== undefined && (s.inOrder || s.incarnation !== before.incarnation)
+      if (isLater && before.term > 0) compared++
+      if (isLater && s.term < before.term)
         falls.push(
           anomaly(
             'term-decreased',
@@ -160,7 +167,8 @@ export const termMonotonic = defineCheck({
       const term = s.synced ?? (s.stands ? -1 : s.term)
       if (term >= (kept.get(key)?.term ?? 0)) kept.set(key, {...s, term})
     }
-    if (falls.length === 0) return pass({expected, seen: `${count(newest.size, 'replica', 'replicas')} observed`})
+    if (falls.length === 0)
+      return pass({expected, seen: `${count(newest.size, 'replica', 'replicas')} observed`, occasions: compared})
     return fail({
       expected,
       anomalies: falls,
@@ -189,10 +197,12 @@ export const commitMonotonic = defineCheck({
     const falls: Array<{change: PushedChange; from: number}> = []
     /** The terms in which a replica has copied a lower commit index from its leader. */
     const permitted = new Set<string>()
+    let compared = 0
     for (const change of changes) {
       const key = `${change.node} ${change.incarnation} ${change.group}`
       const before = newest.get(key)
       newest.set(key, change)
+      if (before && before.commit > 0) compared++
       if (!before || change.commit >= before.commit) continue
       if (mayBeNewReplica(change.group, {fromMs: before.atMs, toMs: change.atMs}, e, about)) continue
       const first = changes.find(({commit, group}) => group === change.group && commit > change.commit) ?? before
@@ -214,6 +224,7 @@ export const commitMonotonic = defineCheck({
     return pass({
       expected,
       seen: `${count(newest.size, 'replica incarnation', 'replica incarnations')} observed over ${count(changes.length, 'change')}${allowed}${disks.length > 0 ? '; initial values are compared with the disks by hard-state-recovered' : ''}`,
+      occasions: compared,
     })
   },
 })
@@ -270,6 +281,7 @@ function electedAfter(kill: FaultRecord, e: Evidence, about: About): Judgement {
       seen: `n${elected.node} leads term ${elected.term} after ${Math.round(elected.atMs - fromMs)} ms${all ? ', a new incarnation' : ''}${elected.votes ? `, votes ${nodeWords(elected.votes)}` : ''}`,
       nodes: [elected.node],
       cites: [changeCite(elected)],
+      occasions: 1,
     })
   const incarnations = (c: PushedChange): boolean => !e.exits.some(exit => exit.incarnation === c.incarnation)
   const leads = led.find(c => c.term === before && isLeft(c) && incarnations(c))
@@ -314,6 +326,7 @@ export const writesResume = defineCheck({
       return pass({
         expected,
         seen: windows.map(w => `${w.acknowledged} ${w.what} in ${Math.round(w.toMs - w.fromMs)} ms`).join(', '),
+        occasions: windows.filter(w => w.wanted > 0).length,
       })
     const first = short[0]
     const earlier = history.some(
@@ -398,7 +411,7 @@ function judgeRejoin(start: StartRecord, {readings, changes, exits}: Evidence, a
           seen: `n${start.node} responds`,
           because: 'it was not observed to catch up',
         })
-      : pass({...ofNode, seen: `n${start.node} is in the ISR of all its partitions again`})
+      : pass({...ofNode, seen: `n${start.node} is in the ISR of all its partitions again`, occasions: 1})
   if (!state) return fail({...ofNode, anomalies: [anomaly('group-not-running', where, {group: metadata})]})
   // A leader that a majority has elected since then was a follower before, and has what was committed;
   // `leader-has-committed` checks that.
@@ -433,6 +446,7 @@ function judgeRejoin(start: StartRecord, {readings, changes, exits}: Evidence, a
   return pass({
     expected,
     seen: `n${start.node} ${elected ? `elected in term ${elected.term} by ${nodeWords(elected.votes ?? [])}` : `${state.role} at term ${state.term}`}, caught up ${Math.round(start.caughtUpAtMs - start.orderedAtMs)} ms after the start command`,
+    occasions: 1,
     nodes: [start.node],
     cites: [readingCite(last)],
   })

@@ -175,6 +175,7 @@ export const logsMatch = defineCheck({
       return pass({
         expected,
         seen: `${count(entries, 'entry', 'entries')} in ${count(pairs, 'pair')} of logs, all identical`,
+        occasions: entries,
       })
     const anomalies = wrong.map(({a, b, at}) => {
       const terms = [termAt(a.reading, at), termAt(b.reading, at)]
@@ -238,6 +239,7 @@ export const sameState = defineCheck({
     return pass({
       expected,
       seen: `${count(twice.size, 'index', 'indexes')} observed ${about.nodes.length === 1 ? 'before and after a restart' : 'on two or more nodes'}, ${compared} of them in ${METADATA_GROUP}`,
+      occasions: twice.size,
     })
   },
 })
@@ -291,6 +293,7 @@ export const nothingWithoutQuorum = defineCheck({
       return pass({
         expected,
         seen: `${count(tried.length, 'write')} sent while ${some(distinct(without.map(w => nodeWords(w.dead))))} were down, none acknowledged`,
+        occasions: tried.length,
       })
     const [first] = taken
     const facts = {group: partitionOf(first), value: first.value, offset: first.offset}

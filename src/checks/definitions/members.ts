@@ -68,10 +68,11 @@ export const sameMembers = defineCheck({
       return fail({expected, anomalies: wrong, because: 'two active configurations can make conflicting decisions'})
     if (twice.size === 0) return noCommonIndex(expected, evidence, about)
     const most = Math.max(...[...seen.values()].map(all => all.size))
-    if (staysAlone) return pass({expected, seen: 'the same members before and after a restart'})
+    if (staysAlone) return pass({expected, seen: 'the same members before and after a restart', occasions: twice.size})
     return pass({
       expected,
       seen: `${count(twice.size, 'index', 'indexes')} observed on two or more nodes, ${count(most, 'configuration')} of one group`,
+      occasions: twice.size,
     })
   },
 })

@@ -34,6 +34,7 @@ export const faultHappened = defineCheck({
       seen: faults.map(f => `${f.what} ${nodeWords(f.nodes)}`).join(', '),
       nodes: distinct(faults.flatMap(f => f.nodes)),
       cites,
+      occasions: faults.length,
     })
   },
 })
@@ -47,13 +48,14 @@ export const noUnexpectedExit = defineCheck({
   evidence: [],
   judge: ({exits, readings}) => {
     const expected = 'every process exit was requested'
+    const occasions = distinct([...exits, ...readings.filter(({live}) => live)].map(one => one.incarnation)).length
     // A few faults may end no process. The nodes' responses then show that an exit would have been seen.
     if (exits.length === 0)
-      return readings.some(({live}) => live)
-        ? pass({expected, seen: 'no process has exited'})
+      return occasions > 0
+        ? pass({expected, seen: 'no process has exited', occasions})
         : unknown({reason: 'no evidence', expected, seen: 'no exit and no response', because: 'no node was observed'})
     const alone = exits.filter(e => permittedAs(e) === undefined)
-    if (alone.length === 0) return pass({expected, seen: describePermitted(exits)})
+    if (alone.length === 0) return pass({expected, seen: describePermitted(exits), occasions})
     const seen = some(alone.map(e => `n${e.node} ${e.how}${e.error ? `: ${e.error.at(-1)}` : ''}`))
     const found = {expected, seen, nodes: distinct(alone.map(e => e.node))}
     const failures = alone.filter(e => whyInconclusive(e) === undefined)

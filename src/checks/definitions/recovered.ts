@@ -193,6 +193,7 @@ function verdict(
   e: Needed,
   expected: string,
   differs: (p: Pair) => Difference | undefined,
+  isCompared: (p: Pair) => boolean,
   sound: (p: Pair[]) => string,
   ofLogs: OfLogs,
   whyNotCompared: (all: Pair[]) => string | undefined = () => undefined,
@@ -246,6 +247,7 @@ function verdict(
     seen: postponed === 0 ? sound(all) : `${sound(all)}; ${count(postponed, 'log')} not opened before the next kill`,
     nodes: distinct(all.map(p => p.disk.node)),
     cites: distinct(all.map(p => p.reading)).map(readingCite),
+    occasions: all.filter(isCompared).length,
   })
 }
 
@@ -349,6 +351,7 @@ export const hardStateRecovered = defineCheck({
       {...e, about},
       'the recovered term, vote and commit index match the disk copy taken while the node was down',
       p => hardStateDifference(p, about),
+      p => hardStateMatch(p, about) !== undefined,
       all =>
         `${count(all.length, 'log')} of ${nodeWords(distinct(all.map(p => p.disk.node)))}: ${all.some(p => hardStateMatch(p, about)?.result === 'not exact') ? 'the first state that was seen is not behind the disk' : 'disk and node agree'}`,
       {
@@ -400,16 +403,19 @@ function comparesEntries(p: Pair): boolean {
   return p.refused !== undefined || (p.report?.lastIndex !== undefined && (!isPolled || requiredIndex(p) > 0))
 }
 
-function entriesDifference(p: Pair, e: Needed): Difference | undefined {
-  const {report, onDisk} = p
-  if (!report || report.born || onDisk.hasNoEntryList) return undefined
+function mayRecoverOtherEntries({disk, onDisk}: Pair, e: Needed): boolean {
   const {about} = e
   // A node may refuse or truncate a damaged log, and a reader of items does not show where.
   const mayBeDamaged =
-    onDisk.damage.length > 0 || new Permissions(e, about).mayHaveBrokenLog(p.disk.node, onDisk.group, p.disk.copiedAtMs)
-  if (readsItemsOnly(about) && mayBeDamaged) return undefined
+    onDisk.damage.length > 0 || new Permissions(e, about).mayHaveBrokenLog(disk.node, onDisk.group, disk.copiedAtMs)
+  if (readsItemsOnly(about) && mayBeDamaged) return true
   // For such an engine, `damage-refused` reports what it did about damage.
-  if (about.engine.rules.cutsAndFetchesAgain && onDisk.damage.length > 0) return undefined
+  return onDisk.damage.length > 0 && Boolean(about.engine.rules.cutsAndFetchesAgain)
+}
+
+function entriesDifference(p: Pair, e: Needed): Difference | undefined {
+  const {report, onDisk} = p
+  if (!report || report.born || onDisk.hasNoEntryList || mayRecoverOtherEntries(p, e)) return undefined
   const cutBytes = report.cuts?.reduce((sum, c) => sum + c.bytes, 0)
   const tornBytes = onDisk.torn.reduce((sum, t) => sum + t.bytes, 0)
   const facts: Array<[string, number, number | undefined]> = [
@@ -460,6 +466,7 @@ export const entriesRecovered = defineCheck({
       {...e, about},
       'the first and last index, entry and record counts, snapshot index and term, and truncated bytes match the disk copy',
       p => entriesDifference(p, {...e, about}),
+      p => comparesEntries(p) && !mayRecoverOtherEntries(p, {...e, about}),
       all =>
         `${count(
           all.filter(comparesEntries).reduce((n, p) => n + p.onDisk.entries, 0),

@@ -84,8 +84,10 @@ export const replicasAgree = defineCheck({
       return {...diverged(divergences, history, terms), result: 'not applicable', because: loss.summary, loss}
     }
     const seen = coverage(replicas, terms)
-    const isCompared = read.some(a => read.some(b => a.group === b.group && a.node !== b.node))
-    return isCompared ? pass({expected, seen, nodes: distinct(read.map(r => r.node))}) : notApplicable(seen)
+    const compared = read.filter(a => read.some(b => a.group === b.group && a.node !== b.node))
+    if (compared.length === 0) return notApplicable(seen)
+    const occasions = compared.filter(({from, end}) => end > from).length
+    return pass({expected, seen, nodes: distinct(read.map(r => r.node)), occasions})
   },
 })
 

@@ -44,6 +44,10 @@ export const snapshotsValid = defineCheck({
     }
     if (found.length > 0) return fail({expected, anomalies: found, nodes: distinct(found.map(({nodes}) => nodes[0]))})
     if (compacted.length === 0) return notApplicable('no log begins after a snapshot')
-    return pass({expected, seen: `${count(compacted.length, 'snapshot')} of ${count(disks.length, 'disk')}`})
+    return pass({
+      expected,
+      seen: `${count(compacted.length, 'snapshot')} of ${count(disks.length, 'disk')}`,
+      occasions: compacted.length,
+    })
   },
 })

@@ -2,7 +2,7 @@ import {some} from '../../base/lists.ts'
 import {count} from '../../base/plural.ts'
 import {describeAnomaly} from '../anomalies/index.ts'
 import {defineCheck, nothingToCheck} from '../check.ts'
-import {lostValues, tablesIn} from '../tables.ts'
+import {lostValues, type Put, tablesIn} from '../tables.ts'
 import {fail, pass, unknown} from '../verdict.ts'
 
 const CITES_MAX = 20
@@ -17,7 +17,8 @@ export const newestValueStays = defineCheck({
   judge: ({history}, about) => {
     const expected = 'reading a compacted topic from the start returns the latest value of each key and no deleted key'
     const tables = tablesIn(history)
-    const keys = new Set(tables.written.map(put => `${put.at} ${put.key}`))
+    const keysOf = (puts: readonly Put[]): Set<string> => new Set(puts.map(put => `${put.at} ${put.key}`))
+    const keys = keysOf(tables.written)
     if (keys.size === 0)
       return nothingToCheck({expected, seen: 'no key was written', because: 'there was nothing to compare'}, about)
     const unread = [...new Set(tables.written.map(put => put.at))].filter(at => {
@@ -33,7 +34,11 @@ export const newestValueStays = defineCheck({
       })
     const lost = lostValues(tables)
     if (lost.length === 0)
-      return pass({expected, seen: `${count(keys.size, 'key')} as last written, of ${tables.written.length} writes`})
+      return pass({
+        expected,
+        seen: `${count(keys.size, 'key')} as last written, of ${tables.written.length} writes`,
+        occasions: keysOf(tables.written.filter(put => put.result !== 'fail')).size,
+      })
     const operations = history.filter(o =>
       lost.some(({facts: {at, key}}) => key === o.key && at === `${o.topic}/${o.partition}`),
     )

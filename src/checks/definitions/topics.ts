@@ -31,7 +31,11 @@ export const sameTopics = defineCheck({
     const wrong = disagreements(topicOrders, responses)
     if (wrong.length > 0) return fail({expected, anomalies: wrong})
     const nodes = responses.map(m => m.node).sort((a, b) => a - b)
-    return pass({expected, seen: `${count(names.length, 'topic')} on ${nodeWords(nodes)}`})
+    return pass({
+      expected,
+      seen: `${count(names.length, 'topic')} on ${nodeWords(nodes)}`,
+      occasions: nodes.length > 1 ? names.length : 0,
+    })
   },
 })
 
@@ -64,6 +68,7 @@ export const topicsAsRequested = defineCheck({
     return pass({
       expected,
       seen: `${count(there, 'topic')} present, ${sure.length - there} deleted${open > 0 ? `; ${count(open, 'request')} without a response may have taken effect` : ''}`,
+      occasions: sure.length,
     })
   },
 })

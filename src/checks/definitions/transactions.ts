@@ -57,7 +57,7 @@ export const noUncommittedRead = defineCheck({
         {expected, seen: 'no transactional record was read', because: 'there was nothing to compare'},
         about,
       )
-    return pass({expected, seen: `${count(seen, 'record')} read, each after its commit was requested`})
+    return pass({expected, seen: `${count(seen, 'record')} read, each after its commit was requested`, occasions: seen})
   },
 })
 
@@ -104,6 +104,7 @@ export const transactionsAtomic = defineCheck({
     return pass({
       expected,
       seen: `${ended('committed')} committed, ${ended('aborted')} aborted, ${undecided} indeterminate`,
+      occasions: all.length,
     })
   },
 })
@@ -145,7 +146,8 @@ export const noTransactionHangs = defineCheck({
       ]
     })
     const [one] = stuck
-    if (!one) return pass({expected, seen: `reached in ${count(partitions.size, 'partition')}`})
+    const occasions = [...partitions.values()].filter(reads => (reads.at(-1)?.highWatermark ?? 0) > 0).length
+    if (!one) return pass({expected, seen: `reached in ${count(partitions.size, 'partition')}`, occasions})
     const seen = some(stuck.map(s => describeAnomaly(s.found)))
     if (!stuck.some(s => s.isLate))
       return unknown({

@@ -27,9 +27,13 @@ export const voteKept = defineCheck({
     if (e.changes.every(({vote}) => vote === undefined))
       return notTested({id: 'votes', what: 'reported votes', why: 'The nodes report no `vote` in their state.'})
     const expected = 'each replica has at most one vote in a term, and keeps it until the term ends'
-    const {changed, votes, restarts} = followVotes(e, about)
+    const {changed, compared, votes, restarts} = followVotes(e, about)
     if (changed.length === 0)
-      return pass({expected, seen: `${count(votes, 'vote')} observed, ${restarts} of them again after a restart`})
+      return pass({
+        expected,
+        seen: `${count(votes, 'vote')} observed, ${restarts} of them again after a restart`,
+        occasions: compared,
+      })
     return fail({
       expected,
       anomalies: changed.map(anomalyOf),
@@ -39,15 +43,23 @@ export const voteKept = defineCheck({
   },
 })
 
-function followVotes(e: Evidence, about: About): {changed: ChangedVote[]; votes: number; restarts: number} {
+interface FollowedVotes {
+  changed: ChangedVote[]
+  /** The reports that had to repeat an earlier vote. */
+  compared: number
+  votes: number
+  restarts: number
+}
+
+function followVotes(e: Evidence, about: About): FollowedVotes {
   const permissions = new Permissions(e, about)
   const mayStartAnew = startsAnew(e, about)
   const termsOfGroups = new Map<GroupName, Terms>()
   /** The newest report of each replica that had a vote. */
   const lastVotes = new Map<string, PushedChange>()
-  const found = {changed: [] as ChangedVote[], votes: 0, restarts: 0}
+  const found: FollowedVotes = {changed: [], compared: 0, votes: 0, restarts: 0}
 
-  const isViolation = ({voted, later}: ChangedVote, terms: Terms): boolean => {
+  const mustRepeat = (voted: PushedChange, later: PushedChange, terms: Terms): boolean => {
     if (mayStartAnew(voted, later)) return false
     if (voted.incarnation === later.incarnation) return true
     const binding = terms.latestOf(voted.node)
@@ -64,8 +76,10 @@ function followVotes(e: Evidence, about: About): {changed: ChangedVote[]; votes:
     if (hasCurrentVote(change) && !(isSameTerm && permissions.mayReplaceVote(voted.vote, change))) {
       if (!isSameTerm && change.vote) found.votes++
       if (isSameTerm && voted.vote === change.vote && voted.incarnation !== change.incarnation) found.restarts++
-      if (isSameTerm && voted.vote !== change.vote && isViolation({voted, later: change}, terms))
-        found.changed.push({voted, later: change})
+      if (isSameTerm && mustRepeat(voted, change, terms)) {
+        found.compared++
+        if (voted.vote !== change.vote) found.changed.push({voted, later: change})
+      }
       if (change.vote) lastVotes.set(key, change)
       else lastVotes.delete(key)
     }

@@ -3,6 +3,7 @@ import type {Offset} from '../../base/ids.ts'
 import type {Operation} from '../evidence.ts'
 import type {Anomalies} from './anomaly.ts'
 import {type Columns, eachShown, isAcknowledged, type PartitionColumns} from './columns.ts'
+import type {Compared} from './compared.ts'
 import {type Drain, isLate} from './drain.ts'
 import {coveredByReads} from './read-ranges.ts'
 
@@ -17,7 +18,14 @@ export interface Found {
  * Finds acknowledged records that the final read lacks, whether or not a consumer saw them earlier. Returns how many
  * acknowledged records no final read covers.
  */
-export function lostWrites(p: PartitionColumns, c: Columns, drain: Drain, found: Found, anomalies: Anomalies): number {
+export function lostWrites(
+  p: PartitionColumns,
+  c: Columns,
+  drain: Drain,
+  found: Found,
+  anomalies: Anomalies,
+  compared: Compared,
+): number {
   let highest = -1
   let unread = 0
   let isCovered: ((offset: Offset) => boolean) | undefined
@@ -28,7 +36,11 @@ export function lostWrites(p: PartitionColumns, c: Columns, drain: Drain, found:
     const {offset, value} = o
     if (!isAcknowledged(o) || value === undefined) continue
     const id = c.ids.get(value) as number
-    if (found.byFinalRead(id) || (offset !== undefined && offset < p.deletedTo)) continue
+    if (offset !== undefined && offset < p.deletedTo) continue
+    if (found.byFinalRead(id)) {
+      compared.writes++
+      continue
+    }
     const wasRead = found.byAnyRead(id)
     if (!drain.complete || isLate(o, c, drain)) {
       if (wasRead && drain.complete) continue
@@ -38,6 +50,7 @@ export function lostWrites(p: PartitionColumns, c: Columns, drain: Drain, found:
         continue
       }
     }
+    compared.writes++
     const isBelowRead = offset !== undefined && offset <= highest
     const final: Partial<Operation> = c.history[drain.last] ?? {}
     const {topicMissing, unreadable} = final
@@ -62,7 +75,14 @@ export function lostWrites(p: PartitionColumns, c: Columns, drain: Drain, found:
 }
 
 /** Finds records that a consumer saw and that the final read does not find at that offset. Each counts once. */
-export function vanished(p: PartitionColumns, c: Columns, drain: Drain, found: Found, anomalies: Anomalies): void {
+export function vanished(
+  p: PartitionColumns,
+  c: Columns,
+  drain: Drain,
+  found: Found,
+  anomalies: Anomalies,
+  compared: Compared,
+): void {
   const reported = new Set<number>()
   const goneAt = goneAtIn(p, c)
   for (const at of p.reads) {
@@ -71,8 +91,9 @@ export function vanished(p: PartitionColumns, c: Columns, drain: Drain, found: F
     for (const {offset, value} of o.records ?? []) {
       const id = c.ids.get(value) as number
       const there = drain.valueAt[p.slotOf(offset)]
-      if (there === id || (there < 0 && offset < p.deletedTo) || reported.has(id)) continue
-      if (offset >= drain.end && isLate(o, c, drain)) continue
+      if ((there < 0 && offset < p.deletedTo) || (offset >= drain.end && isLate(o, c, drain))) continue
+      compared.earlierReads++
+      if (there === id || reported.has(id)) continue
       reported.add(id)
       const send: Operation | undefined = c.history[c.sentBy[id]]
       const acknowledged = send !== undefined && isAcknowledged(send)

@@ -1,5 +1,6 @@
 import type {Anomalies} from './anomaly.ts'
 import {type Columns, isAcknowledged, type PartitionColumns, promised} from './columns.ts'
+import type {Compared} from './compared.ts'
 import {type Drain, survived} from './drain.ts'
 
 /** All client libraries name the error like this. */
@@ -29,7 +30,13 @@ export function refusedRetries(p: PartitionColumns, c: Columns, drain: Drain, an
 }
 
 /** Within one process, a later send must not get a lower offset. A lost acks=1 record has no place in the order. */
-export function sendOrder(p: PartitionColumns, c: Columns, drain: Drain, anomalies: Anomalies): void {
+export function sendOrder(
+  p: PartitionColumns,
+  c: Columns,
+  drain: Drain,
+  anomalies: Anomalies,
+  compared: Compared,
+): void {
   const last = new Map<string, number>()
   for (const at of p.sends) {
     const o = c.history[at]
@@ -40,6 +47,7 @@ export function sendOrder(p: PartitionColumns, c: Columns, drain: Drain, anomali
     // send.
     const follows =
       (before?.endedAtMs ?? 0) <= o.invokedAtMs || (o.transaction && o.transaction === before?.transaction)
+    if (before && follows) compared.sendPairs++
     if (before?.offset !== undefined && o.offset <= before.offset && follows)
       anomalies.add('nonmonotonic-send', () => ({
         key: p.key,
@@ -58,7 +66,7 @@ export function sendOrder(p: PartitionColumns, c: Columns, drain: Drain, anomali
  * Checks that a process reads a partition in order, so that each record is the next one that exists. A member of a
  * group may jump between two polls, because partitions move between members. Within a poll, no reader may jump.
  */
-export function pollOrder(p: PartitionColumns, c: Columns, anomalies: Anomalies): void {
+export function pollOrder(p: PartitionColumns, c: Columns, anomalies: Anomalies, compared: Compared): void {
   const last = new Map<string, {rank: number; slot: number; at: number}>()
   const gone = rankBelow(p, p.deletedTo)
   for (const at of p.reads) {
@@ -71,7 +79,9 @@ export function pollOrder(p: PartitionColumns, c: Columns, anomalies: Anomalies)
       const within = before?.at === at
       // Deleted records may be skipped.
       const jumped = before && rank > before.rank && rank <= gone
-      if (before && !jumped && rank !== before.rank + 1 && (within || o.group === undefined)) {
+      const mustFollow = !jumped && (within || o.group === undefined)
+      if (before && mustFollow) compared.readPairs++
+      if (before && mustFollow && rank !== before.rank + 1) {
         const {rank: lower, slot: from, at: earlier} = before
         const operations = within ? [o.number] : [c.history[earlier].number, o.number]
         const facts = {process: o.process, from: p.offsetOf(from)}

@@ -3,6 +3,7 @@ import {partitionPoint} from '../../base/lists.ts'
 import type {Operation} from '../evidence.ts'
 import type {Anomalies} from './anomaly.ts'
 import {type Columns, type PartitionColumns, promised} from './columns.ts'
+import type {Compared} from './compared.ts'
 import {type Drain, survived} from './drain.ts'
 
 /**
@@ -48,12 +49,20 @@ class Heights {
  * watermark never decreases and is above the records in its response, and log end offsets are current. Only for
  * acks=all, because other settings promise less.
  */
-export function realTime(p: PartitionColumns, c: Columns, drain: Drain, anomalies: Anomalies, lag: Lag): void {
+export function realTime(
+  p: PartitionColumns,
+  c: Columns,
+  drain: Drain,
+  anomalies: Anomalies,
+  lag: Lag,
+  compared: Compared,
+): void {
   const sent = heightsOf(p.sends, c, o => (promised(o) ? o.offset : undefined))
   for (const at of p.sends) {
     const o = c.history[at]
     if (!promised(o) || o.offset === undefined) continue
     const before = sent.before(o.invokedAtMs)
+    if (before) compared.inRealTime++
     if (before && before.height >= o.offset) {
       const earlier = c.history[before.place]
       anomalies.add('realtime-order', () => ({
@@ -89,7 +98,9 @@ export function realTime(p: PartitionColumns, c: Columns, drain: Drain, anomalie
       }))
     const acked = sent.before(o.invokedAtMs)
     const isKept = acked !== undefined && survived(c.history[acked.place], p, c, drain)
-    const earlier = reported.map(ends => ends.before(o.invokedAtMs)).find(end => end && end.height > high)
+    const earlierEnds = reported.map(ends => ends.before(o.invokedAtMs))
+    if (acked || o.records?.length || earlierEnds.some(Boolean)) compared.inRealTime++
+    const earlier = earlierEnds.find(end => end && end.height > high)
     if (earlier)
       anomalies.add('stale-high-watermark', () => ({
         key: p.key,

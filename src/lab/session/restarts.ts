@@ -51,7 +51,11 @@ export function judgeRestarts(all: readonly Restart[], evidence: Pick<Evidence, 
       because: 'no start has shown both a disk and a recovered state',
     })
   const inexact = compared.filter(({match}) => match?.result === 'not exact').length
-  return pass({...about(compared), seen: inexact > 0 ? `${seen}, ${inexact} of them not exactly` : seen})
+  return pass({
+    ...about(compared),
+    seen: inexact > 0 ? `${seen}, ${inexact} of them not exactly` : seen,
+    occasions: compared.length,
+  })
 }
 
 /** For each node, the first restart that differed from its disk, or else the last one. */

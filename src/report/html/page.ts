@@ -3,7 +3,7 @@ import {join} from 'node:path'
 import {describeRemoved} from '../../base/contracts/power-loss.ts'
 import {packageRoot} from '../../base/package-root.ts'
 import {count} from '../../base/plural.ts'
-import {isViolation, type Outcome, outcomeOf} from '../../checks/verdict.ts'
+import {isViolation, type Outcome, outcomeOf, type Verdict} from '../../checks/verdict.ts'
 import type {StepReport} from '../../lab/results.ts'
 import {clockWords} from '../clock-words.ts'
 import {runsOfFailure} from '../distinct-failures.ts'
@@ -196,6 +196,11 @@ function stepBadge(step: StepReport, report: Report): string {
   return isCutShort(step, report) ? `<span class="badge unknown">${WORD.interrupted}</span>` : badge(step)
 }
 
+function occasionsNote({occasions}: Pick<Verdict, 'occasions'>): string {
+  if (occasions === undefined) return ''
+  return ` <small>(${text(occasions === 0 ? 'no occasion' : count(occasions, 'occasion'))} to fail)</small>`
+}
+
 function stepSection(step: StepReport, report: Report, facts: PageFacts): string {
   const done = facts.done(step)
   const list = done
@@ -207,7 +212,7 @@ function stepSection(step: StepReport, report: Report, facts: PageFacts): string
   const rows = step.checks
     .map(
       v =>
-        `<tr><td>${badge(v)}</td><td>${isViolation(v) || v.result === 'unknown' ? `<a href="#check-${text(v.number)}">${text(v.number)}</a>` : text(v.number)}</td><td>${text(v.title)}</td><td>${text(v.expected)}</td><td>${text(v.seen || v.because)}</td></tr>`,
+        `<tr><td>${badge(v)}</td><td>${isViolation(v) || v.result === 'unknown' ? `<a href="#check-${text(v.number)}">${text(v.number)}</a>` : text(v.number)}</td><td>${text(v.title)}</td><td>${text(v.expected)}</td><td>${text(v.seen || v.because)}${occasionsNote(v)}</td></tr>`,
     )
     .join('')
   const bad = step.result === 'fail' || step.result === 'unknown'

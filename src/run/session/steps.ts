@@ -120,7 +120,11 @@ export class SessionSteps {
     const states = await Promise.all(cluster.nodes.map(node => cluster.seen(node.caughtUp, within)))
     const behind = cluster.nodes.filter((_, at) => !states[at]).map(({id}) => id)
     this.#hasCaughtUp = behind.length === 0
-    if (this.#hasCaughtUp) context.found(title, pass({expected: title, seen: 'all nodes are up and have caught up'}))
+    if (this.#hasCaughtUp)
+      context.found(
+        title,
+        pass({expected: title, seen: 'all nodes are up and have caught up', occasions: cluster.nodes.length}),
+      )
     else if (cluster.snapshot().health === 'NO LEADER' && !this.#wasDisturbed)
       context.check.that('the cluster has a leader', false, {
         expected: 'a leader',

@@ -65,7 +65,7 @@ function reportTrace(timeline: Timeline, {judged, note}: SearchHost): void {
   const used = new Set(steps.map(step => timeline.phaseOf(step)))
   const phases = new Set(timeline.phases.map(({name}) => name).filter(name => used.has(name)))
   const seen = `${count(steps.length, 'file operation')} at ${count(new Set(steps.map(nameOfSite)).size, 'site')}`
-  judged(TRACED, pass({expected: 'the trace rebuilds each disk', seen}))
+  judged(TRACED, pass({expected: 'the trace rebuilds each disk', seen, occasions: timeline.disks.size}))
   note(`${seen}: ${[...phases].join(', ')}`)
 }
 

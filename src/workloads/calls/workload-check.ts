@@ -80,7 +80,9 @@ function judgeCalls(definition: Checked, evidence: Evidence, about: About, mayBe
   const because = (mayBeEmpty ? undefined : findings.insufficient) ?? whyUnknown
   if (whyUnknown !== undefined) return {...unknown({reason: 'unreadable', expected, seen, because}), loss}
   if (because !== undefined) return {...nothingToCheck({expected, seen, because}, about), loss}
-  return loss ? {...notApplicable(why), loss} : pass({expected, seen})
+  return loss
+    ? {...notApplicable(why), loss}
+    : pass({expected, seen, occasions: calls.filter(call => call.result === 'ok').length})
 }
 
 function isUnreadReplica({f, process}: Call): boolean {

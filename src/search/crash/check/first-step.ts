@@ -45,6 +45,13 @@ export class FirstStep {
     if (isAtOperation && !keys.some(hasPassed)) return undefined
     const isGone = isAtOperation && this.#ownKeys.size === 0
     const seen = isGone ? 'its operation is gone, and the nearest crashes pass' : 'the program recovers'
-    return {title: TITLE, judgement: pass({expected: 'the program recovers', seen})}
+    return {
+      title: TITLE,
+      judgement: pass({
+        expected: 'the program recovers',
+        seen,
+        occasions: new Set([restartKey, ...keys.filter(hasPassed)]).size,
+      }),
+    }
   }
 }

@@ -124,10 +124,13 @@ export function judgeCoverage(search: SearchState): Judgement {
   const coverage = coverageOf(search)
   const {forMs, shard} = search.options
   const {work} = coverage
-  const {result, isPartial, open} = conclude(work, {hasTimeLimit: forMs !== undefined, isShard: shard !== undefined})
+  const {result, isPartial, open, closed} = conclude(work, {
+    hasTimeLimit: forMs !== undefined,
+    isShard: shard !== undefined,
+  })
   const parts = {expected: 'a verdict on all required work', seen: describeCoverage(coverage)}
   if (search.traces.hasUnobservedFiles) parts.seen += `; ${UNOBSERVED_MAPPINGS}`
-  if (result === 'pass') return {...pass(parts), source: 'client history', work}
+  if (result === 'pass') return {...pass({...parts, occasions: closed}), source: 'client history', work}
   const advice = coverage.neededMs === undefined ? [] : [timeAdvice(coverage)]
   const because = [...openLines(open), ...advice].join('; ') || 'a state has failed'
   return {...unknown({...parts, reason: 'not exercised', because}), work, ...(isPartial && {partial: true})}

@@ -106,8 +106,9 @@ export class Verdicts {
         signature,
       )
     }
-    if (runs.some(run => run.unknown) || !compared.some(each => each.hasState)) return undefined
-    const passed = {...pass({expected: EXPECTED, seen: EXPECTED}), signature}
+    const occasions = compared.filter(each => each.hasState).length
+    if (runs.some(run => run.unknown) || occasions === 0) return undefined
+    const passed = {...pass({expected: EXPECTED, seen: EXPECTED, occasions}), signature}
     this.#host.judged('the case of an accepted finding passes', passed)
     return passed
   }
@@ -148,7 +149,7 @@ export class Verdicts {
     const parts = {expected: 'the required comparisons', seen, lines}
     const judgement =
       result === 'pass'
-        ? pass(parts)
+        ? pass({...parts, occasions: counts.comparisons})
         : {...unknown({reason: 'not exercised', ...parts, because}), ...(isPartial && {partial: true as const})}
     this.#host.judged('enough sequences were compared', {...judgement, work, restartCounts: counts})
   }
@@ -168,13 +169,15 @@ export class Verdicts {
       )
       return
     }
+    const occasions = compared.filter(each => each.hasState).length
     const because =
-      runs.find(each => each.unknown)?.unknown ??
-      (compared.some(each => each.hasState) ? undefined : 'the calls left no state to compare')
+      runs.find(each => each.unknown)?.unknown ?? (occasions > 0 ? undefined : 'the calls left no state to compare')
     const parts = {expected: EXPECTED, seen: EXPECTED, lines: labelled('calls', describeCalls(one, run))}
     this.#host.judged(
       titleOf(one, {}),
-      because === undefined ? pass(parts) : unknown({reason: 'no evidence', ...parts, seen: 'no comparison', because}),
+      because === undefined
+        ? pass({...parts, occasions})
+        : unknown({reason: 'no evidence', ...parts, seen: 'no comparison', because}),
     )
   }
 

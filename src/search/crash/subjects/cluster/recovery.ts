@@ -9,6 +9,7 @@ import {conclude} from '../../../../checks/conclusion.ts'
 import {replicasAgree} from '../../../../checks/definitions/all.ts'
 import type {AnomalyKind} from '../../../../checks/history/anomaly.ts'
 import {asKnownAnomaly} from '../../../../checks/history/as-known.ts'
+import {readHistory} from '../../../../checks/history.ts'
 import {assess, reasonsOf} from '../../../../checks/promise/assess.ts'
 import {type Judgement, pass, unknown, type Verdict} from '../../../../checks/verdict.ts'
 import {workOf} from '../../../../checks/work-of-verdicts.ts'
@@ -174,7 +175,8 @@ export async function checkRecords(session: Session, lastOffset: number): Promis
     )
   const undecided = [lost.undecided, wrong.undecided].find(({count}) => count > 0)
   const parts = {expected: 'every acknowledged record', seen: ''}
-  return undecided ? unknown({reason: 'undecided', ...parts, because: reasonsOf(undecided)}) : pass(parts)
+  if (undecided) return unknown({reason: 'undecided', ...parts, because: reasonsOf(undecided)})
+  return pass({...parts, occasions: readHistory(evidence.history).compared.writes})
 }
 
 function lossIn({timeline, terms}: Session, count: number): Violated {
