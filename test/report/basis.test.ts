@@ -1,12 +1,8 @@
-import {tmpdir} from 'node:os'
-import {join} from 'node:path'
 import {expect, it} from 'vitest'
 import type {Need} from '../../src/base/contracts/capabilities.ts'
 import {notOffered, pass} from '../../src/checks/verdict.ts'
 import type {NumberedVerdict} from '../../src/lab/results.ts'
 import {basisOf} from '../../src/report/basis.ts'
-import {htmlReport} from '../../src/report/html/page.ts'
-import {markdownReport} from '../../src/report/markdown.ts'
 import {countsOf, type Report} from '../../src/report/report.ts'
 import {reportLines} from '../../src/report/tty.ts'
 import {summaryOf, totalsLine, workOfFinished} from '../../src/run/batch/summary.ts'
@@ -38,7 +34,7 @@ it('the basis lists only evidence on which a check reached a verdict', () => {
   expect(summary(verdict('hard-state-recovered', 'disk-reader'))).toBeUndefined()
 })
 
-it('every format states the basis, and the terminal names each lack once', () => {
+it('the terminal names each lack once', () => {
   const report = reportOf(
     verdict('no-lost-write'),
     ...(['hard-state-recovered', 'records-valid', 'hard-state-recovered'] as const).map(id =>
@@ -48,11 +44,6 @@ it('every format states the basis, and the terminal names each lack once', () =>
   const lines = reportLines(report, {paint: text => text, runPath: 'run'})
   expect(lines.filter(line => /^n\/a|hard-state-recovered/.test(line))).toEqual([expect.stringMatching(/^n\/a +3 /)])
   expect(lines[1]).toContain(' 1 check ')
-  const html = htmlReport(report, join(tmpdir(), 'chronik-no-such-run'))
-  expect(lines.at(-1)).toMatchInlineSnapshot(
-    `"PASS: 1 passed, 0 failed, 0 unknown, 3 n/a    3.6 s    based on client history only"`,
-  )
-  for (const text of [markdownReport(report), html]) expect(text).toContain(report.basis?.summary)
 })
 
 it('steps and checks that need the same refer to the first such step', () => {

@@ -1,5 +1,6 @@
 import {z} from 'zod'
 import {ANOMALY_HARMS, UNKNOWN_REASONS} from '../../src/base/contracts/anomaly.ts'
+import {CLAIM_IDS} from '../../src/base/contracts/claims.ts'
 import {CRASH_FAULTS, HARMS} from '../../src/base/contracts/crash-search.ts'
 import {FILE_SYSTEM_MODELS} from '../../src/base/contracts/power-loss.ts'
 import {RAFT_RULES} from '../../src/base/contracts/raft-story.ts'
@@ -92,7 +93,7 @@ const operationAtCrash = z.strictObject({
 const fileVersion = z.strictObject({bytes: count, excerpt: z.string()}).optional()
 
 const item = {
-  kind: z.enum(['check', 'suite', 'run', 'trace', 'state', 'error', 'event', 'comparison', 'difference']),
+  kind: z.enum(['check', 'claim', 'suite', 'run', 'trace', 'state', 'error', 'event', 'comparison', 'difference']),
   name: z.string(),
   count: count.optional(),
   isEssential: z.literal(true).optional(),
@@ -427,6 +428,17 @@ export const reportSchema = z.strictObject({
   interruptedIn: count.optional(),
   leftOpen: z.array(openItem).optional(),
   timeLimitMs: ms.optional(),
+  claims: z
+    .array(
+      z.strictObject({
+        id: z.enum(CLAIM_IDS),
+        result: z.enum(['tested', 'open', 'waived', 'not applicable']),
+        occasions: count,
+        text: z.string(),
+        reason: z.enum(OPEN_REASONS).optional(),
+      }),
+    )
+    .optional(),
   limits: z.array(limit).optional(),
   basis: z.strictObject({evidence: z.array(z.string()), lacks: z.array(z.string()), summary: z.string()}).optional(),
   findings: z.array(z.string()).optional(),

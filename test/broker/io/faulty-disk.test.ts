@@ -46,6 +46,18 @@ describe('a faulty disk', () => {
     await (await disk.open('wal/b', 'create')).append([bytes(1_000)])
   })
 
+  it('faulty disk: syncs wait while they are held, and writes do not', async () => {
+    const {below, disk, file} = await faulty()
+    disk.set({holdsSyncs: true})
+    await file.append([bytes(1)])
+    const synced = Promise.all([file.sync(), disk.syncDir('wal')])
+    await settled()
+    expect([disk.heldSyncs, below.count('sync'), below.count('syncDir')]).toEqual([2, 0, 0])
+    disk.set({})
+    await synced
+    expect([disk.heldSyncs, below.count('sync'), below.count('syncDir')]).toEqual([0, 1, 1])
+  })
+
   it('faulty disk: EIO meets the calls it is for, so many times, and they do nothing', async () => {
     const {below, disk, file} = await faulty()
     disk.set({eio: {on: 'sync', times: 2}})

@@ -192,6 +192,16 @@ describe.for(['preload', 'ptrace'] as const)('%s', mechanism => {
     expect(operations().filter(({kind}) => kind === 'fsync')).toHaveLength(1)
   })
 
+  test('a rule for calls that make data durable passes over the fsync of a file without unsynced data', async () => {
+    const {control, run} = traced({}, {action: 'delay', kinds: ['fsync', 'write'], isPersisting: true})
+    await run(`
+      const fd = fs.openSync('a', 'w')
+      fs.writeSync(fd, 'x')
+      for (let times = 0; times < 3; times++) fs.fsyncSync(fd)
+      fs.writeSync(fs.openSync('b', fs.constants.O_WRONLY | fs.constants.O_CREAT | fs.constants.O_DSYNC), 'x')`)
+    expect(control.fired(0)).toBe(2)
+  })
+
   test('delays a call', async () => {
     const {run, operations} = traced({}, {action: 'delay', kinds: ['fsync'], value: 50})
     await run(`fs.fsyncSync(fs.openSync('a', 'w'))`)

@@ -1,5 +1,6 @@
 import {expect, it} from 'vitest'
 import {emptyEvidence} from '../../../src/checks/evidence.ts'
+import {RunClaims} from '../../../src/lab/claims.ts'
 import {RapidFaults} from '../../../src/lab/rapid/rapid-faults.ts'
 import {Incidents} from '../../../src/lab/schedule/incidents.ts'
 import {Throttle} from '../../../src/workloads/throttle.ts'
@@ -7,11 +8,12 @@ import {Throttle} from '../../../src/workloads/throttle.ts'
 /** Each action of this cluster is followed by ten elections. */
 function rapidFaults(checks = {}) {
   const evidence = emptyEvidence()
+  let nowMs = 0
   const nodes = [1, 2, 3].map(id => ({id, state: 'up', caughtUp: () => true}))
   const electMany = () => {
     for (let elected = 0; elected < 10; elected++) {
       const term = evidence.changes.length + 1
-      evidence.changes.push({group: 'g', role: 'leader', term, node: 1 + (term % 3)} as never)
+      evidence.changes.push({group: 'g', role: 'leader', term, node: 1 + (term % 3), atMs: ++nowMs} as never)
     }
   }
   const cluster = {
@@ -39,7 +41,7 @@ function rapidFaults(checks = {}) {
     verdicts: [],
     signal,
     seed: '1',
-    now: () => 0,
+    now: () => nowMs,
     check() {},
     note() {},
     rapidRuns: [],
@@ -49,7 +51,17 @@ function rapidFaults(checks = {}) {
     reportFailures: () => false,
     ...checks,
   }
-  const context = {cluster, load, run, evidence, rules: {}, throttle: new Throttle(), extendLimit() {}, onProgress() {}}
+  const ofRules = {claims: new RunClaims(), hasReadableWrites: () => false, rules: {}}
+  const context = {
+    cluster,
+    load,
+    run,
+    evidence,
+    ...ofRules,
+    throttle: new Throttle(),
+    extendLimit() {},
+    onProgress() {},
+  }
   electMany()
   return new RapidFaults({...context, incidents: new Incidents(context as never), leftMs: () => Infinity} as never)
 }
@@ -63,4 +75,10 @@ it("reports a workload's failure, although its check is handed out only once", a
   const reportFailures = (failures: string[]) => reported.push(...failures) > 0
   await rapidFaults({findFailures: () => unchecked.splice(0), reportFailures}).run({leaderChanges: 3})
   expect(reported).toEqual(['a stale read'])
+})
+
+it('a cluster that elects leaders and commits nothing has to recover after a few of them', async () => {
+  const faults = rapidFaults()
+  await faults.run({leaderChanges: 12, patterns: ['mixed']})
+  expect(faults.recoveries).toBeGreaterThanOrEqual(3)
 })

@@ -3,7 +3,7 @@ import {timeoutClock} from '../../../src/base/io/node/timeout-clock.ts'
 import {describeCpuShare} from '../../../src/base/units.ts'
 import type {Judgement} from '../../../src/checks/verdict.ts'
 import {CATCHES_UP, RECOVERS} from '../../../src/lab/schedule/model.ts'
-import {awaitRecovery} from '../../../src/lab/schedule/recovery.ts'
+import {awaitCatchUp, awaitRecovery} from '../../../src/lab/schedule/recovery.ts'
 import {group, reading} from '../../checks/evidence.ts'
 
 interface Case {
@@ -98,3 +98,38 @@ it('names only the node that is behind its leader', async () => {
   await recovered({catchesUp: 'with writes', isCommitLost: true, onFound: nodes => named.push(nodes)})
   expect(named).toEqual([[2]])
 })
+
+/** n2 is this process, and has reported the same index twice on a starved machine. */
+async function waitedFor({isCaughtUp = false, exited = [] as number[], usesCpuMs = 0}) {
+  vi.spyOn(timeoutClock, 'describeBusySince').mockImplementation((_, enough) => describeCpuShare(100, 60, enough))
+  const nodes = [{id: 2, pid: process.pid, state: 'up', caughtUp: () => isCaughtUp}]
+  const found: Judgement[] = []
+  const times = [0]
+  const seen = async (condition: (state: object) => unknown) => {
+    const before = process.cpuUsage()
+    while (process.cpuUsage(before).user < usesCpuMs * 1_000);
+    return condition({})
+  }
+  const context = {
+    cluster: {nodes, failoverTimeoutMs: 1_000, has: () => true, snapshot: () => ({nodes}), seen},
+    readings: [at(2, 7), at(2, 7), at(1, 900)],
+    now: () => times.pop() ?? 1_900,
+    exited: () => exited,
+    found: (_: string, judgement: Judgement) => found.push(judgement),
+  }
+  const atMs = await awaitCatchUp(context as never, {})
+  return [atMs, ...found.map(({reason, result}) => reason ?? result)]
+}
+
+it('a wait for nodes gives its own verdict', async () => {
+  expect(await waitedFor({isCaughtUp: true})).toEqual([1_900, 'pass'])
+  expect(await waitedFor({exited: [2]})).toEqual([undefined, 'node exited'])
+  expect(await waitedFor({})).toEqual([undefined, 'busy machine'])
+})
+
+it.runIf(process.platform === 'linux')(
+  'a stuck node that has had CPU time fails on a starved machine too',
+  async () => {
+    expect(await waitedFor({usesCpuMs: 1_100})).toEqual([undefined, 'fail'])
+  },
+)
