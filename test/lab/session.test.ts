@@ -127,7 +127,8 @@ describe('the history of the loads', () => {
     const clock = new SessionClock({atMs: 0})
     const history = new Recorder(clock.now)
     const {operations, isIncomplete} = recordedLoadsOf(place.dir)
-    return {...replayHistory(history, clock, operations, {isStore}), operations: history.operations, isIncomplete}
+    const recorded = {loads: operations, produced: {writes: [], isIncomplete: false}}
+    return {...replayHistory(history, clock, recorded, {isStore}), operations: history.operations, isIncomplete}
   }
 
   it('has every value at its offset, and no value of another client', () => {
@@ -168,7 +169,7 @@ describe('the history of the loads', () => {
     load.add(send(['other'], 0, 'load-2'))
     recordDeletion(place.dir, 'load')
     load.add(send(['after'], 0))
-    expect([...replayed().values]).toEqual(['other', 'after'])
+    expect(replayed().operations.map(({value}) => value)).toEqual(['other', 'after'])
   })
 
   it('is incomplete once a load has exceeded its limit', () => {
@@ -176,7 +177,7 @@ describe('the history of the loads', () => {
     load.add(send(['a', 'b'], 0))
     expect(replayed().isIncomplete).toBe(false)
     load.add(send(['c'], 2))
-    expect(replayed()).toMatchObject({isIncomplete: true, values: new Set(['a', 'b'])})
+    expect(replayed()).toMatchObject({isIncomplete: true, operations: [{value: 'a'}, {value: 'b'}]})
   })
 })
 

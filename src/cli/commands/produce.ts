@@ -5,6 +5,7 @@ import {ChronikError, EXIT, type ExitCode, UsageError} from '../../base/errors.t
 import {within} from '../../base/io/node/within.ts'
 import {count} from '../../base/plural.ts'
 import {formatCount} from '../../base/units.ts'
+import {ProduceRecord} from '../../cluster/supervisor/session/produce-record.ts'
 import {DESCRIBE_CONFIGS, topicConfig} from '../../protocol/client/admin.ts'
 import {BatchWriter, type Failed} from '../../protocol/client/batches.ts'
 import {type KafkaCluster, METADATA, type TopicSeen} from '../../protocol/client/metadata.ts'
@@ -35,6 +36,7 @@ type ProduceFlags = Interfaces.InferredFlags<typeof Produce.flags>
 /** The destination of the records. */
 interface Sink {
   writer: BatchWriter
+  record: ProduceRecord
   batchBytesMax: number
   /** What a successful write means. */
   arrived: string
@@ -71,13 +73,16 @@ export default class Produce extends KafkaCommand {
     const outages = this.watchOutages({progress})
     const write = (sink: Sink): Promise<ExitCode> => {
       writer = sink.writer
-      return this.#write(topic, flags, sink, outages)
+      return this.#write(topic, flags, sink, outages).finally(() => {
+        if (sink.record.hasUnmarkedGap)
+          this.err("The cluster's folder is read-only, so `verify session` will not know of these records.")
+      })
     }
-    if (own) return write(await ownSink(own, topic, flags))
-    return this.withClient(snapshot, async cluster => write(await this.#kafkaSink(cluster, topic, flags)))
+    if (own) return write(await ownSink(own, snapshot.dir, topic, flags))
+    return this.withClient(snapshot, async cluster => write(await this.#kafkaSink(cluster, snapshot.dir, topic, flags)))
   }
 
-  async #kafkaSink(cluster: KafkaCluster, name: string, flags: ProduceFlags): Promise<Sink> {
+  async #kafkaSink(cluster: KafkaCluster, clusterDir: string, name: string, flags: ProduceFlags): Promise<Sink> {
     const topic = await this.autoCreated(cluster, name)
     const limit =
       (await this.supports(cluster, DESCRIBE_CONFIGS)) &&
@@ -89,7 +94,8 @@ export default class Produce extends KafkaCommand {
     const requestMs = idempotent ? Math.min(RESPONSE_TIMEOUT_MS, deliveryMs) : deliveryMs
     const producer = new Producer(cluster, {acks, idempotent, requestMs, deliveryMs})
     const key = flags.key === undefined ? undefined : utf8(flags.key)
-    const writer = new BatchWriter(producer, {
+    const record = new ProduceRecord(clusterDir, {topic: topic.name, topicId: topic.id, acks, key: flags.key})
+    const writer = new BatchWriter(record.recording(producer), {
       topic: topic.name,
       key,
       partitionOf: await partitionsFor(topic, flags.key, flags.partition),
@@ -98,7 +104,7 @@ export default class Produce extends KafkaCommand {
         ? {sendWithoutAcks: (partition, send) => sendAndConfirm(cluster, topic.name, partition, send)}
         : {}),
     })
-    return {writer, batchBytesMax, arrived: ARRIVED[flags.acks], notWritten}
+    return {writer, record, batchBytesMax, arrived: ARRIVED[flags.acks], notWritten}
   }
 
   async #write(topic: string, flags: ProduceFlags, sink: Sink, outages: OutageWatch): Promise<ExitCode> {
@@ -131,7 +137,7 @@ export default class Produce extends KafkaCommand {
   }
 }
 
-async function ownSink(own: OwnClient, topic: string, flags: ProduceFlags): Promise<Sink> {
+async function ownSink(own: OwnClient, clusterDir: string, topic: string, flags: ProduceFlags): Promise<Sink> {
   if (flags.key !== undefined) throw needsKafka('--key')
   if (flags.acks !== 'all') throw needsKafka(`--acks ${flags.acks}`)
   const partitions = await own.create(topic, 1)
@@ -142,9 +148,11 @@ async function ownSink(own: OwnClient, topic: string, flags: ProduceFlags): Prom
       ? appenders[partition](fromUtf8(value))
       : {result: 'fail', error: 'a line is not valid UTF-8'}
   const partitionOf = (n: number): number => flags.partition ?? n % partitions.length
+  const record = new ProduceRecord(clusterDir, {topic, acks: ACKS.all})
   return {
     // With a batch size of zero, each record is sent alone.
-    writer: new BatchWriter({sendAll}, {topic, key: undefined, partitionOf, batchBytesMax: 0}),
+    writer: new BatchWriter(record.recording({sendAll}), {topic, key: undefined, partitionOf, batchBytesMax: 0}),
+    record,
     batchBytesMax: BATCH_BYTES_MAX,
     arrived: 'acknowledged',
     notWritten: ({error}, lines) => clientFailed(`Cannot write to ${topic}: ${error}. ${lines}.`),

@@ -1,14 +1,17 @@
-// Joins the records of a session's loads into one client history.
+// Joins the records of a session's commands into one client history.
 import type {LogAddress} from '../../base/contracts/log-client.ts'
 import {groupName, type Offset} from '../../base/ids.ts'
 import type {RecordedOperation} from '../../cluster/supervisor/session/load-record.ts'
 import type {Recorder} from '../../workloads/recorder.ts'
 import type {SessionClock} from './clock.ts'
 import {beganMsOf} from './files.ts'
+import {LoadReads} from './load-reads.ts'
+import {type Produced, sendsOf} from './produced.ts'
+import {RecordNames} from './record-names.ts'
 
-/** What the loads have written. */
+/** What the loads and `produce` have written. */
 export interface Written {
-  values: ReadonlySet<string>
+  names: RecordNames
   /** The partitions with acknowledged writes. `from` is the lowest offset of these. */
   logs: Array<LogAddress & {from: Offset}>
 }
@@ -22,10 +25,12 @@ type Recorded<Do> = Extract<RecordedOperation, {do: Do}>
 export function replayHistory(
   history: Recorder,
   clock: SessionClock,
-  operations: readonly RecordedOperation[],
+  {loads, produced}: {loads: readonly RecordedOperation[]; produced: Produced},
   {isStore}: {isStore: boolean},
 ): Written {
-  const values = new Set(operations.flatMap(operation => (operation.do === 'send' ? operation.values : [])))
+  const names = new RecordNames(loads, produced)
+  const operations = [...loads, ...sendsOf(produced.writes)].sort((a, b) => beganMsOf(a) - beganMsOf(b))
+  const reads = new LoadReads(names)
   const logs = new Map<string, Written['logs'][number] & {acknowledged: number}>()
 
   const send = (operation: Recorded<'send'>): void => {
@@ -49,15 +54,16 @@ export function replayHistory(
   }
 
   const read = (operation: Recorded<'read'>): void => {
-    const {process, topic, partition, from, next, isFinal} = operation
-    const records = operation.records.filter(({value}) => values.has(value))
-    const what = {process, do: 'read', topic, partition, from, final: isFinal} as const
-    const invoked = clock.at(beganMsOf(operation), () => history.invoke(what))
-    clock.at(operation.endedMs, () => history.read(invoked, records, isFinal ? next : undefined, {next}))
+    const {process, topic, partition, isFinal} = operation
+    for (const {from, next, records, reassigned} of reads.partsOf(operation)) {
+      const what = {process, do: 'read', topic, partition, from, final: isFinal, reassigned} as const
+      const invoked = clock.at(beganMsOf(operation), () => history.invoke(what))
+      clock.at(operation.endedMs, () => history.read(invoked, records, isFinal ? next : undefined, {next}))
+    }
   }
 
   for (const operation of operations)
     if (operation.do === 'send') send(operation)
     else read(operation)
-  return {values, logs: [...logs.values()].map(({topic, partition, from}) => ({topic, partition, from}))}
+  return {names, logs: [...logs.values()].map(({topic, partition, from}) => ({topic, partition, from}))}
 }

@@ -1,9 +1,12 @@
 // Runs `verify session`: it judges what has happened to a cluster since `cluster up`, and changes nothing in it.
 
+import {join} from 'node:path'
 import {UsageError} from '../../base/errors.ts'
+import {keepLogs} from '../../cluster/output/kept-logs.ts'
 import {type Lab, lab} from '../../lab/api.ts'
 import {moveTimeAxisTo, SessionClock} from '../../lab/session/clock.ts'
 import {sessionStartOf} from '../../lab/session/files.ts'
+import {isNamed} from '../../lab/session/record-names.ts'
 import {restartTable} from '../../lab/session/restarts.ts'
 import {LabStopped} from '../../lab/step-recorder.ts'
 import {endFiles} from '../cluster-host/end-files.ts'
@@ -36,8 +39,7 @@ export async function onSession(
   const sessionLab: Lab = lab({name: run.lab.name, proves: PROVES}, () => steps.run())
   emit({say: 'lab', ...sessionLab.about})
   const opened = await openCluster(run, sessionLab, signal, {}, session.clock.now)
-  const isOwnValue = (value: string): boolean => steps.written.values.has(value)
-  const parts = new LabParts({run, lab: sessionLab, signal, opened, workloads: [], session: {isOwnValue}})
+  const parts = new LabParts({run, lab: sessionLab, signal, opened, workloads: [], session: {isOwnValue: isNamed}})
   const steps: SessionSteps = new SessionSteps(parts, session)
   writePlan(parts)
   emit({say: 'cluster', cluster: clusterReport(parts)})
@@ -45,11 +47,24 @@ export async function onSession(
   // The regression test of a finding repeats them.
   opened.cluster.actions.push(...steps.replayed.actions)
   const counted = await endLab(parts)
-  if (needsInspection(parts, counted.loss)) copyRunningNodes(parts)
+  if (needsInspection(parts, counted.loss)) {
+    if (steps.hasUserLines && !run.keepAlways) copyOutput(parts)
+    else copyRunningNodes(parts)
+  }
   opened.client.close()
   const writeError = endFiles(parts, () => writePlan(parts))
   const table = restartTable(steps.replayed.restarts, opened.contract.metadataGroup)
   return {...summaryOf(parts, {times, error: error ?? writeError, counted, left: {stopped: 0}}), table}
+}
+
+/** Without the disks, because a report is made to be shared, and the user's lines may be secrets. */
+function copyOutput({run, opened: {cluster}}: LabParts): void {
+  const nodes = [...cluster.logFiles].map(([id, logFile]) => ({id, logFile}))
+  try {
+    keepLogs(join(run.runDir, 'nodes'), nodes)
+  } catch {
+    // A full disk must not cost the verdict.
+  }
 }
 
 /** Returns the error that has ended the steps, unless a verdict says all about it. */

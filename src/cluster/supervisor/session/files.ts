@@ -45,6 +45,11 @@ export function observationsFileOf(clusterDir: string): string {
   return join(sessionDirOf(clusterDir), 'observations.jsonl')
 }
 
+/** It exists, and is not empty, as long as every write of `produce` has been recorded. */
+export function completenessFileOf(clusterDir: string): string {
+  return join(sessionDirOf(clusterDir), 'all-produced-recorded')
+}
+
 export function requireSession({name, dir, here = ''}: ClusterPlace): void {
   if (existsSync(observationsFileOf(dir))) return
   const message = `${name} has no record of its session: it is a temporary cluster, or its disk was full.`

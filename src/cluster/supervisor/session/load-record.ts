@@ -57,7 +57,7 @@ export class LoadRecord {
   }
 }
 
-/** The records that loads have written to this topic so far are no longer expected. */
+/** The records that were written to this topic so far are no longer expected. */
 export function recordDeletion(clusterDir: string, topic: string): void {
   const dir = sessionDirOf(clusterDir)
   const line: RecordedDeletion = {topic, atMs: monotonicMs()}

@@ -1,4 +1,4 @@
-import {appendFileSync, mkdirSync, rmSync} from 'node:fs'
+import {appendFileSync, mkdirSync, rmSync, writeFileSync} from 'node:fs'
 import type {ActionOutcome} from '../../../base/contracts/fact.ts'
 import type {ClusterSnapshot} from '../../../base/contracts/supervisor-protocol.ts'
 import {ChronikError, messageOf} from '../../../base/errors.ts'
@@ -6,6 +6,7 @@ import {monotonicMs} from '../../../disk/tracer/records.ts'
 import type {Action} from '../../faults/catalogue.ts'
 import type {NodeHandle} from '../processes/node-handle.ts'
 import {
+  completenessFileOf,
   type EndedAction,
   type NodeChange,
   type Observation,
@@ -56,6 +57,7 @@ export class SessionRecorder {
     this.#orDiscard(() => {
       rmSync(sessionDirOf(cluster.dir), {recursive: true, force: true})
       mkdirSync(sessionDirOf(cluster.dir), {mode: 0o700})
+      writeFileSync(completenessFileOf(cluster.dir), 'yes\n', {mode: 0o600})
     })
     this.#append([{atMs: monotonicMs(), wallMs: Date.now(), firstEvent}])
     this.#recordRunningNodes()
