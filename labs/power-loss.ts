@@ -52,8 +52,8 @@ export default lab(
       cluster.has('kafka-protocol') &&
       ((await topics.create(synced, through, {configs: SYNCED})) || cluster.syncsOnlyWith !== undefined)
     // Only a load shows a write that is acknowledged while fsyncs are held.
-    const isPromised = cluster.syncsOnlyWith === undefined
-    const hasBackground = load.whyNoBackground === undefined || !cluster.has('offsets') || isPromised
+    const {promisesFsync} = cluster
+    const hasBackground = load.whyNoBackground === undefined || !cluster.has('offsets') || promisesFsync
     if (hasBackground) await load.start({acks: 'all', rate: briefRate({cluster, isBrief}) ?? 100, background: true})
     // The first writes may show that they cannot be tracked.
     if (hasBackground && isBrief) await load.acknowledged(20, {...within, what: 'before any fault'})
@@ -76,7 +76,7 @@ export default lab(
     }
     await step({title: 'power loss on all nodes', needs: ['power-loss']}, async () => {
       await writeBefore(hasSynced ? [synced, all] : [all], async () =>
-        isPromised ? startAgain({cluster, load}, await cutPower()) : cluster.kill({role: 'all'}, {losesAll: true}),
+        promisesFsync ? startAgain({cluster, load}, await cutPower()) : cluster.kill({role: 'all'}, {losesAll: true}),
       )
       await readBack(all)
     })

@@ -27,8 +27,8 @@ export default lab(
     continueOnFailure: true,
     // On a broken cluster, most waits time out.
     withinMs: 600_000,
-    // Frequent snapshots, so that one happens during the run.
     claims: ['kill', 'power-loss', 'replicas', 'recovery'],
+    // Frequent snapshots, so that one happens during the run.
     cluster: {settings: {'snapshot.interval.entries': 20}, testsFsync: true},
     proves: 'Killed nodes recover from their disks, and no acknowledged record is lost.',
   },

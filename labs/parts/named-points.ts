@@ -118,7 +118,6 @@ export async function crashAtNamedPoints({
     return death !== undefined
   }
 
-  /** It does not matter whether it follows or is elected leader meanwhile. */
   const crashAndRecover = async (point: string, leads: boolean, route: Route): Promise<void> => {
     // In a larger cluster not every node has the log of a topic.
     const group = OF_TOPICS.test(point) ? load.group() : METADATA

@@ -5,18 +5,21 @@ import type {NodeId} from '../base/ids.ts'
 import {timeoutClock} from '../base/io/node/timeout-clock.ts'
 import {majorityOf} from '../base/majority.ts'
 import {acknowledgedBetween} from '../checks/claims/writes.ts'
-import type {Evidence} from '../checks/evidence.ts'
-import type {Cluster, Load} from './api.ts'
-import {heldSinceMs} from './evidence/held-syncs.ts'
+import type {Evidence, Operation} from '../checks/evidence.ts'
+import type {Throttle} from '../workloads/throttle.ts'
+import type {Cluster, CompletedAction, Load} from './api.ts'
 
-/** How long a write may take to be acknowledged, once the first fsync is held. */
-const ACKNOWLEDGEMENT = {withinMs: 80, everyMs: 10}
+/** How long a write may take to be acknowledged: a multiple of the median latency of the newest writes. */
+const ACKNOWLEDGEMENT = {minMs: 80, maxMs: 1_000, latencies: 3, writes: 9}
+const POLL_MS = 10
 const BURST_WRITES = 3
 
 export interface PowerLossContext {
   cluster: Cluster
   load: Pick<Load, 'acknowledged' | 'burst' | 'group'>
+  throttle: Pick<Throttle, 'isSuspended'>
   evidence: Pick<Evidence, 'history'>
+  now(): number
 }
 
 /** Cuts the power of all nodes while their fsyncs are held. Returns the nodes that may have fsynced a lost write. */
@@ -67,14 +70,54 @@ async function awaitWrites({cluster, load}: PowerLossContext): Promise<void> {
   await load.acknowledged(1, {withinMs: cluster.failoverTimeoutMs, what: 'before the fsyncs are held'})
 }
 
+/**
+ * A node that responds and then waits in its fsync may acknowledge only one write early. So no write may be in flight
+ * when the hold begins, or else that one would look like a write that was fsynced just before.
+ */
 async function holdSyncs(
   nodes: NodeId[],
-  {cluster, evidence, load}: PowerLossContext,
+  context: PowerLossContext,
 ): Promise<{faults: string[]; wasAcknowledged: boolean}> {
-  const held = await cluster.act({do: 'disk', who: {nodes}, trouble: {holdsSyncs: true}})
-  const sinceMs = heldSinceMs(held, held.doneAtMs)
+  const {evidence, load, now, throttle} = context
+  const {history} = evidence
+  const within = {withinMs: acknowledgementLimitMs(history), everyMs: POLL_MS}
+  throttle.isSuspended = true
+  await timeoutClock.until(() => !history.some(one => isSingleWrite(one) && one.result === 'open'), within)
+  const {holding} = await beginHold(nodes, context).finally(() => {
+    throttle.isSuspended = false
+  })
+  const sinceMs = now()
   load.burst(BURST_WRITES)
-  const hasAcknowledged = (): boolean => acknowledgedBetween(evidence.history, sinceMs).length > 0
-  const wasAcknowledged = (await timeoutClock.until(hasAcknowledged, ACKNOWLEDGEMENT)) === true
+  const held = await holding
+  const hasAcknowledged = (): boolean => acknowledgedBetween(history, sinceMs).length > 0
+  const wasAcknowledged = (await timeoutClock.until(hasAcknowledged, within)) === true
   return {faults: faultNames(held), wasAcknowledged}
+}
+
+/** Resolves once the nodes have the fault. The action then goes on until it has held an fsync. */
+async function beginHold(nodes: NodeId[], {cluster}: PowerLossContext): Promise<{holding: Promise<CompletedAction>}> {
+  const holding = cluster.act({do: 'disk', who: {nodes}, trouble: {holdsSyncs: true}})
+  let hasEnded = false
+  const end = (): void => {
+    hasEnded = true
+  }
+  holding.then(end, end)
+  const isHeld = (node: NodeId): boolean =>
+    (cluster.snapshot().faults ?? []).some(fault => fault.kind === 'disk' && fault.nodes.includes(node))
+  await cluster.seen(() => hasEnded || nodes.every(isHeld), {withinMs: cluster.failoverTimeoutMs})
+  return {holding}
+}
+
+function acknowledgementLimitMs(history: readonly Operation[]): number {
+  const {latencies, maxMs, minMs, writes} = ACKNOWLEDGEMENT
+  const times = acknowledgedBetween(history.filter(isSingleWrite), -Infinity)
+    .slice(-writes)
+    .map(({endedAtMs = 0, invokedAtMs}) => endedAtMs - invokedAtMs)
+    .sort((a, b) => a - b)
+  return Math.min(maxMs, Math.max(minMs, latencies * (times[times.length >> 1] ?? 0)))
+}
+
+/** The write of a transaction ends only with its commit. */
+function isSingleWrite({do: what, transaction}: Operation): boolean {
+  return what === 'send' && transaction === undefined
 }

@@ -259,6 +259,8 @@ export interface Cluster {
    * Undefined if it already does.
    */
   readonly syncsOnlyWith: string | undefined
+  /** An acknowledged write must survive a power loss, because of the engine's settings or `--promise synced`. */
+  readonly promisesFsync: boolean
   /** The `min.insync.replicas` in force. Undefined if the engine acknowledges with a majority instead of an ISR. */
   readonly minInSyncReplicas: number | undefined
   /** The named points of the engine's `crashPoints`. Empty if it has none. */
@@ -539,8 +541,8 @@ export interface LabContext {
   rapidFaults(spec: RapidSpec): Promise<RapidResult>
   /**
    * Holds the fsyncs of all nodes while the load runs, and then cuts their power, so that a write that is acknowledged
-   * before its fsync is lost for certain. Returns the nodes to start last, because they could replace such a write. Call
-   * it after `load.start`, in a step that needs `power-loss`.
+   * before its fsync is lost for certain. Returns the nodes to start last, because they could replace such a write.
+   * Call it after `load.start`, in a step that needs `power-loss`.
    */
   cutPower(): Promise<NodeId[]>
   /** The value of `--leader-changes`. */

@@ -48,9 +48,9 @@ import type {
   Undoable,
 } from './api.ts'
 import {CatchUp} from './catch-up.ts'
+import type {ClusterHooks} from './cluster-hooks.ts'
 import {ClusterObserver, NotSeen, POLL_MS} from './cluster-observer.ts'
 import {described} from './condition-info.ts'
-import type {CatchUpOptions} from './conditions.ts'
 import type {EvidenceBook} from './evidence/evidence-book.ts'
 import {lacks, lacksOfAttached} from './evidence/lacking.ts'
 import {LogRecorder} from './evidence/log-captures/recorder.ts'
@@ -66,14 +66,6 @@ import {type Limit, WaitLimits} from './wait-limits.ts'
 const FIRST_OBSERVATION_MS = 8_000
 const NO_LEADER_SEEN = 'neither the nodes nor their traffic show a leader'
 
-/** What the run does around the calls of a lab. */
-export interface ClusterHooks {
-  beforeAction?(action: Action): void
-  afterAction?(): void
-  aroundNemesis?(run: () => Promise<NemesisResult>): Promise<NemesisResult>
-  awaitCatchUp(options: CatchUpOptions): Promise<number | undefined>
-}
-
 /** The cluster as a lab sees it: actions go to the supervisor, and their results become evidence. */
 export class LabCluster implements Cluster {
   readonly acks: '1' | 'all'
@@ -86,6 +78,7 @@ export class LabCluster implements Cluster {
   readonly cannot: Cluster['cannot']
   readonly losesPower: boolean
   readonly syncsOnlyWith: string | undefined
+  readonly promisesFsync: boolean
   readonly minInSyncReplicas: number | undefined
   readonly crashPoints: readonly CrashPoint[]
   readonly waits: WaitLimits
@@ -123,6 +116,7 @@ export class LabCluster implements Cluster {
     /** Overrides the model of every power loss. */
     fileSystem?: FileSystemModel
     syncsOnlyWith?: string
+    promisesFsync?: boolean
     inSyncMin?: number
     codecs?: Codecs
     killTraces?: KillTraces
@@ -137,6 +131,7 @@ export class LabCluster implements Cluster {
     this.losesPower = o.powerLoss ?? false
     this.#fileSystem = o.fileSystem
     this.syncsOnlyWith = o.syncsOnlyWith
+    this.promisesFsync = o.promisesFsync ?? true
     this.minInSyncReplicas = o.inSyncMin
     const contract = contractOf(o.snapshot)
     const {cannot, rules} = contract

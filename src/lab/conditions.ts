@@ -1,7 +1,7 @@
 // Conditions and waits that many labs need.
 
-import type {CompletedAction, Condition, LabContext, NodeHandle, NodeId, PushedChange} from './api.ts'
-import type {LabCluster} from './cluster.ts'
+import type {Cluster, CompletedAction, Condition, LabContext, NodeId, PushedChange} from './api.ts'
+import type {CatchUpOptions, ClusterHooks} from './cluster-hooks.ts'
 import {described} from './condition-info.ts'
 
 /** Met when a node that is not in `except` reports, after the action, that it leads the metadata group. */
@@ -9,13 +9,6 @@ export function electedAfter(action: CompletedAction, except: readonly NodeId[] 
   const isNewLeader = (c: PushedChange): boolean =>
     c.role === 'leader' && c.atMs > action.atMs && !except.includes(c.node)
   return described(s => s.changes.find(c => c.group === s.snapshot.group && isNewLeader(c)), {awaited: 'an election'})
-}
-
-export interface CatchUpOptions {
-  /** Default: all. */
-  nodes?: readonly NodeHandle[]
-  /** Default: twice `cluster.failoverTimeoutMs`. */
-  withinMs?: number
 }
 
 /**
@@ -26,5 +19,5 @@ export function expectCaughtUp(
   {cluster}: Pick<LabContext, 'cluster'>,
   options: CatchUpOptions = {},
 ): Promise<number | undefined> {
-  return (cluster as LabCluster).hooks.awaitCatchUp(options)
+  return (cluster as Cluster & {hooks: ClusterHooks}).hooks.awaitCatchUp(options)
 }

@@ -7,7 +7,6 @@ import {ChronikError, EXIT} from '../base/errors.ts'
 import type {NodeId} from '../base/ids.ts'
 import {described} from '../checks/anomalies/index.ts'
 import {type Check as CheckDefinition, isMeaningless, runCheck} from '../checks/check.ts'
-import {claimsOf} from '../checks/claims/index.ts'
 import {changesFiles} from '../checks/damage.ts'
 import {type CheckName, findCheck} from '../checks/definitions/index.ts'
 import type {About, Evidence, WindowRecord} from '../checks/evidence.ts'
@@ -15,10 +14,12 @@ import {metadataGroupOf} from '../checks/evidence.ts'
 import {lostRecords} from '../checks/promise/assess.ts'
 import {dueTo, excused} from '../checks/timeouts.ts'
 import {fail, isFoundBySearch, nothingApplies, unknown, type Verdict} from '../checks/verdict.ts'
+import type {Throttle} from '../workloads/throttle.ts'
 import {cutPowerWithHeldSyncs} from './aimed-power-loss.ts'
 import type {App, Check, Cluster, ConformanceClient, LabContext, LateRequests, Load, Logs, Topics} from './api.ts'
 import {RunClaims} from './claims.ts'
-import type {ClusterHooks, LabCluster} from './cluster.ts'
+import type {LabCluster} from './cluster.ts'
+import type {ClusterHooks} from './cluster-hooks.ts'
 import {NotSeen} from './cluster-observer.ts'
 import {hasLeader, isClusterError, restoreCluster} from './continue-on-failure.ts'
 import type {CrashStates} from './crash-states-api.ts'
@@ -80,6 +81,7 @@ export interface LabRunOptions extends Omit<StepRecorderOptions, 'now'> {
   about: () => About
   continueOnFailure?: boolean
   claims?: RunClaims
+  throttle?: Throttle
   /** It is notified of failures, so that it can shorten later waits. */
   limits?: WaitLimits
   /** The ids of the steps to run. The others are left out. */
@@ -151,9 +153,9 @@ export class LabRun extends StepRecorder implements LabContext {
   readonly #book: EvidenceBook
   readonly #about: () => About
   readonly #continueOnFailure: boolean
-  /** The lab has changed a node's files by its own means. */
-  #hasUnrecordedDamage = false
-  #catchUps = 0
+  readonly #throttle: Pick<Throttle, 'isSuspended'>
+  /** The nodes whose files the lab has changed by its own means. */
+  readonly #changedNodes = new Set<NodeId>()
   readonly #limits: WaitLimits | undefined
   readonly #writeWaits = new WriteWaits()
   readonly #replicas: Replicas | undefined
@@ -206,6 +208,7 @@ export class LabRun extends StepRecorder implements LabContext {
       this.leftOpen.some(({reason}) => reason === 'out of time') ? {...o.about(), isCutShort: true} : o.about()
     this.#continueOnFailure = o.continueOnFailure ?? false
     this.claims = o.claims ?? new RunClaims()
+    this.#throttle = o.throttle ?? {isSuspended: false}
     o.book.onDamage = () => this.#judgeUncheckedStates()
     this.#limits = o.limits
     this.#only = o.only
@@ -310,7 +313,7 @@ export class LabRun extends StepRecorder implements LabContext {
     if (error !== undefined) throw new TypeError(`incident: ${error}`)
     const result = await this.#allIncidents().run(steps, listener)
     if (!result.isHealthy) return result
-    this.#catchUps++
+    this.claims.catchUps++
     this.check.that(RECOVERS, true, {expected: recoveryWords(this.cluster)})
     if (result.damaged.length === 0) await this.check('no-unexpected-exit')
     return result
@@ -318,7 +321,8 @@ export class LabRun extends StepRecorder implements LabContext {
 
   async cutPower(): Promise<NodeId[]> {
     this.#requireLoad()
-    return cutPowerWithHeldSyncs({cluster: this.cluster, load: this.load, evidence: this.#book.evidence})
+    const {cluster, load, now} = this
+    return cutPowerWithHeldSyncs({cluster, load, now, throttle: this.#throttle, evidence: this.#book.evidence})
   }
 
   /** The hooks by which a lab's calls of its cluster reach the run. */
@@ -332,7 +336,7 @@ export class LabRun extends StepRecorder implements LabContext {
       awaitCatchUp: async options => {
         const atMs = await awaitCatchUp(waiting, options)
         if (atMs === undefined) this.#exits.reportNew()
-        else this.#catchUps++
+        else this.claims.catchUps++
         return atMs
       },
     }
@@ -446,32 +450,24 @@ export class LabRun extends StepRecorder implements LabContext {
   }
 
   #wasDamaged(): boolean {
-    return this.#hasUnrecordedDamage || this.#book.evidence.faults.some(changesFiles)
+    return this.#changedNodes.size > 0 || this.#book.evidence.faults.some(changesFiles)
   }
 
-  /** From then on, a node may forget its state or exit, and no check can tell whether that is right. */
-  noticeUnrecordedDamage(): void {
-    if (this.#hasUnrecordedDamage) return
+  /** From then on, such a node may forget its state or exit, and no check can tell whether that is right. */
+  noticeUnrecordedDamage(nodes: readonly NodeId[]): void {
+    if (nodes.length === 0) return
     this.#judgeUncheckedStates()
-    this.#exits.reportNew()
-    this.#hasUnrecordedDamage = true
+    this.#exits.reportNew({except: this.#changedNodes})
+    for (const node of nodes) this.#changedNodes.add(node)
   }
 
   /** Call this after `close`. `hasEndedEarly`: an error has kept the lab from its last step. */
   claimsAtEnd({hasEndedEarly}: {hasEndedEarly: boolean}): Claim[] {
     const about = this.#about()
-    const {obstacles, required, waived} = this.claims
-    const isSkipped = this.verdicts.every(({lacks: need}) => need !== undefined) && !hasEndedEarly
     const isLate = about.isCutShort || this.signal.aborted
     const endedEarly = this.#hasFailed ? 'after a failure' : isLate ? 'out of time' : hasEndedEarly && 'no verdict'
-    const changes = this.rapidRuns.map(({leaderChanges}) => leaderChanges)
-    const sum = (key: 'seen' | 'read'): number => changes.reduce((all, one) => all + one[key], 0)
-    const leaderChanges = changes.length > 0 ? {seen: sum('seen'), read: sum('read')} : undefined
-    const catchUps = this.#catchUps + this.rapidRuns.reduce((all, {recoveries}) => all + recoveries, 0)
-    const run = {evidence: this.#book.evidence, about, verdicts: this.verdicts, catchUps, leaderChanges}
-    const claims = claimsOf(run, {required, waived, obstacles, endedEarly: endedEarly || undefined})
-    // A lab of which nothing applies to this cluster makes no claim.
-    return isSkipped ? claims.filter(({id}) => obstacles[id] !== undefined) : claims
+    const run = {evidence: this.#book.evidence, about, verdicts: this.verdicts}
+    return this.claims.judge(run, this.rapidRuns, endedEarly || undefined)
   }
 
   /** For checks that a step repeats. It runs these, and those of the workloads that have been read back since. */
@@ -514,7 +510,7 @@ export class LabRun extends StepRecorder implements LabContext {
     this.#judgeUncheckedLoss()
     this.#judgeUncheckedStates()
     // A node may exit after the lab's last check of exits.
-    if (!this.signal.aborted && !this.#hasUnrecordedDamage) this.#exits.reportNew()
+    if (!this.signal.aborted) this.#exits.reportNew({except: this.#changedNodes})
     if (!this.signal.aborted) this.#judgeWorkloads()
     this.#incidents?.close()
     super.close()

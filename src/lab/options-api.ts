@@ -72,7 +72,7 @@ export interface LabOptions {
     testsDiskFaults?: boolean | 'if-possible'
     /**
      * Traces the writes of an external broker that has `state` and `disk`, so that `rapidFaults`, `incident` and
-     * `nemesis` check Raft's rules on each of them. Default: true. Without the tracer, those calls leave that claim open.
+     * `nemesis` check Raft's rules on each of them. Default: true. Without the tracer, that claim stays open.
      */
     tracesLogs?: boolean
   }

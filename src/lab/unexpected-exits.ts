@@ -20,9 +20,10 @@ export class UnexpectedExits {
     this.#check = check
   }
 
-  /** Reports the exits that no verdict has named yet. Returns whether there were any. */
-  reportNew(): boolean {
-    if (this.#count === this.#reported) return false
+  /** Reports the exits that no verdict has named yet, unless all are of nodes in `except`. Returns whether it has. */
+  reportNew({except}: {except?: ReadonlySet<NodeId>} = {}): boolean {
+    const unnamed = this.#evidence.exits.filter(isUnexpectedExit).slice(this.#reported)
+    if (unnamed.every(({node}) => except?.has(node))) return false
     this.#check()
     return true
   }

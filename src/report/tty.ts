@@ -389,7 +389,10 @@ export function afterSteps(report: Report, look: Look): string[] {
 }
 
 /** The evidence of each claim. A failure stands without it. */
-function claimLines({claims, interrupted, result}: Report, {columns}: Look): string[] {
+export function claimLines(
+  {claims, interrupted, result}: Pick<Report, 'claims' | 'interrupted' | 'result'>,
+  {columns}: Pick<Look, 'columns'>,
+): string[] {
   const rows = result === 'fail' || interrupted ? [] : claimTable(claims)
   const width = Math.max(...rows.map(([title]) => title.length)) + 2
   return rows.flatMap(([title, text]) => hanging(`${INDENT}${title.padEnd(width)}`, oneLine(text), columns))

@@ -1660,7 +1660,9 @@ describe('checks', () => {
     const judge = (parts: Partial<EvidenceSet>) => {
       const check = CHECKS.get(id)
       if (!check) throw new Error(`no check ${id}`)
-      return runCheck(check, evidence(parts), about, 'again')
+      // The writes to the simulated disk of the embedded broker are not traced.
+      const engine = id === 'raft-rules' ? {...about.engine, offers: []} : about.engine
+      return runCheck(check, evidence(parts), {...about, engine}, 'again')
     }
     for (const [what, parts] of Object.entries(trial.accepts))
       it(`${id}: accepts ${what}`, () => {

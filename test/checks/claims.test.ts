@@ -55,6 +55,9 @@ it('a write that was acknowledged during the hold must be lost, or else the powe
   const faults = [powerLoss({fromMs: 2.5, wasHit: true})]
   expect(claim('power-loss', {history: written({0: 'a'}), faults})).toMatchObject({result: 'tested'})
   expect(claim('power-loss', {history: written(), faults})).toMatchObject(OPEN)
+  // Neither the loss of an earlier write nor an early end changes that.
+  const history = written({1: 'b'})
+  expect(claim('power-loss', {history, faults}, {}, {endedEarly: 'after a failure'})).toMatchObject(OPEN)
 })
 
 it('a program that promises no fsync needs no power loss', () => {
@@ -89,6 +92,15 @@ it("without recordings, Raft's rules need a reported leader", () => {
   expect(claim('raft-rules', {changes: [change(1)]})).toMatchObject(OPEN)
   const withoutState = {about: {...about, lacks: {'raft-state': 'no `state`'}}}
   expect(claim('raft-rules', {}, withoutState)).toMatchObject({result: 'not applicable'})
+})
+
+it("Raft's rules are open if the writes during the faults were left unread, but not if the rules do not apply", () => {
+  const recording = {group: 'g', fromMs: 800, toMs: 800, first: [], writes: [], acknowledgements: [], unreadMs: 200}
+  const parts = {changes: [change(2, {role: 'leader'})], faults: [at(900)]}
+  expect(claim('raft-rules', {...parts, recordings: [recording]})).toMatchObject(OPEN)
+  expect(claim('raft-rules', {...parts, recordings: [{...recording, toMs: 950}]})).toMatchObject(OPEN)
+  const discarded = [{...recording, isDiscarded: true as const}]
+  expect(claim('raft-rules', {...parts, recordings: discarded})).toMatchObject({result: 'tested'})
 })
 
 it('the replicas need a comparison that has examined something', () => {

@@ -5,7 +5,7 @@ import {exit, group, reading} from '../checks/evidence.ts'
 
 const FAILED_MS = 1_000
 const at = (node: number, index: number, atMs: number) =>
-  reading(node, {groups: [group({commit: index, applied: index})]}, atMs)
+  reading(node, {groups: [group({synced: index, commit: index, applied: index})]}, atMs)
 const call = (result: string, atMs: number, error?: string) => ({
   node: 2,
   result,

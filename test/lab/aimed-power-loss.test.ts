@@ -11,19 +11,29 @@ async function cut(size: number, acknowledges: (holding: number[]) => boolean) {
   const nodes = Array.from({length: size}, (_, at) => ({id: at + 1}))
   const history: Partial<Operation>[] = []
   const actions: string[] = []
+  const throttle = {isSuspended: false}
   let [holding, nowMs] = [[] as number[], 0]
   const act = async ({do: what, who}: {do: string; who?: {nodes?: number[]}}) => {
+    if (what === 'disk') expect(throttle.isSuspended).toBe(true)
     actions.push([what, ...(who?.nodes ?? [])].join(' '))
     holding = what === 'disk' ? [...holding, ...(who?.nodes ?? [])] : []
     nowMs += 10
     return {...(held(who?.nodes ?? []) as object), doneAtMs: nowMs}
   }
   const burst = () => {
+    expect(throttle.isSuspended).toBe(false)
     if (holding.length === 0 || acknowledges(holding))
       history.push({do: 'send', result: 'ok', invokedAtMs: nowMs, endedAtMs: nowMs})
   }
-  const cluster = {nodes, brokers: nodes, act, has: (need: string) => need === 'disk', leader: async () => nodes[0]}
-  const context = {cluster, load: {burst, acknowledged: async () => 1}, evidence: {history}}
+  const cluster = {
+    nodes,
+    brokers: nodes,
+    act,
+    has: (need: string) => need === 'disk',
+    leader: async () => nodes[0],
+    seen: async () => true,
+  }
+  const context = {cluster, load: {burst, acknowledged: async () => 1}, evidence: {history}, throttle, now: () => nowMs}
   return {startLast: await cutPowerWithHeldSyncs(context as never), actions}
 }
 

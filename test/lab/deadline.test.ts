@@ -39,6 +39,7 @@ function fakeCluster(lacks?: Need): LabContext['cluster'] {
     failoverTimeoutMs: 1_000,
     syncsOnlyWith: undefined,
     cannot: {},
+    hooks: {awaitCatchUp: async () => 1},
     has: (need: Need) => need !== lacks,
     whyNot: (need: Need) => (need === lacks ? 'it is lacking' : undefined),
     leader: async () => nodes[0],

@@ -25,6 +25,7 @@ async function judged({run}: Lab, number: number, {checksQuorum = true} = {}): P
     (typeof condition === 'function' ? condition(state) : undefined) || undefined
   const context = {
     cluster: {
+      hooks: {awaitCatchUp: async () => 1},
       failoverTimeoutMs: 1,
       checksQuorum,
       has: () => true,
@@ -106,6 +107,7 @@ describe('metadata, made anew under its name', () => {
     let found: boolean | undefined
     const context = {
       cluster: {
+        hooks: {awaitCatchUp: async () => 1},
         has: () => true,
         nodes,
         brokers: nodes,

@@ -24,7 +24,7 @@ it('a broken invariant fails a lab that has not asked for its check', async () =
 })
 
 it.each([
-  ['by its own means', ({run}) => run.noticeUnrecordedDamage()],
+  ['by its own means', ({run}) => run.noticeUnrecordedDamage([2])],
   ['with a call', ({book}) => book.damaged(2, {what: 'wipe'})],
 ] as Array<
   [string, (lab: ReturnType<typeof brokenRun>) => void]

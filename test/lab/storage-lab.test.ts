@@ -62,6 +62,7 @@ async function judged({deleted, unasked, opens, refuses, repair, startError}: St
   const context = {
     seed: 1,
     cluster: {
+      hooks: {awaitCatchUp: async () => 1},
       failoverTimeoutMs: 1,
       has: () => true,
       nodes: [node],

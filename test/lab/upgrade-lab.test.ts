@@ -33,6 +33,7 @@ async function resultsWith({fences, stalls, returns = false}: Behaviour): Promis
   let fencesLeft = fences
   const context = {
     cluster: {
+      hooks: {awaitCatchUp: async () => 1},
       failoverTimeoutMs: 1,
       has: () => true,
       nodes,

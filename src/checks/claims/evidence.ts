@@ -17,6 +17,8 @@ export type Showing =
   | {occasions: number; text: string}
   /** It had no occasion to fail. */
   | {missing: string}
+  /** A longer run would not have given it one either. */
+  | {obstacle: string}
   /** The program does not have or promise it. */
   | {lacked: string}
 

@@ -27,11 +27,12 @@ const SHOWINGS: Record<ClaimId, (run: RunEvidence, isRequired: boolean) => Showi
 export function claimsOf(run: RunEvidence, {endedEarly, obstacles, required, waived}: Obligations): Claim[] {
   return CLAIM_IDS.flatMap((id): Claim | [] => {
     const obstacle = required.has(id) ? obstacles[id] : undefined
-    const showing = obstacle === undefined ? SHOWINGS[id](run, required.has(id)) : {missing: obstacle}
+    const showing = obstacle === undefined ? SHOWINGS[id](run, required.has(id)) : {obstacle}
     if ('occasions' in showing) return {id, result: 'tested', occasions: showing.occasions, text: showing.text}
     if (!required.has(id)) return []
     if ('lacked' in showing) return {id, result: 'not applicable', occasions: 0, text: showing.lacked}
-    return untestedClaim(id, showing.missing, waived, obstacle === undefined ? endedEarly : undefined)
+    if ('obstacle' in showing) return untestedClaim(id, showing.obstacle, waived)
+    return untestedClaim(id, showing.missing, waived, endedEarly)
   })
 }
 

@@ -7,19 +7,26 @@ import type {RunEvidence, Showing} from './evidence.ts'
 
 const NO_ENTRIES =
   'no traced write has added an entry; the `disk` function may return none, or the program may write its log through a mapping'
+const UNREAD = "no write during a fault could be read; the traced operations may not explain the nodes' files"
 
 export function followsRaftRules(run: RunEvidence): Showing {
   const {about, evidence} = run
   const unmet = unmetNeed(about.lacks, ['raft-state', 'peers'])
   if (unmet) return {lacked: unmet.reason}
-  const hasRecordings = evidence.recordings.some(({isDiscarded}) => !isDiscarded)
-  return hasRecordings && !unmetNeed(about.lacks, ['disk-entries']) ? onDisks(run) : inReports(run)
+  if (unmetNeed(about.lacks, ['disk-entries'])) return inReports(run)
+  const hasFault = (fromMs: number, toMs: number): boolean =>
+    evidence.faults.some(({atMs, landed}) => landed && fromMs <= atMs && atMs <= toMs)
+  // The rules do not apply to a period with faults such as a power loss, whose recording is discarded.
+  const recordings = evidence.recordings.filter(({isDiscarded}) => !isDiscarded)
+  if (recordings.some(({fromMs, toMs}) => hasFault(fromMs, toMs))) return onDisks(run)
+  const isUnread = recordings.some(({toMs, unreadMs}) => unreadMs > 0 && hasFault(toMs, toMs + unreadMs))
+  return isUnread ? {obstacle: UNREAD} : inReports(run)
 }
 
 function onDisks({evidence, leaderChanges}: RunEvidence): Showing {
   const examined = examinedIn(evidence)
   const {acknowledgements, appends, commits, elections, truncations, votes} = examined
-  if (appends === 0) return {missing: NO_ENTRIES}
+  if (appends === 0) return {obstacle: NO_ENTRIES}
   const counts = `${countWithCommas(votes, 'vote')}, ${countWithCommas(commits, 'commit')} and ${countWithCommas(truncations, 'truncation')}`
   const changes = leaderChanges
     ? `${formatCount(leaderChanges.read)} of ${countWithCommas(leaderChanges.seen, 'leader change')}`

@@ -1,8 +1,10 @@
 // The claims that acknowledged writes survive a kill, and a power loss.
+import {offers} from '../../base/contracts/capabilities.ts'
 import {partitionPoint} from '../../base/lists.ts'
 import {countWithCommas} from '../../base/plural.ts'
 import {formatCount} from '../../base/units.ts'
 import type {FaultRecord, Operation} from '../evidence.ts'
+import {isAcknowledged} from '../history/columns.ts'
 import {readHistory} from '../history.ts'
 import {decidedBy, type RunEvidence, type Showing} from './evidence.ts'
 
@@ -39,22 +41,23 @@ export function survivesPowerLoss(run: RunEvidence, {mustBeAimed}: {mustBeAimed:
     acknowledgedBetween(evidence.history, heldSyncs?.fromMs ?? Infinity, doneAtMs),
   )
   const meanwhile = `${countWithCommas(early.length, 'write')} acknowledged while fsyncs were held`
-  const hasLost = readHistory(evidence.history).lost > 0
+  const wasHit = aimed.some(({heldSyncs}) => heldSyncs?.wasHit)
+  const lastReadMs = lastReadsIn(evidence.history)
+  const cutMs = Math.max(...aimed.map(({atMs}) => atMs))
+  const haveSurvived = early.length > 0 && early.every(({value}) => (lastReadMs.get(value) ?? 0) > cutMs)
+  if (haveSurvived && !wasHit && offers(about.engine, 'simulated-disk'))
+    return {obstacle: '`simulatedDisk.setFaults` has held no fsync for `holdsSyncs`'}
   // They cannot have been fsynced, so they have survived in files that the power loss has not reached.
-  if (early.length > 0 && !hasLost)
-    return {missing: `${meanwhile} survived the power loss, so the program keeps them outside \`node.dir\``}
-  if (!hasLost && !aimed.some(({heldSyncs}) => heldSyncs?.wasHit))
-    return {missing: 'no write reached an fsync while fsyncs were held'}
+  if (haveSurvived)
+    return {obstacle: `${meanwhile} survived the power loss, so the program keeps them outside \`node.dir\``}
+  if (early.length === 0 && !wasHit) return {obstacle: 'no write reached an fsync while fsyncs were held'}
   return {...checked, text: `${meanwhile}; ${readBack}`}
 }
 
 /** The writes that were both sent and acknowledged in this period. */
 export function acknowledgedBetween(history: readonly Operation[], fromMs: number, toMs = Infinity): Operation[] {
-  return history.filter(one => isAcknowledged(one) && one.invokedAtMs >= fromMs && (one.endedAtMs ?? 0) <= toMs)
-}
-
-function isAcknowledged({acks, do: what, result}: Operation): boolean {
-  return what === 'send' && result === 'ok' && acks !== 0
+  const isWithin = ({endedAtMs = 0, invokedAtMs}: Operation): boolean => invokedAtMs >= fromMs && endedAtMs <= toMs
+  return history.filter(one => one.do === 'send' && isAcknowledged(one) && isWithin(one))
 }
 
 /** The writes that a check has looked for after one of these faults had followed their acknowledgement. */
@@ -63,13 +66,20 @@ function checkedAcross(
   {evidence: {history}, verdicts}: RunEvidence,
 ): {occasions: number; readBack: number} {
   if (decidedBy(LOSS_CHECKS, verdicts).length === 0) return {occasions: 0, readBack: 0}
-  const lastReadMs = new Map<string | undefined, number>()
-  for (const {endedAtMs = 0, records = []} of history) for (const {value} of records) lastReadMs.set(value, endedAtMs)
+  const lastReadMs = lastReadsIn(history)
   const times = faults.map(({atMs, landedAtMs = atMs}) => landedAtMs).sort((a, b) => a - b)
   const isReadAfterFault = ({endedAtMs = Infinity, value}: Operation): boolean => {
     const faultMs = times[partitionPoint(times, ms => ms < endedAtMs)] ?? Infinity
     return (lastReadMs.get(value) ?? 0) > faultMs
   }
-  const readBack = history.filter(one => isAcknowledged(one) && isReadAfterFault(one)).length
-  return {readBack, occasions: readBack + readHistory(history).lost}
+  const earlier = acknowledgedBetween(history, -Infinity, times.at(-1))
+  const readBack = earlier.filter(isReadAfterFault).length
+  return {readBack, occasions: Math.min(earlier.length, readBack + readHistory(history).lost)}
+}
+
+/** When each value was last read. */
+function lastReadsIn(history: readonly Operation[]): Map<string | undefined, number> {
+  const times = new Map<string | undefined, number>()
+  for (const {endedAtMs = 0, records = []} of history) for (const {value} of records) times.set(value, endedAtMs)
+  return times
 }

@@ -27,9 +27,10 @@ export const raftRules = defineCheck({
   evidence: [],
   judge: (e, about) => {
     const expected = 'no write breaks a rule'
-    if (offers(about.engine, 'simulated-disk')) return notApplicable('the writes to a simulated disk are not traced')
     if (e.recordings.length === 0)
-      return unknown({reason: 'no evidence', expected, seen: 'no recording', because: 'no writes were traced'})
+      return offers(about.engine, 'simulated-disk')
+        ? notApplicable('the writes to a simulated disk are not traced')
+        : unknown({reason: 'no evidence', expected, seen: 'no recording', because: 'no writes were traced'})
     const permissions = new Permissions(e, about)
     for (const recording of e.recordings) {
       const failure = withoutViolation.has(recording) ? undefined : failureIn(recording, e.changes, permissions)

@@ -12,6 +12,7 @@ import {limitWords, settingWarningWords} from '../../report/limit-words.ts'
 import {reachLines} from '../../report/reach.ts'
 import {STRICT_WORDS} from '../../report/run-work.ts'
 import {openWorkWords, suspectLine} from '../../report/text.ts'
+import {claimLines} from '../../report/tty.ts'
 import {acceptedList} from '../../run/accepted-file.ts'
 import {exploringJobsOf, parseShard} from '../../run/batch/schedule.ts'
 import {featureRows} from '../../run/explore/reach.ts'
@@ -119,6 +120,7 @@ export default class Explore extends BaseCommand {
       failFast: flags['fail-fast'],
       allowsPartial: flags['allow-partial'],
       isStrict: flags.strict,
+      waived: flags.waive,
       progress: text => {
         activity = `; ${text}`
       },
@@ -180,6 +182,8 @@ export default class Explore extends BaseCommand {
         terminalColumns(),
       ))
         this.verbatim(line)
+    const claims = {...conclusion, claims: search.claims, interrupted: runner.isInterrupted}
+    for (const line of claimLines(claims, {columns: terminalColumns()})) this.#print(line)
     const counts = `${totals(search)} in ${formatDuration(elapsedMs())}${runner.isInterrupted ? ' (interrupted)' : ''}`
     const limits = conclusion.result === 'fail' ? undefined : limitWords(search.limits)
     const open = conclusion.result === 'unknown' && conclusion.open.length > 0 && openWorkWords(conclusion)

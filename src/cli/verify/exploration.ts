@@ -39,6 +39,7 @@ export async function searchOfVerify(host: SearchHost): Promise<{runner: LabRunn
     runsMax: Number.POSITIVE_INFINITY,
     leaderChangesMin: REQUIRED_LEADER_CHANGES,
     failFast: flags['fail-fast'] === true,
+    waived: flags.waive,
     shrinkMs: SHARES.shrinking * forMs,
     replays: 0,
     reducesLossFirst: false,

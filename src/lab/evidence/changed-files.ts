@@ -11,10 +11,10 @@ export class ChangedFiles {
     this.#listings = new Map(nodes.filter(isDown).map(({dataDir, id}) => [id, listingOf(dataDir)]))
   }
 
-  hasChanged(nodes: readonly NodeView[]): boolean {
-    return nodes.some(node => {
+  changedAmong(nodes: readonly NodeView[]): NodeId[] {
+    return nodes.flatMap(node => {
       const listing = isDown(node) ? this.#listings.get(node.id) : undefined
-      return listing !== undefined && listing !== listingOf(node.dataDir)
+      return listing !== undefined && listing !== listingOf(node.dataDir) ? node.id : []
     })
   }
 }

@@ -5,16 +5,12 @@ import type {FaultRecord} from '../../checks/evidence.ts'
 
 type Hold = NonNullable<FaultRecord['heldSyncs']> & {event?: number}
 
-/** A time by which all nodes of the action had the fault. The action then went on to wait for an fsync. */
-export function heldSinceMs({did}: ActionResult, doneAtMs: number): number {
-  return doneAtMs - (did[0]?.afterMs ?? 0)
-}
-
 export class HeldSyncs {
   readonly #holds = new Map<NodeId, Hold>()
 
   began(result: ActionResult, doneAtMs: number): void {
-    const fromMs = heldSinceMs(result, doneAtMs)
+    // All nodes had the fault by then. The action then went on to wait for an fsync.
+    const fromMs = doneAtMs - (result.did[0]?.afterMs ?? 0)
     for (const {event, node, outcome} of result.did)
       this.#holds.set(node, {fromMs, wasHit: outcome === 'applied', event})
   }

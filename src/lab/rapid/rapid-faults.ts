@@ -82,8 +82,8 @@ export class RapidFaults {
   }
 
   /**
-   * Only those whose writes were read, if any can be. Otherwise more faults would not help: the claim of Raft's rules is
-   * then open or waived, or rests on the nodes' reports.
+   * Only those whose writes were read, if any can be. Otherwise more faults would not help: the claim of Raft's rules
+   * is then open or waived, or rests on the nodes' reports.
    */
   get #countedChanges(): number {
     const {claims, cluster, evidence} = this.#context

@@ -14,8 +14,8 @@ import {fail, type Judgement, pass, unknown} from '../../checks/verdict.ts'
 import type {Throttle} from '../../workloads/throttle.ts'
 import type {ClusterState, Condition, LabContext} from '../api.ts'
 import {hasExited, type LabCluster} from '../cluster.ts'
+import type {CatchUpOptions} from '../cluster-hooks.ts'
 import {described} from '../condition-info.ts'
-import type {CatchUpOptions} from '../conditions.ts'
 import {measureNodeCpu} from '../node-cpu.ts'
 import {exitWords} from '../unexpected-exits.ts'
 import {CATCHES_UP, RECOVERS} from './model.ts'
@@ -32,7 +32,7 @@ const UNLISTED_SHARE = 0.15
 const LEADERS_COMMIT_SHARE = 0.25
 
 /** A node that has used so much CPU time without advancing was not kept from it by a busy machine. */
-const ENOUGH_CPU_MS = 1_000
+const ENOUGH_CPU = {minMs: 1_000, shareOfLimit: 0.25}
 
 export interface CatchUpContext extends Pick<LabContext, 'now'> {
   cluster: LabCluster
@@ -72,12 +72,14 @@ export async function awaitCatchUp(
   const {cluster, found, now} = context
   const {nodes = cluster.nodes, withinMs = FAILOVERS * cluster.failoverTimeoutMs} = options
   const ids = nodes.map(({id}) => id)
-  const behind = new NodesBehind(context, ids)
-  const crashed = (): NodeId[] =>
-    cluster.snapshot().nodes.flatMap(node => (behind.nodes.includes(node.id) && hasExited(node) ? node.id : []))
+  const behind = new NodesBehind(context, ids, withinMs)
+  // An unexpected exit has a verdict of its own.
+  const exited = (): NodeId[] => context.exited().filter(id => behind.nodes.includes(id))
+  const haveAllExited = (): boolean =>
+    cluster.snapshot().nodes.every(node => !behind.nodes.includes(node.id) || hasExited(node))
   const awaited = `${nodeNames(ids)} to catch up`
   await cluster.seen(
-    described(state => behind.haveCaughtUp(state) || crashed().length > 0, {awaited}),
+    described(state => behind.haveCaughtUp(state) || exited().length > 0 || haveAllExited(), {awaited}),
     {withinMs},
   )
   const state = cluster.has('replica-state') ? 'caught up' : 'ready'
@@ -87,9 +89,7 @@ export async function awaitCatchUp(
     found(title, pass({expected, seen: `${state}: ${nodeNames(ids)}`, nodes: ids, occasions: ids.length}))
     return now()
   }
-  // An unexpected exit has a verdict of its own.
-  const exited = context.exited().filter(id => behind.nodes.includes(id))
-  if (exited.length > 0) found(title, unknown({expected, seen: exitWords(exited), ...dueTo('node exited')}))
+  if (exited().length > 0) found(title, unknown({expected, seen: exitWords(exited()), ...dueTo('node exited')}))
   else found(title, behind.judge(expected, behind.anomalies('the wait began')))
   return undefined
 }
@@ -100,9 +100,11 @@ class NodesBehind {
   readonly #context: CatchUpContext
   readonly #conditions: Map<NodeId, Condition<ClusterState>>
   readonly #cpuMsOf: (node: NodeId) => number
+  readonly #enoughCpuMs: number
 
-  constructor(context: CatchUpContext, ids: readonly NodeId[]) {
+  constructor(context: CatchUpContext, ids: readonly NodeId[], withinMs: number) {
     const {cluster, now} = context
+    this.#enoughCpuMs = Math.max(ENOUGH_CPU.minMs, ENOUGH_CPU.shareOfLimit * withinMs)
     this.#context = context
     this.beganMs = now()
     this.#conditions = new Map(cluster.nodes.filter(({id}) => ids.includes(id)).map(({id, caughtUp}) => [id, caughtUp]))
@@ -126,7 +128,7 @@ class NodesBehind {
   judge(expected: string, anomalies: readonly KnownAnomaly[]): Judgement {
     const failed = fail({expected, anomalies})
     const stuck = anomalies.filter(({facts}) => facts.stuckSince !== undefined).flatMap(({nodes}) => nodes)
-    if (stuck.some(node => this.#cpuMsOf(node) >= ENOUGH_CPU_MS)) return failed
+    if (stuck.some(node => this.#cpuMsOf(node) >= this.#enoughCpuMs)) return failed
     const busy = timeoutClock.describeBusySince(this.beganMs, stuck.length > 0 ? STARVED_PERCENT : undefined)
     return busy === undefined ? failed : excused(failed, 'busy machine', busy)
   }
@@ -145,7 +147,7 @@ class RecoveryWait {
     this.#context = context
     this.#withinMs = FAILOVERS * cluster.failoverTimeoutMs
     this.#stuck = cluster.nodes.map(({id}) => id).filter(id => !damaged.has(id))
-    this.#behind = new NodesBehind(context, this.#stuck)
+    this.#behind = new NodesBehind(context, this.#stuck, this.#withinMs)
     this.#listedAtMs = this.#behind.beganMs
   }
 

@@ -70,7 +70,7 @@ export class Exploration {
     if (!isStopped()) await this.#search.reduce(Math.max(0, endsAtMs + SHARES.shrinking * forMs - now()))
   }
 
-  /** The required work, and the runs that have failed or have no verdict. */
+  /** The required work, the runs that have failed or have no verdict, and the claims that they have left open. */
   get work(): WorkItem[] {
     const {coverage, error, space, work} = this.#search
     const reason = coverage.runs.failed > 0 ? 'after a failure' : 'out of time'
@@ -85,6 +85,7 @@ export class Exploration {
       ...work.flatMap(one =>
         one.kind === 'run' && one.result !== 'pass' ? {...one, name: `explore: ${one.name}`} : [],
       ),
+      ...work.filter(({kind}) => kind === 'claim'),
       ...(error === undefined ? [] : [{kind: 'run', name: 'explore', result: 'open', reason: 'no verdict'} as const]),
     ]
   }

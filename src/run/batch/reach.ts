@@ -231,6 +231,8 @@ function whyNothing(report: Report, {lacks}: TimedRuns): string | undefined {
 
 /** What this run has found out about the program. Only a suite that needs a power loss has tried to get one. */
 export function whyNoPowerLossIn(report: Report): string | undefined {
+  const claim = report.claims?.find(({id, reason}) => id === 'power-loss' && reason === 'not tested')
+  if (claim && report.counts.passed === 0) return claim.text
   return wasSkipped(report) ? verdictsOf(report).find(({lacks}) => lacks === 'power-loss')?.because : undefined
 }
 

@@ -3,12 +3,12 @@
 import {join} from 'node:path'
 import {conclude} from '../../checks/conclusion.ts'
 import {type DataLoss, worstLoss} from '../../checks/verdict.ts'
-import {workOf} from '../../checks/work-of-verdicts.ts'
 import {keepLogs} from '../../cluster/output/kept-logs.ts'
 import type {SupervisorClient} from '../../cluster/supervisor/client.ts'
 import {takeDown} from '../../cluster/supervisor/take-down.ts'
 import type {LabCluster} from '../../lab/cluster.ts'
 import type {CreatedTopics} from '../../lab/created-topics.ts'
+import {workOfRun} from '../../report/run-work.ts'
 import type {HostEnd} from '../hosting.ts'
 import type {HostedRun} from '../resolved-run.ts'
 import type {LabParts} from './parts.ts'
@@ -58,8 +58,10 @@ export function needsInspection(parts: LabParts, loss: DataLoss | undefined): bo
   return (result !== 'pass' && !isPartial) || hasLoss || run.keepAlways === true || signal.aborted
 }
 
-function conclusionOf({context, run}: LabParts): ReturnType<typeof conclude> {
-  return conclude([...workOf(context.verdicts), ...context.leftOpen], {
+function conclusionOf(parts: LabParts): ReturnType<typeof conclude> {
+  const {context, run} = parts
+  const work = workOfRun(context.verdicts, {leftOpen: context.leftOpen, claims: context.claimsAtEnd(parts)})
+  return conclude(work, {
     hasTimeLimit: run.request.for !== undefined || run.endsAtWallMs !== undefined,
     isShard: run.shard !== undefined,
   })

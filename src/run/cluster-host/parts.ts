@@ -9,7 +9,7 @@ import type {About} from '../../checks/evidence.ts'
 import {crashOf} from '../../checks/verdict.ts'
 import {knownFindingsOf} from '../../engines/findings/index.ts'
 import type {Lab} from '../../lab/api.ts'
-import type {ClusterHooks} from '../../lab/cluster.ts'
+import type {ClusterHooks} from '../../lab/cluster-hooks.ts'
 import {LabConformanceClient} from '../../lab/conformance.ts'
 import type {CreatedTopics} from '../../lab/created-topics.ts'
 import {Deadline} from '../../lab/deadline.ts'
@@ -152,7 +152,7 @@ export class LabParts {
       ...hooks,
       beforeAction: action => {
         const isExplained = faults.slice(recorded).some(changesFiles)
-        if (!isExplained && files.hasChanged(cluster.snapshot().nodes)) this.context.noticeUnrecordedDamage()
+        if (!isExplained) this.context.noticeUnrecordedDamage(files.changedAmong(cluster.snapshot().nodes))
         hooks.beforeAction?.(action)
       },
       afterAction: () => {
@@ -359,6 +359,7 @@ export class LabParts {
       // On an existing cluster, a failure is left in place for inspection.
       continueOnFailure: lab.about.continueOnFailure === true && !run.cluster,
       claims: this.opened.claims,
+      throttle: this.#throttle,
       limits: lab.about.continueOnFailure ? cluster.waits : undefined,
       only: run.only,
       isBrief: run.request.brief,

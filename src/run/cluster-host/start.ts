@@ -80,6 +80,8 @@ export async function openCluster(
   const rules = rulesUnder(run.request.promise, contract.rules)
   const inForce = await settingsInForce(snapshot, rules)
   const missingSyncSetting = lackedForSync(rules, inForce.values, inForce.release)
+  // The settings of a named cluster are known only now.
+  const promisesFsync = missingSyncSetting === undefined || promise === 'synced'
 
   const book = new EvidenceBook(timeOfRecord, () => timeoutClock.cpuWaits())
   const history = new HistoryFile(join(run.runDir, 'history.jsonl'), timeOfRecord)
@@ -96,15 +98,14 @@ export async function openCluster(
     powerLoss,
     fileSystem: run.request.fileSystem,
     syncsOnlyWith: powerLoss ? missingSyncSetting : undefined,
+    promisesFsync,
     inSyncMin: rules.acksFromIsr ? inForce.inSyncMin : undefined,
     codecs,
     killTraces,
   })
   const clients = await labClients(cluster)
-  // The settings of a named cluster are known only now.
-  const isPromised = missingSyncSetting === undefined || promise === 'synced'
   const obstacle =
-    isPromised || options.cluster.powerLossOptional || options.cluster.disk ? started.obstacle : undefined
+    promisesFsync || options.cluster.powerLossOptional || options.cluster.disk ? started.obstacle : undefined
   const noPowerLoss = started.whyNot ?? started.obstacle
   cluster.addLacks({...clients.unsupported, ...lacksOfSettings(inForce, rules), 'power-loss': noPowerLoss})
   // A run of some of the steps makes only the claims of those.

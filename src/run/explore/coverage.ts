@@ -4,6 +4,7 @@ import {type DataLoss, worstLoss} from '../../checks/verdict.ts'
 import {isFault} from '../../lab/schedule/model.ts'
 import {verdictsOf} from '../../report/report.ts'
 import {checkNameOf} from '../../workloads/calls/workload-check.ts'
+import {hasPassedChecks} from './claims.ts'
 import {kindOf} from './fault-kinds.ts'
 import {type Feature, featuresOf} from './features.ts'
 import type {RunResult} from './runner.ts'
@@ -41,7 +42,7 @@ export class Coverage {
   /** `last`: the run that decides the schedule, which is `first` or a repeat. */
   add(testCase: TestCase, first: RunResult, last: RunResult): void {
     const {incidents} = testCase
-    const outcome = last.failures.length > 0 ? 'failed' : last.report.result === 'pass' ? 'passed' : 'inconclusive'
+    const outcome = last.failures.length > 0 ? 'failed' : hasPassedChecks(last.report) ? 'passed' : 'inconclusive'
     const {report, states, steps} = outcome === 'passed' ? last : first
     this.runs.total++
     this.runs[outcome]++
@@ -67,7 +68,7 @@ export class Coverage {
       ...Object.fromEntries(BUILT_IN_WORKLOAD_NAMES.map(name => [name, checkNameOf(name)])),
     }))
       if (verdicts.some(v => v.check === check && !v.lacks)) count(this.workloads, name)
-    if (outcome === 'failed' || first.report.result === 'pass') return
+    if (outcome === 'failed' || hasPassedChecks(first.report)) return
     if (outcome === 'passed') this.runs.repeated++
     this.#addReason(first)
   }

@@ -34,6 +34,10 @@ export function needsLossyDisks(name: FaultName, has: (need: Need) => boolean): 
   return faultNamed(name).needs?.some(need => need === 'power-loss' || (need === 'disk' && !has(need))) ?? false
 }
 
+export function isPowerLoss(name: FaultName): boolean {
+  return faultNamed(name).needs?.includes('power-loss') ?? false
+}
+
 /** The type of a fault that hit this many nodes. */
 export function kindOf(step: ScheduleStep, nodes: number): string {
   if (step.do !== 'kill') return step.do

@@ -1,3 +1,4 @@
+import type {Claim, ClaimId} from '../../base/contracts/claims.ts'
 import type {Limit} from '../../base/contracts/limits.ts'
 import type {WorkItem} from '../../base/contracts/work.ts'
 import type {WorkloadName} from '../../base/contracts/workload-names.ts'
@@ -8,6 +9,7 @@ import {count} from '../../base/plural.ts'
 import {chance, type Random, SeededRandom} from '../../base/random.ts'
 import {mayBeSlowness} from '../../checks/timeouts.ts'
 import {incidentStepId} from '../../lab/schedule/model.ts'
+import {openClaims, waivedClaims} from '../../report/claim-table.ts'
 import {clockAdvice} from '../../report/clock-words.ts'
 import {distinctLimits} from '../../report/limits.ts'
 import {type Report, verdictsOf} from '../../report/report.ts'
@@ -15,9 +17,10 @@ import {type Concluded, concluded} from '../../report/run-work.ts'
 import {WORD} from '../../report/text.ts'
 import {ADJUST_EVERY_MS, JobLimit, type Jobs, loadMeter} from '../batch/job-limit.ts'
 import type {Shard} from '../batch/schedule.ts'
+import {hasPassedChecks, SearchClaims} from './claims.ts'
 import {Coverage} from './coverage.ts'
 import {describeFailure, needsRepetition} from './failures.ts'
-import {needsLossyDisks} from './fault-kinds.ts'
+import {isPowerLoss, needsLossyDisks} from './fault-kinds.ts'
 import type {Feature} from './features.ts'
 import type {ScheduleFinding} from './finding.ts'
 import {Findings, type FindingsOptions} from './findings.ts'
@@ -41,6 +44,7 @@ export interface SearchOptions extends FindingsOptions {
   runsMax: number
   shard: Shard
   failFast: boolean
+  waived?: readonly ClaimId[]
   allowsPartial?: boolean
   isStrict?: boolean
   /** A further run has yet to confirm this failure. */
@@ -75,6 +79,7 @@ export class Search {
   /** What the runs have shown as WARNING about the settings. */
   readonly #warnings = new Set<string>()
   #limits: Limit[] | undefined
+  readonly #claims: SearchClaims
   /** Of the runs for `leaderChangesMin`: what those in progress add, and whether all have passed. */
   #plannedChanges = 0
   #changesPass = true
@@ -87,6 +92,8 @@ export class Search {
     this.#runner = runner
     this.#o = options
     this.#space = options.space
+    this.#claims = new SearchClaims(options.waived)
+    if (options.space.whyNoPowerLoss) this.#claims.obstruct('power-loss', options.space.whyNoPowerLoss)
     this.#limit = new JobLimit(options.jobs)
     this.#findings = new Findings(runner, options, () => this.#limit.fitting)
   }
@@ -122,9 +129,14 @@ export class Search {
     return [...this.#warnings]
   }
 
+  /** The claims that are open or waived. */
+  get claims(): Claim[] {
+    return this.#claims.untested
+  }
+
   /** What the runs have not tested. */
   get limits(): Limit[] | undefined {
-    return this.#limits
+    return distinctLimits([...(this.#limits ?? []), ...waivedClaims(this.#claims.untested)])
   }
 
   /** `--for` and `--runs` both limit the search. A finding exits 1 even after Ctrl-C, which often ends a search. */
@@ -159,6 +171,7 @@ export class Search {
         ([nodes, detail]): WorkItem => ({kind: 'run', name: count(nodes, 'node'), ...notReached, detail}),
       ),
       ...this.missingFaults.map((name): WorkItem => ({kind: 'fault', name, ...notReached})),
+      ...openClaims(this.#claims.untested),
     ]
   }
 
@@ -266,9 +279,10 @@ export class Search {
     if (isLeftOpen || this.#withdrawsLossyDisks(testCase, first) || this.#withdrawsSize(testCase, first)) return false
     const result = await this.#confirmed(testCase, await this.#decided(testCase, first))
     this.coverage.add(testCase, first, result)
+    this.#claims.add(result.report)
     if (verdictsOf(result.report).some(({accepted}) => accepted)) this.accepted++
     this.#findings.record(this.coverage.runs.total, testCase, result)
-    return result.report.result === 'pass'
+    return hasPassedChecks(result.report)
   }
 
   /** Repeats a schedule, with its seed, until a run passes or has a failure. After a finding, that changes nothing. */
@@ -276,7 +290,7 @@ export class Search {
     let last = first
     this.#checkStarted(first)
     for (let repeats = 0; repeats < REPEATS_MAX; repeats++) {
-      const hasVerdict = last.report.result === 'pass' || last.failures.length > 0
+      const hasVerdict = this.#claims.isSettled(last.report) || last.failures.length > 0
       if (hasVerdict || this.findings.length > 0 || this.error !== undefined || this.#runner.isInterrupted) break
       const next = await this.#runner.run(untilLastStep(testCase, first.steps), first.report.seed, {
         keep: run => this.#keeps(run),
@@ -304,7 +318,7 @@ export class Search {
           inRealTime: true,
         })
     const failures = first.failures.filter(({anomaly}) => !mayBeSlowness(anomaly))
-    const isCleared = second?.report.result === 'pass' && failures.length === 0
+    const isCleared = second !== undefined && hasPassedChecks(second.report) && failures.length === 0
     return second && (isCleared || confirms(second)) ? second : {...first, failures}
   }
 
@@ -320,6 +334,7 @@ export class Search {
     if (faults.length === 0) return false
     const withdrawn = this.#space.faults.filter(kind => !faults.includes(kind))
     if (withdrawn.length > 0) this.#o.warn(`Continuing without ${withdrawn.join(', ')}. ${error.message}`)
+    if (this.#space.fsyncs && withdrawn.some(isPowerLoss)) this.#claims.obstruct('power-loss', error.message)
     const otherSizes = this.#space.otherSizes.map(other => ({
       ...other,
       faults: other.faults.filter(kind => !needsLossyDisks(kind, other.has)),

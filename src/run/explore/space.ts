@@ -24,6 +24,8 @@ export interface SearchSpace {
   failoverMs: number
   /** Acknowledged records are fsynced. */
   fsyncs: boolean
+  /** Why the default faults lack the power loss that would test that. */
+  whyNoPowerLoss?: string
   /** A partition can do without a majority of its replicas, as long as the metadata quorum is available. */
   hasIsr: boolean
   /** The layout is open: the engine has separate controllers, and the user has not chosen. */
@@ -108,6 +110,7 @@ function spaceOfSize(subject: Subject, nodes: number, faults: string, installed:
     replicas: Math.min(nodes, replicasMax),
     failoverMs: rules.leaderWithinMs,
     fsyncs,
+    whyNoPowerLoss: fsyncs && names.includes('default') ? lacks['power-loss'] : undefined,
     hasIsr: rules.acksFromIsr === true,
     mayAddController:
       contract.separateControllers === true && subject.options.controllers === undefined && nodes < maxNodesOf(subject),

@@ -79,9 +79,9 @@ export class RecordedCluster {
     return runCheck(raftRules, this.evidence, {...about, engine}, '')
   }
 
-  /** The first broken rule and its node, or `pass`. Any other result but a limit of the run is returned as it is. */
+  /** The first broken rule and its node, or else the result. A recording without a new entry counts as a pass. */
   outcome(rules?: object): string {
-    const {limit, result, story} = this.verdict(rules)
-    return story?.broken ? `n${story.broken.node} ${story.broken.rule}` : limit ? 'pass' : result
+    const {result, story} = this.verdict(rules)
+    return story?.broken ? `n${story.broken.node} ${story.broken.rule}` : result === 'not applicable' ? 'pass' : result
   }
 }

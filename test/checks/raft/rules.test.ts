@@ -4,8 +4,8 @@ import {RecordedCluster, runsOf} from './recorded-cluster.ts'
 
 const cluster = (nodes?: number) => new RecordedCluster(nodes)
 
-it('names a limit of the run if no write of an entry could be read', () => {
-  expect(cluster().elect([2, 3], 2).verdict()).toMatchObject({result: 'not applicable', limit: {id: 'raft-rules'}})
+it('passes nothing if no write of an entry could be read', () => {
+  expect(cluster().elect([2, 3], 2).verdict()).toMatchObject({result: 'not applicable'})
 })
 
 it('passes an election that overwrites an uncommitted entry', () => {

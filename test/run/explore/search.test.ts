@@ -2,8 +2,10 @@ import {once} from 'node:events'
 import {readdirSync, readFileSync, writeFileSync} from 'node:fs'
 import {join} from 'node:path'
 import {beforeEach, describe, expect, it} from 'vitest'
+import {untestedClaim} from '../../../src/checks/claims/index.ts'
 import {topicsAsRequested} from '../../../src/checks/definitions/topics.ts'
 import type {NumberedVerdict} from '../../../src/lab/results.ts'
+import {openClaims} from '../../../src/report/claim-table.ts'
 import {failuresOfRun} from '../../../src/run/explore/failures.ts'
 import {type Feature, featuresOf, withoutFeatures} from '../../../src/run/explore/features.ts'
 import type {Runner} from '../../../src/run/explore/runner.ts'
@@ -485,4 +487,36 @@ it.each([
   await searched(runner, {space, leaderChangesMin: 60, runsMax: runs + 2, shrinkMs: 0, replays: 0})
   const isRequired = ({incidents: [[step]]}: TestCase) => step.do === 'rapid' && step.leaderChanges === 20
   expect(runner.ran.map(isRequired)).toEqual([...Array(runs).fill(true), false, false])
+})
+
+describe('the claims of a search', () => {
+  const claim = untestedClaim('raft-rules', 'no tracer')
+  const withOpenClaim = {
+    ...reportWith([]),
+    result: 'unknown',
+    counts: {passed: 1},
+    claims: [claim],
+    open: openClaims([claim]),
+  }
+  const withoutTracer = {
+    ...reportWith([]),
+    result: 'unknown',
+    error: {code: 'CHRONIK_NOT_APPLICABLE', message: 'no ptrace'},
+  }
+  const claimsIn = ({conclusion}: Search) => conclusion.open?.filter(({kind}) => kind === 'claim').map(({name}) => name)
+
+  it('one that its runs leave open is open once, and only the first such run is repeated', async () => {
+    const runner = new FakeRunner(() => withOpenClaim as never)
+    const search = await searched(runner, {space: ONLY_PAUSES, runsMax: 5})
+    expect([search.conclusion.exitCode, claimsIn(search)]).toEqual([3, ["Raft's rules"]])
+    expect([search.coverage.runs.passed, runner.ran.length]).toEqual([5, 7])
+  })
+
+  it('a promised power loss that cannot be injected is open, unless it is waived', async () => {
+    const runner = () => new FakeRunner(testCase => (losesPower(testCase) ? (withoutTracer as never) : reportWith([])))
+    const search = await searched(runner())
+    expect([search.conclusion.exitCode, claimsIn(search)]).toEqual([3, ['power loss']])
+    const {conclusion, limits} = await searched(runner(), {waived: ['power-loss']})
+    expect([conclusion.exitCode, limits?.map(({id}) => id)]).toEqual([0, ['waived']])
+  })
 })

@@ -8,7 +8,7 @@ export default class DiskHold extends DiskFaultCommand {
   static override examples = ["chronik disk hold 2 --file '*.log'", 'chronik kill 2 --power-loss']
   static override flags = {
     ...DiskFaultCommand.flags,
-    on: Flags.string({options: ['sync', 'write'], summary: 'operation to hold (default: sync)'}),
+    on: Flags.string({options: ['sync', 'write'], default: 'sync', summary: 'operation to hold (default: sync)'}),
     'every-sync': Flags.boolean({
       exclusive: ['on'],
       summary: 'hold every fsync of unsynced data, and every write with O_DSYNC',
@@ -16,7 +16,7 @@ export default class DiskHold extends DiskFaultCommand {
   }
 
   protected execute(flags: Interfaces.InferredFlags<typeof DiskHold.flags>): Promise<ExitCode> {
-    const hold = flags.on === 'write' ? 'write' : 'sync'
+    const hold = flags.on as 'sync' | 'write'
     return this.inject(flags, 'hold', flags['every-sync'] ? {holdsSyncs: true} : {hold})
   }
 }

@@ -12,7 +12,7 @@ import {RunCommand} from '../../verify/run-command.ts'
 export default class VerifySession extends RunCommand {
   static override summary = 'Check the faults and the load of a running cluster so far, and write a report. Read-only.'
   static override description =
-    'A session begins with cluster up. Its writes are those of chronik load. The result is unknown without a fault or a load, and while a fault is in force or a node is down.'
+    'A session begins with cluster up. Its writes are those of chronik load and chronik produce. The result is unknown without a fault or an acknowledged write, and while a fault is in force or a node is down.'
   static override usage = '[-c NAME] [--promise NAME] [--accepted FILE] [--keep failed|always] [--out DIR]'
   static override examples = ['chronik verify session', 'chronik verify session -c staging --out ./failover']
   static override flags = {promise: runFlags.promise, accepted: runFlags.accepted, ...outputFlags}
