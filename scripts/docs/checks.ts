@@ -19,7 +19,7 @@ const HEADINGS: Record<EvidenceSource, string> = {
 
 export function checksPage(): string {
   return generatedPage('Suites and checks', [
-    'A suite or check is [n/a](verdicts.md#anomalies-and-findings) on a cluster that lacks a [capability](#capabilities) it needs.',
+    'A suite or check is [n/a](verdicts.md) on a cluster that lacks a [capability](#capabilities) it needs.',
     '## Suites',
     '`chronik verify ls --engine NAME` shows which of these apply to an engine. [How the suites work](internals/suites.md) has their methods.',
     table(
@@ -47,7 +47,7 @@ export function checksPage(): string {
       SIM_CHECKS.filter(({id}) => !CHECKS.has(id)).map(({id, holds}) => [code(id), prose(holds)]),
     ),
     '## Anomalies',
-    "A failure has `anomalies`, each with a `kind`, a `harm`, its `nodes` and its `facts`. Only a `timeout` can be [put down to a busy machine](verdicts.md). The workloads, the searches and `verify app` add kinds of their own. `broken-rule` is a broken rule of Raft, and `assertion` a lab's own assertion.",
+    "A failure has `anomalies`, each with a `kind`, a `harm`, its `nodes` and its `facts`. Only a `timeout` can be [put down to a busy machine](internals/required-work.md#evidence). The workloads, the searches and `verify app` add kinds of their own. `broken-rule` is a broken rule of Raft, and `assertion` a lab's own assertion.",
     table(
       ['Harm', 'Kinds'],
       ANOMALY_HARMS.map(harm => [
