@@ -305,6 +305,7 @@ function resultsOf(definition: Definition): Partial<Record<keyof Definition, z.Z
     snapshots: ITEMS,
     entries: ITEMS,
     entriesFrom: func,
+    isAffectedBy: func,
     records: ITEMS,
     hasChecksums: flag,
     files: ITEMS,

@@ -141,6 +141,18 @@ export interface DiskList<Item> extends Iterable<Item> {
   fromEnd?(): Iterable<Iterable<Item>>
 }
 
+/** What a file operation has done to one file or folder. A rename removes one name, and creates another. */
+export interface FileChange {
+  /** `create` may replace a file. `resize` is a truncation or an allocation. */
+  kind: 'create' | 'remove' | 'write' | 'resize'
+  /** The path, relative to the data directory. */
+  file: string
+  /** The first byte of a `write`, and otherwise 0. */
+  at: number
+  /** The length of a `write`, and otherwise 0. */
+  bytes: number
+}
+
 /** The lists are in file order. Each is iterated at most once, so they can be generators. */
 export interface DiskLog {
   /** The current term, vote (`null`: none) and commit index. Absent: none has been written yet. */
@@ -156,6 +168,12 @@ export interface DiskLog {
    * entry on, if one is given. It need not set `overwritten`, and gives snapshots as `SnapshotMarker`s.
    */
   entriesFrom?(position?: {file: string; at: number}): Iterable<DiskEntry | DiskMarker | DiskProblem>
+  /**
+   * Whether this change can alter `hardState`, `entries` or `snapshots`, if it is made after this reading. For Raft's
+   * rules, chronik then reads the log only after such a change, and once before it to check the earlier answers. If one
+   * was wrong, the rules are not applied to that round of faults. It must not read the files.
+   */
+  isAffectedBy?(change: FileChange): boolean
   /** The records of clients, if they are stored apart from the Raft log. */
   records?: DiskList<DiskRecord | DiskProblem>
   /** The reader verifies a checksum of each entry and record, and reports a wrong one as a problem. */

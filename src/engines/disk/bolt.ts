@@ -12,6 +12,7 @@ import type {FileReader} from '../../base/io/node/file-reader.ts'
 
 const HEADER = 16
 const META_BYTES = 64
+const CHECKSUM_AT = 56
 const MAGIC = 0xed0cdaed
 const BRANCH = 1
 const LEAF = 2
@@ -89,16 +90,18 @@ interface Subtree extends Bounds {
 
 /** The valid meta pages, the newest first. */
 export function metaPages(file: FileReader): Meta[] {
-  const valid = [0, ...PAGE_SIZES].flatMap(at => {
-    const meta = file.read(at + HEADER, META_BYTES)
-    if (meta.length < META_BYTES || meta.readUInt32LE(0) !== MAGIC) return []
-    if (meta.readBigUInt64LE(56) !== fnv1a(meta.subarray(0, 56))) return []
-    const pageSize = meta.readUInt32LE(8)
-    if (!PAGE_SIZES.includes(pageSize) || (at > 0 && at !== pageSize)) return []
-    const [freelist, pages, txid] = [32, 40, 48].map(field => uint64(meta, field))
-    return {pageSize, root: meta.subarray(16, 32), freelist, pages, txid}
-  })
-  return valid.sort((a, b) => b.txid - a.txid)
+  const first = metaAt(file, 0)
+  const second = (first ? [first.pageSize] : PAGE_SIZES).map(at => metaAt(file, at))
+  return [first, ...second].filter(meta => meta !== undefined).sort((a, b) => b.txid - a.txid)
+}
+
+function metaAt(file: FileReader, at: number): Meta | undefined {
+  const meta = file.read(at + HEADER, META_BYTES)
+  if (meta.length < META_BYTES || meta.readUInt32LE(0) !== MAGIC || !hasValidChecksum(meta)) return undefined
+  const pageSize = meta.readUInt32LE(8)
+  if (!PAGE_SIZES.includes(pageSize) || (at > 0 && at !== pageSize)) return undefined
+  const [freelist, pages, txid] = [32, 40, 48].map(field => uint64(meta, field))
+  return {pageSize, root: meta.subarray(16, 32), freelist, pages, txid}
 }
 
 /** One pass over the tree, with the checks of `bbolt check`. Its methods throw `BoltError`. */
@@ -256,9 +259,17 @@ function unreadable(page: number, what: string): BoltError {
 }
 
 function uint64(bytes: Buffer, at: number): number {
-  return Number(bytes.readBigUInt64LE(at))
+  return bytes.readUInt32LE(at + 4) * 2 ** 32 + bytes.readUInt32LE(at)
 }
 
-function fnv1a(bytes: Buffer): bigint {
-  return bytes.reduce((hash, byte) => BigInt.asUintN(64, (hash ^ BigInt(byte)) * 0x100000001b3n), 0xcbf29ce484222325n)
+/** FNV-1a in two halves of 32 bits, because BigInt is slow. Its prime is 2^40 + 0x1b3. */
+function hasValidChecksum(meta: Buffer): boolean {
+  let [high, low] = [0xcbf29ce4, 0x84222325]
+  for (let at = 0; at < CHECKSUM_AT; at++) {
+    low = (low ^ meta[at]) >>> 0
+    const product = low * 0x1b3
+    high = (high * 0x1b3 + (low << 8) + Math.floor(product / 2 ** 32)) >>> 0
+    low = product >>> 0
+  }
+  return meta.readUInt32LE(CHECKSUM_AT) === low && meta.readUInt32LE(CHECKSUM_AT + 4) === high
 }

@@ -14,17 +14,22 @@ import type {
   FilePosition,
 } from '../api.ts'
 import {DATA} from '../defined/node.ts'
+import type {ReadCache} from './read-cache.ts'
 import type {DecodedFile, DecodedHardState, DecodedItem, DecodedLog, DiskReader, Naming, Position} from './reader.ts'
 
 type Place = (position: FilePosition) => Position
 type Item = DiskEntry | DiskRecord | DiskMarker | DiskProblem
 type ListKind = 'Snapshot' | 'Entry' | 'Record'
 
-export function decodedWith(disk: (dir: string) => DiskState): (naming: Naming) => DiskReader {
+/** The `disk` function of an engine file gets no cache, and cannot return the further field. */
+type DiskFunction = (dir: string, cache?: ReadCache) => BuiltInState
+export type BuiltInState = DiskState & Pick<DecodedLog, 'isTrusted'>
+
+export function decodedWith(disk: DiskFunction): (naming: Naming) => DiskReader {
   return naming => {
-    const read = (path: string, folder: string, only: GroupName | undefined): DecodedLog[] => {
+    const read = (path: string, folder: string, only: GroupName | undefined, cache?: ReadCache): DecodedLog[] => {
       const dir = join(path, folder)
-      const state = disk(dir)
+      const state = disk(dir, cache)
       const logs: Array<[GroupName, DiskState]> = [[naming.metadataGroup, state]]
       for (const log of state.partitions ?? []) logs.push([groupName(log.topic, log.partition), log])
       const wanted = logs.filter(([group]) => only === undefined || group === only)
@@ -33,7 +38,7 @@ export function decodedWith(disk: (dir: string) => DiskState): (naming: Naming) 
     return {
       metadataGroup: naming.metadataGroup,
       recognises: path => hasLogs(() => disk(join(path, folderIn(path)))),
-      logsOfNode: (nodeDir, only) => read(nodeDir, DATA, only),
+      logsOfNode: (nodeDir, only, cache) => read(nodeDir, DATA, only, cache),
       logsAt: (path, only) => read(path, folderIn(path), only),
     }
   }
@@ -59,7 +64,7 @@ function hasLogs(read: () => DiskState): boolean {
 function decoded(
   naming: Naming,
   group: GroupName,
-  log: DiskState,
+  log: BuiltInState,
   {path, dir}: {path: string; dir: string},
 ): DecodedLog {
   const files = new Map<string, string>()
@@ -71,6 +76,8 @@ function decoded(
     }
     return {file: shown, at, bytes}
   }
+  const inDir = (file: string): string =>
+    `${path}/${file}`.startsWith(`${dir}/`) ? file.slice(dir.length - path.length) : relative(dir, resolve(path, file))
   const snapshots = log.snapshots && listOf(naming, 'Snapshot', log.snapshots, place)
   const entries = log.entries && listOf(naming, 'Entry', log.entries, place)
   const records = log.records && listOf(naming, 'Record', log.records, place)
@@ -111,6 +118,8 @@ function decoded(
         const items = log.entriesFrom?.(from && {file: resolve(path, from.file), at: from.at})
         return itemsOf(naming, 'Entry', items ?? [], place)
       }),
+    isTrusted: log.isTrusted,
+    isAffectedBy: log.isAffectedBy && (change => log.isAffectedBy?.({...change, file: inDir(change.file)}) !== false),
   }
 }
 

@@ -10,11 +10,13 @@ import type {
   DiskProblem,
   DiskRecord,
   DiskState,
+  FileChange,
   FilePosition,
   NextStart,
   NextStep,
 } from '../api.ts'
 import type {EvidenceReader} from './evidence-reader.ts'
+import type {ReadCache} from './read-cache.ts'
 import type {CheckedFile, Comparison} from './results.ts'
 
 export interface DiskReader<Log extends DecodedLog = DecodedLog> {
@@ -26,9 +28,9 @@ export interface DiskReader<Log extends DecodedLog = DecodedLog> {
   isNode?(path: string): boolean
   /**
    * The logs in a node's directory as chronik keeps it, or in a copy of that. Throws if the files cannot be
-   * decoded.
+   * decoded. Only a caller that knows every change of the directory may pass a `cache`.
    */
-  logsOfNode(nodeDir: string, only?: GroupName): Log[]
+  logsOfNode(nodeDir: string, only?: GroupName, cache?: ReadCache): Log[]
   /** The same for a path that a user has named: a node's directory, the broker's own, a part of that, or one file. */
   logsAt(path: string, only?: GroupName): Log[]
   /** `logsAt` also reads a folder with several nodes, and names the `owner` of each log. */
@@ -154,6 +156,10 @@ export interface DecodedLog extends LogDetails {
   hasChecksums?: boolean
   /** See `DiskLog.entriesFrom`. */
   entriesFrom?(position?: {file: string; at: number}): Iterable<DecodedItem>
+  /** See `DiskLog.isAffectedBy`. */
+  isAffectedBy?(change: FileChange): boolean
+  /** `isAffectedBy` is known to be right, so its answers are not checked by further readings. */
+  isTrusted?: boolean
 }
 
 /** What a reader may know about a log beyond the fields of a `disk` function. */

@@ -1,9 +1,11 @@
 // Reads a bolt file without its lock. A running node reuses a page two transactions after it has replaced it, so what
 // has been read counts only if no transaction has been committed meanwhile.
+import {fstatSync} from 'node:fs'
 import {FileReader, withFile} from '../../base/io/node/file-reader.ts'
 import {linkedFiles} from '../../base/io/node/linked-files.ts'
-import type {DiskFile} from '../api.ts'
+import type {DiskFile, FileChange} from '../api.ts'
 import {BoltError, BoltWalk, type Flaw, type Leaf, type Meta, metaPages, NO_FREELIST, type Pair} from '../disk/bolt.ts'
+import type {ReadCache} from '../disk/read-cache.ts'
 import {CANNOT_TELL, type Damage, raftWill, refusal} from './store.ts'
 
 /** Attempts in a row to read one leaf between two transactions. */
@@ -11,8 +13,8 @@ const ATTEMPTS_MAX = 2_000
 /** The position of the transaction id and the checksum in a meta page. */
 const TXID_AT = 64
 const TXID_BYTES = 16
-/** One read then gets a page with its header. */
-const WINDOW_BYTES = 4_096
+/** With the usual page size, one read then gets a page with its header, or both meta pages. */
+const WINDOW_BYTES = 4_096 + TXID_AT + TXID_BYTES
 
 export interface BoltLeaf extends Omit<Leaf, 'flaw'> {
   damage?: Damage
@@ -31,10 +33,19 @@ class Version {
   #flaw: Flaw | undefined
 
   static open(path: string): Version | undefined {
-    // The mark is older than everything else that is read, including the size of the file.
-    const mark = withFile(path, markOf)
-    const file = mark && FileReader.open(path, WINDOW_BYTES)
-    return file && new Version(path, file, mark)
+    const file = FileReader.open(path, WINDOW_BYTES)
+    if (!file) return undefined
+    let version: Version | undefined
+    try {
+      // The mark is older than everything else that is read, including the size of the file.
+      const mark = markOf(file)
+      file.refresh()
+      if (fstatSync(file.fd).size === file.size) version = new Version(path, file, mark)
+      const grown = version ? undefined : FileReader.open(path, WINDOW_BYTES)
+      return grown ? new Version(path, grown, mark) : version
+    } finally {
+      if (!version) file.close()
+    }
   }
 
   private constructor(path: string, file: FileReader, mark: Mark) {
@@ -183,6 +194,14 @@ export function bucketNames(path: string): string[] {
     if (buckets !== false) return Array.isArray(buckets) ? buckets.map(({key}) => `${key}`) : []
   }
   return []
+}
+
+/** A transaction writes only free pages, and takes effect when it then writes one of the two meta pages. */
+export function affectsBoltFile(path: string, {at, file, kind}: FileChange, cache: ReadCache): boolean {
+  if (file !== path) return false
+  if (kind !== 'write') return true
+  const pageSize = cache.ofNames(`page size of ${path}`, () => withFile(path, metaPages)?.at(0)?.pageSize)
+  return pageSize === undefined || at < 2 * pageSize
 }
 
 /** The checks of `bbolt check`. `content` says what the file holds. */

@@ -1,26 +1,34 @@
 // raft-boltdb. The bucket `logs` has each entry as a msgpack map, under its big-endian index. `conf` has the rest.
 import {EMPTY} from '../../base/bytes.ts'
 import type {Pair} from '../disk/bolt.ts'
-import {type BoltLeaf, checkPages, leavesOf} from './bolt-file.ts'
+import type {ReadCache} from '../disk/read-cache.ts'
+import {affectsBoltFile, type BoltLeaf, checkPages, leavesOf} from './bolt-file.ts'
 import {decodeFlatMap, isTime} from './msgpack.ts'
 import {readStableState} from './stable-state.ts'
 import {type Damage, entriesText, isCount, type LogItem, type LogStore, type RaftLog} from './store.ts'
 
 export const BOLT_BUCKETS = ['conf', 'logs']
 
-export function boltStore(path: string): LogStore {
+/** The values of the leaf that was read last, by their keys. */
+interface DecodedLeaf {
+  logs: Map<number | undefined, {value: Buffer; log: RaftLog | undefined}>
+}
+
+export function boltStore(path: string, cache: ReadCache): LogStore {
+  const previous = cache.always(`last leaf of ${path}`, (): DecodedLeaf => ({logs: new Map()}))
   return {
     path,
     hasChecksums: false,
     *parts(isReversed) {
       for (const leaf of leavesOf(path, 'logs', isReversed)) {
-        const items = leaf.pairs.map(pair => itemOf(path, pair))
+        const items = itemsOf(path, leaf.pairs, previous)
         yield leaf.damage ? [damageOf(leaf, leaf.damage), ...items] : items
       }
     },
     stableState: () => readStableState(path, 'conf', 'BE'),
     files: () => [checkPages(path, 'the store of raft-boltdb')],
     isLeftOver: () => false,
+    isAffectedBy: change => affectsBoltFile(path, change, cache),
   }
 }
 
@@ -30,9 +38,21 @@ function damageOf({from, to, lost}: BoltLeaf, damage: Damage): Damage {
   return {...damage, why: `${damage.why}, so ${entriesText(unreadable)} cannot be read`, unreadable}
 }
 
-function itemOf(file: string, {key, value, at}: Pair): LogItem {
+/** An append writes the last leaf anew, with mostly the same values. Those are not decoded again. */
+function itemsOf(file: string, pairs: readonly Pair[], previous: DecodedLeaf): LogItem[] {
+  const known = previous.logs
+  previous.logs = new Map()
+  return pairs.map(pair => {
+    const index = indexOf(pair.key)
+    const same = known.get(index)
+    const decoded = same?.value.equals(pair.value) ? same : {value: pair.value, log: decodeLog(pair.value)}
+    previous.logs.set(index, decoded)
+    return itemOf(file, pair, decoded.log)
+  })
+}
+
+function itemOf(file: string, {key, value, at}: Pair, log: RaftLog | undefined): LogItem {
   const index = indexOf(key)
-  const log = decodeLog(value)
   const bytes = value.length
   if (log && log.index === index)
     return {file, at, bytes, index, term: log.term, type: log.type, data: log.data, extensions: log.extensions}

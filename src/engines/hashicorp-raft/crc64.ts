@@ -1,9 +1,12 @@
 // CRC-64 with the ECMA polynomial, as Go's hash/crc64 computes it. Each 64-bit value is two 32-bit halves, and each
 // step takes 8 bytes, with one table for each.
+import {once} from '../../base/once.ts'
+
 const POLYNOMIAL = {high: 0xc96c5795, low: 0xd7870f42}
+const tables = once(makeTables)
 
 export function crc64(chunks: Iterable<Buffer>): Buffer {
-  const {H, L} = makeTables()
+  const {H, L} = tables()
   let [high, low] = [~0, ~0]
   for (const bytes of chunks) {
     const view = new DataView(bytes.buffer, bytes.byteOffset, bytes.length)

@@ -2,6 +2,7 @@
 import {basename, join} from 'node:path'
 import {linkedFiles} from '../../base/io/node/linked-files.ts'
 import type {DiskProblem} from '../api.ts'
+import {isAtOrBelow, type ReadCache} from '../disk/read-cache.ts'
 import {crc64} from './crc64.ts'
 import {
   chunksOf,
@@ -24,22 +25,24 @@ interface Checked extends SnapshotFolder {
 }
 
 /** With `only`, it has just the snapshot of that name, and does not say what the library will do. */
-export function fileSnapshots(dir: string, only?: string): SnapshotStore {
+export function fileSnapshots(dir: string, cache: ReadCache, only?: string): SnapshotStore {
   return {
-    list: () => metasOf(foldersIn(dir, only)),
+    list: () => cache.ofPath(dir, `list ${only}`, () => metasOf(foldersIn(dir, only))),
     check() {
-      const result = checkFolders(dir, only)
+      const result = cache.ofPath(dir, `check ${only}`, () => checkFolders(dir, only, cache))
       const items = result.items.map(item => ('problem' in item ? {...item, nextStart: undefined} : item))
       return only === undefined ? result : {...result, items}
     },
     files: () => [],
     isLeftOver: file => isUnfinished(dir, file),
+    isAffectedBy: ({file}) => isAtOrBelow(file, dir) && !isUnfinished(dir, file),
   }
 }
 
 /** `restoreSnapshot` tries the newest first, and fails if it has listed some and can open none. */
-function checkFolders(dir: string, only: string | undefined): CheckedSnapshots {
-  const all = settled(dir, () => foldersIn(dir, only).map(checked))
+function checkFolders(dir: string, only: string | undefined, cache: ReadCache): CheckedSnapshots {
+  const check = (folder: SnapshotFolder): Checked => cache.ofPath(folder.path, 'checked', () => checked(folder))
+  const all = settled(dir, () => foldersIn(dir, only).map(check))
   const newest = all.findLastIndex(({isUsable}) => isUsable)
   const restored = all[newest]?.meta
   const instead = restored ? `the older snapshot at index ${restored.index}` : 'no snapshot'

@@ -1,5 +1,5 @@
 import {type Program, programOf} from './commands.ts'
-import type {LogStore} from './store.ts'
+import type {LogItem, LogStore} from './store.ts'
 
 /** The items that are read in order to recognise the program. */
 const SAMPLE = 200
@@ -11,6 +11,13 @@ export interface LogEnd {
   /** Of the last entry that can be read. */
   term: number
   program?: Program
+}
+
+export function hasEntries(store: LogStore): boolean {
+  const isEntry = (item: LogItem): boolean =>
+    'problem' in item ? (item.unreadable?.to ?? 0) > 0 : !item.isTruncated && item.index > 0
+  for (const part of store.parts(true)) if (part.some(isEntry)) return true
+  return false
 }
 
 export function endOf(store: LogStore | undefined): LogEnd {

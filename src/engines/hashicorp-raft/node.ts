@@ -1,10 +1,11 @@
 import {join} from 'node:path'
 import {once} from '../../base/once.ts'
 import type {DiskEntry, DiskFile, DiskMarker, DiskProblem, NextStart} from '../api.ts'
+import type {ReadCache} from '../disk/read-cache.ts'
 import type {Program} from './commands.ts'
 import type {Layout} from './layout.ts'
 import {LogCheck, type Start} from './log-check.ts'
-import {endOf, type LogEnd} from './log-end.ts'
+import {endOf, hasEntries, type LogEnd} from './log-end.ts'
 import {ReplacedEntries} from './replaced.ts'
 import {
   CANNOT_TELL,
@@ -28,17 +29,19 @@ const PART_LENGTH = 1_000
 /** The stores of one node, and what follows from them together. Each fact is read when it is first needed. */
 export class RaftNode {
   readonly #layout: Layout
+  readonly #cache: ReadCache
   /** Known after one pass over the log. */
   #logProblems: Damage[] | undefined
 
-  constructor(layout: Layout) {
+  constructor(layout: Layout, cache: ReadCache) {
     this.#layout = layout
+    this.#cache = cache
   }
 
   /** A program may keep its log in one store, and its term in another. */
   readonly logStore = once((): LogStore | undefined => {
     const {stores} = this.#layout
-    return (stores.length > 1 && stores.find(store => endOf(store).index > 0)) || stores.at(0)
+    return (stores.length > 1 && stores.find(hasEntries)) || stores.at(0)
   })
 
   readonly stable = once((): StableState => stableStateOf(this.#layout.stores))
@@ -128,7 +131,7 @@ export class RaftNode {
   }
 
   #program(): Program | undefined {
-    return this.#layout.program ?? this.#end().program
+    return this.#layout.program ?? this.#cache.always('program', () => this.#end().program)
   }
 
   /** Without its `vault.db`, Vault does not start the library at all. */

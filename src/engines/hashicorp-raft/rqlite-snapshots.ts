@@ -7,19 +7,31 @@ import {withFile} from '../../base/io/node/file-reader.ts'
 import {linkedFiles} from '../../base/io/node/linked-files.ts'
 import {filesIn} from '../../base/io/node/live-files.ts'
 import type {DiskFile, DiskProblem} from '../api.ts'
+import {isAtOrBelow, type ReadCache} from '../disk/read-cache.ts'
 import {fieldOf} from './msgpack.ts'
-import {chunksOf, foldersIn, isFile, isUnfinished, jsonObjectIn, metasOf, snapshotOf} from './snapshot-folders.ts'
+import {
+  chunksOf,
+  foldersIn,
+  isFile,
+  isUnfinished,
+  jsonObjectIn,
+  META,
+  metasOf,
+  type SnapshotFolder,
+  snapshotOf,
+} from './snapshot-folders.ts'
 import {CANNOT_TELL, type SnapshotStore} from './store.ts'
 
 /** The newer format is first. */
 export const RQLITE_FOLDERS = ['wsnapshots', 'rsnapshots']
 const SQLITE_MAGIC = 'SQLite format 3\0'
 
-export function rqliteSnapshots(dir: string): SnapshotStore {
+export function rqliteSnapshots(dir: string, cache: ReadCache): SnapshotStore {
+  const listed = (): SnapshotFolder[] => cache.ofPath(dir, 'folders', () => foldersIn(dir))
   return {
-    list: () => metasOf(foldersIn(dir)),
+    list: () => metasOf(listed()),
     check() {
-      const folders = foldersIn(dir)
+      const folders = listed()
       // rqlite resumes an interrupted merge of its snapshots, which changes and removes their files.
       const isMerging = isFile(join(dir, 'REAP_PLAN'))
       const items = folders.flatMap(({path, meta, why}) => [
@@ -37,6 +49,7 @@ export function rqliteSnapshots(dir: string): SnapshotStore {
       return [{file: join(dir, 'REAP_PLAN'), problem: 'undecoded', why, nextStart: CANNOT_TELL}]
     },
     isLeftOver: file => isUnfinished(dir, file) || file.endsWith('.crc32'),
+    isAffectedBy: ({file}) => isAtOrBelow(file, dir) && basename(file) === META && !isUnfinished(dir, file),
   }
 }
 

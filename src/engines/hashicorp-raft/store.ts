@@ -1,5 +1,5 @@
 // What the log stores and the snapshot stores have in common.
-import type {DiskFile, DiskProblem, FilePosition, NextStart} from '../api.ts'
+import type {DiskFile, DiskProblem, FileChange, FilePosition, NextStart} from '../api.ts'
 
 /** The library's `raft.Log`. */
 export interface RaftLog {
@@ -47,6 +47,8 @@ export interface LogStore {
   files(): Array<DiskFile | Damage>
   /** Whether the store deletes this file when it is opened. */
   isLeftOver(file: string): boolean
+  /** Whether this write or resize can change its entries, term or vote. The path is absolute. */
+  isAffectedBy(change: FileChange): boolean
 }
 
 export interface Snapshot extends FilePosition {
@@ -71,6 +73,8 @@ export interface SnapshotStore {
   check(): CheckedSnapshots
   files(): Array<DiskFile | DiskProblem>
   isLeftOver(file: string): boolean
+  /** Whether this write or resize can change the result of `list` or `check`. The path is absolute. */
+  isAffectedBy(change: FileChange): boolean
 }
 
 export function raftWill(action: NextStart['action'], text: string): NextStart {

@@ -3,18 +3,21 @@
 import {dirname, join} from 'node:path'
 import {isWithin, linkedFiles} from '../../base/io/node/linked-files.ts'
 import {Message, unlessMalformed} from '../../protocol/protobuf-message.ts'
-import {checkPages, readBucket} from './bolt-file.ts'
+import type {ReadCache} from '../disk/read-cache.ts'
+import {affectsBoltFile, checkPages, readBucket} from './bolt-file.ts'
 import {CANNOT_TELL, type CheckedSnapshots, type Damage, type Snapshot, type SnapshotStore} from './store.ts'
 import {serversText} from './summaries.ts'
 
 export const VAULT_DB = 'vault.db'
 
-export function vaultSnapshots(file: string): SnapshotStore {
+export function vaultSnapshots(file: string, cache: ReadCache): SnapshotStore {
+  const check = (): CheckedSnapshots => cache.ofPath(file, 'state', () => readState(file))
   return {
-    list: () => [readState(file).restored ?? []].flat(),
-    check: () => readState(file),
+    list: () => [check().restored ?? []].flat(),
+    check,
     files: () => (readState(file).isUnknown ? [] : [checkPages(file, "Vault's encrypted data")]),
     isLeftOver: other => isWithin(other, join(dirname(file), 'raft/snapshots')),
+    isAffectedBy: change => affectsBoltFile(file, change, cache),
   }
 }
 

@@ -18,7 +18,7 @@ import {
   WORD,
 } from './wal-frames.ts'
 
-const BINARY_CODEC = 1
+export const BINARY_CODEC = 1
 /** One segment is in memory at a time. They have 64 MiB by default. */
 const SEGMENT_BYTES_MAX = 2 ** 31 - 1
 const INVALID_BATCHES_MAX = 100

@@ -4,11 +4,13 @@ import {withFile} from '../../base/io/node/file-reader.ts'
 import {filesIn} from '../../base/io/node/live-files.ts'
 import {once} from '../../base/once.ts'
 import {count} from '../../base/plural.ts'
-import {checkPages, readBucket} from './bolt-file.ts'
+import {NO_CACHE, type ReadCache} from '../disk/read-cache.ts'
+import {affectsBoltFile, checkPages, readBucket} from './bolt-file.ts'
 import {readStableState} from './stable-state.ts'
 import {CANNOT_TELL, type Damage, isCount, type LogItem, type LogStore, parseJson, raftWill, refusal} from './store.ts'
 import {HEADER_BYTES, headerOf} from './wal-frames.ts'
 import {readSegment, type SegmentInfo} from './wal-segment.ts'
+import {tailFromEnd} from './wal-tail.ts'
 
 export const WAL_META = 'wal-meta.db'
 export const WAL_BUCKETS = ['stable', 'wal-meta']
@@ -31,22 +33,30 @@ export function isSegment(file: string): boolean {
   return SEGMENT_NAME.test(basename(file)) || withFile(file, one => headerOf(one.read(0, HEADER_BYTES))) !== undefined
 }
 
-export function walStore(dir: string): LogStore {
+export function walStore(dir: string, cache: ReadCache): LogStore {
   const meta = join(dir, WAL_META)
   const listing = once(() => listingOf(dir))
+  const hasMeta = (): boolean => cache.ofNames(meta, () => filesIn(dir).includes(WAL_META))
   return {
     path: dir,
     hasChecksums: true,
     *parts(isReversed) {
-      const {segments, damage} = listingOf(dir)
+      const {segments, damage} = listingOf(dir, cache)
       if (damage && !isReversed) yield [damage]
-      for (const segment of isReversed ? segments.toReversed() : segments) yield settledItems(segment)
+      // `tailFromEnd` does not look for data after the first zeros, which damage can leave.
+      const followsTail = isReversed && cache !== NO_CACHE
+      for (const segment of isReversed ? segments.toReversed() : segments)
+        yield* (followsTail && tailFromEnd(segment, cache)) || [settledItems(segment)]
       if (damage && isReversed) yield [damage]
     },
-    stableState: () => (filesIn(dir).includes(WAL_META) ? readStableState(meta, 'stable', 'LE') : listing()),
+    stableState: () =>
+      hasMeta() ? cache.ofPath(meta, 'stable', () => readStableState(meta, 'stable', 'LE')) : listing(),
     files: () =>
       listing().damage ? [] : [checkPages(meta, `a list of ${count(listing().segments.length, 'segment')}`, false)],
     isLeftOver: file => dirname(file) === dir && isSegment(file) && !listing().segments.some(one => one.file === file),
+    isAffectedBy: change =>
+      affectsBoltFile(meta, change, cache) ||
+      (dirname(change.file) === dir && SEGMENT_NAME.test(basename(change.file))),
   }
 }
 
@@ -59,6 +69,7 @@ export function segmentStore(file: string): LogStore {
     stableState: () => ({}),
     files: () => [],
     isLeftOver: () => false,
+    isAffectedBy: () => true,
   }
 }
 
@@ -71,6 +82,7 @@ export function metaStore(file: string): LogStore {
     stableState: () => readStableState(file, 'stable', 'LE'),
     files: () => [readMeta(file).damage ?? checkPages(file, 'the list of segments of raft-wal', false)],
     isLeftOver: () => false,
+    isAffectedBy: () => true,
   }
 }
 
@@ -89,12 +101,14 @@ function listed(file: string): SegmentInfo | undefined {
   return listingOf(dirname(file)).segments.find(segment => segment.file === file)
 }
 
-function listingOf(dir: string): Listing {
+function listingOf(dir: string, cache = NO_CACHE): Listing {
   // The names are read first, because raft-wal lists a segment before it creates it.
-  const names = filesIn(dir)
+  const names = cache.ofNames(dir, () => filesIn(dir))
   const found = names.filter(name => SEGMENT_NAME.test(name)).map(name => namedSegment(join(dir, name)))
   const file = join(dir, WAL_META)
-  const {segments, nextId, damage} = names.includes(WAL_META) ? readMeta(file) : {segments: [], nextId: 0}
+  const {segments, nextId, damage} = names.includes(WAL_META)
+    ? cache.ofPath(file, 'segments', () => readMeta(file))
+    : {segments: [], nextId: 0}
   if (damage) return {segments: found, damage}
   const unknown = found.filter(({id = 0}) => id >= nextId)
   if (unknown.length === 0) return {segments}

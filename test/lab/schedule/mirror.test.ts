@@ -1,6 +1,6 @@
 import {mkdirSync, readdirSync, readFileSync, writeFileSync} from 'node:fs'
 import {join} from 'node:path'
-import {expect, it} from 'vitest'
+import {expect, it, onTestFinished} from 'vitest'
 import {Mirror} from '../../../src/lab/schedule/recording/mirror.ts'
 import {tempDir} from '../../helpers/temp-dir.ts'
 
@@ -14,6 +14,7 @@ function mirrorOf(...meanwhile: unknown[][]) {
   writeFileSync(join(root, 'node/log'), 'abc')
   const control = {traceBytes: 0, setRecordsData() {}, readFrom: () => ({end: 0, operations: meanwhile.shift() ?? []})}
   const mirror = new Mirror(join(root, 'node'), control as never, join(root, 'mirror'))
+  onTestFinished(() => mirror.end())
   mirror.begin()
   const files = () =>
     Object.fromEntries(readdirSync(mirror.dir).map(name => [name, readFileSync(join(mirror.dir, name), 'latin1')]))
@@ -33,6 +34,13 @@ it('repeats writes, truncations and replacements', () => {
   ]
   expect(operations.every(one => mirror.apply(one))).toBe(true)
   expect(files()).toEqual({log: 'abcd\0\0', state: 'term 2'})
+})
+
+it('writes to the new file after a name has been used again', () => {
+  const {mirror, files} = mirrorOf()
+  const operations = [write('log', 0, 'x'), operation('rename', 'log', {to: 'old'}), operation('create', 'log')]
+  for (const one of [...operations, write('log', 0, 'new')]) mirror.apply(one)
+  expect(files()).toEqual({log: 'new', old: 'xbc'})
 })
 
 it('cannot follow a power loss, or an operation on a file that it lacks', () => {

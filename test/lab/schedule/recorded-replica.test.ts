@@ -1,6 +1,6 @@
 import {appendFileSync, existsSync, mkdirSync, readFileSync, writeFileSync} from 'node:fs'
 import {join} from 'node:path'
-import {expect, it} from 'vitest'
+import {expect, it, onTestFinished} from 'vitest'
 import {TraceControl} from '../../../src/disk/tracer/control.ts'
 import {decodedWith} from '../../../src/engines/disk/decoded.ts'
 import {RecordedReplica} from '../../../src/lab/schedule/recording/recorded-replica.ts'
@@ -23,6 +23,7 @@ function recorded(records: object[], {readsEveryWrite = false, read = disk} = {}
   })({metadataGroup: 'g', nodeOf: Number})
   const options = {reader, group: 'g', readsEveryWrite}
   const replica = new RecordedReplica({node: 1, dataDir, journalDir}, join(root, 'mirror'), options)
+  onTestFinished(() => replica.mirror.end())
   replica.begin()
   const operations = records.map(record => {
     const [at, data] = [readFileSync(join(dataDir, path)).length, Buffer.from(`${JSON.stringify(record)}\n`)]
@@ -110,6 +111,45 @@ it('gives up a recording if entries turn up in a file whose writes it has ignore
     replica.read({operation, atMs: 0})
   }
   expect(replica.hasFollowedNode()).toBe(false)
+})
+
+/** A reader that answers `isAffectedBy` for the record of each write, by its position among `records`. */
+function answering(answer: (nth: number) => boolean, records: object[]): typeof disk {
+  const first = `{"term":1,"vote":1}\n${JSON.stringify(entry(0, 1))}\n`.length
+  const starts = records.map((_, nth) =>
+    records.slice(0, nth).reduce((at, one) => at + JSON.stringify(one).length + 1, first),
+  )
+  return dir => ({...disk(dir), isAffectedBy: ({at, file}) => file === 'log' && answer(starts.indexOf(at))})
+}
+
+const SAME_VOTE = {term: 1, vote: 1}
+const WITH_REPEATS = [SAME_VOTE, SAME_VOTE, SAME_VOTE, entry(1, 1), SAME_VOTE, {term: 2, vote: 2}, entry(2, 2)]
+
+it('reads only once in a series of operations that cannot affect the state', () => {
+  const read = answering(nth => WITH_REPEATS[nth] !== SAME_VOTE, WITH_REPEATS)
+  const [fast, plain] = [false, true].map(readsEveryWrite => recorded(WITH_REPEATS, {read, readsEveryWrite}))
+  expect([fast.writes, fast.isFollowed, fast.reads]).toEqual([plain.writes, true, plain.reads - 2])
+})
+
+it.each([3, 5, 6])('gives up a recording if the reader denies that write %i affects the state', denied => {
+  const read = answering(nth => WITH_REPEATS[nth] !== SAME_VOTE && nth !== denied, WITH_REPEATS)
+  const followed = [false, true].map(readsEveryWrite => recorded(WITH_REPEATS, {read, readsEveryWrite}).isFollowed)
+  expect(followed).toEqual([false, true])
+})
+
+it('gives up a recording if the reader changes its answer, so that a write is not checked', () => {
+  const asked = new Set<number>()
+  const records = [entry(1, 1), entry(2, 1)]
+  const read = answering(nth => asked.has(nth) || !asked.add(nth), records)
+  expect(recorded(records, {read}).isFollowed).toBe(false)
+})
+
+it('reads after an operation for which the reader throws', () => {
+  const read = answering(() => {
+    throw new Error('no answer')
+  }, WITH_REPEATS)
+  const {isFollowed, writes} = recorded(WITH_REPEATS, {read})
+  expect([writes, isFollowed]).toEqual([recorded(WITH_REPEATS).writes, true])
 })
 
 it('notices an entry that the node has written without a system call', () => {

@@ -1,6 +1,7 @@
 import {join, resolve} from 'node:path'
 import {once} from '../../../base/once.ts'
 import type {DiskEntry, DiskFile, DiskMarker, DiskProblem, DiskState, FilePosition} from '../../api.ts'
+import {NO_CACHE} from '../../disk/read-cache.ts'
 import {type Database, readDatabase} from './database.ts'
 import {isUnused, type Layout, layoutOf} from './layout.ts'
 import {type Member, readMember, readNames} from './member.ts'
@@ -35,8 +36,8 @@ type Item = DiskEntry | DiskMarker | DiskProblem
 const PART_LENGTH = 1_000
 
 /** Reads only the names of files, and the start of the WAL, until a field is used. */
-export function readDataDirectory(path: string): DiskState {
-  const layout = layoutOf(path)
+export function readDataDirectory(path: string, cache = NO_CACHE): DiskState {
+  const layout = cache.ofNames('layout', () => layoutOf(path))
   if (!layout) return readSingleFiles(resolve(path)) ?? {}
   const member = once(() => readMember(layout))
   const worded = (found: DiskProblem[]): DiskProblem[] =>

@@ -12,6 +12,8 @@ import {decodeEnvelope, type Envelope, type WalRecord} from './records.ts'
 const WORD = 8
 const SECTOR = 512
 const WINDOW = 1 << 20
+/** Few frames follow the place at which an earlier reading has ended. */
+const END_WINDOW = 1 << 14
 const ZEROS = Buffer.alloc(SECTOR)
 
 export interface SegmentDamage {
@@ -47,7 +49,7 @@ export function* scanSegments(paths: readonly string[]): Generator<Scanned> {
 /** The frames of each segment up to its first invalid one. The CRC of the frame at `from` is not checked again. */
 export function* framesFrom(paths: readonly string[], from?: FilePosition): Generator<Scanned> {
   for (const path of paths.filter(path => !from || path >= from.file)) {
-    const file = FileReader.open(path, WINDOW)
+    const file = FileReader.open(path, path === from?.file ? END_WINDOW : WINDOW)
     if (!file) continue
     try {
       let at = path === from?.file ? (from.at ?? 0) : 0

@@ -4,6 +4,7 @@ import {isWithin} from '../../../base/io/node/linked-files.ts'
 import {directoriesIn, filesIn} from '../../../base/io/node/live-files.ts'
 import {once} from '../../../base/once.ts'
 import type {DiskLog, DiskProblem, DiskState, LogAddress} from '../../api.ts'
+import {NO_CACHE} from '../../disk/read-cache.ts'
 import {type Peers, VERIFY_WHOLE} from '../../remedies/steps.ts'
 import {ACCOUNT, META_GROUP, partitionOf} from '../names.ts'
 import {readBackup} from './backup.ts'
@@ -39,18 +40,19 @@ interface Store {
 }
 
 /** `path`: the `store_dir`, its `jetstream` directory, one stream, group or file in it, or a stream's backup. */
-export function readStore(path: string): DiskState {
+export function readStore(path: string, cache = NO_CACHE): DiskState {
   const scope = resolve(path)
   const isWanted: FileFilter = file => `${file}/`.startsWith(`${scope}/`) || scope.startsWith(`${file}/`)
-  const root = directoriesIn(scope).includes('jetstream')
+  const root = cache.ofNames('is parent', () => directoriesIn(scope).includes('jetstream'))
     ? join(scope, 'jetstream')
     : (INSIDE_STORE.exec(scope)?.[1] ?? scope)
-  const groups = storesIn(root, '_js_')
-  const streams = storesIn(root, 'streams')
+  const groups = cache.ofNames('groups', () => storesIn(root, '_js_'))
+  const streams = cache.ofNames('streams', () => storesIn(root, 'streams'))
   if (groups.length + streams.length === 0) return readBackup(scope) ?? {partitions: []}
   const isClustered = groups.length > 0
   const meta = groups.find(({name}) => name === META_GROUP)
-  const assigned = meta ? assignmentsOf(meta.dir, new Set(groups.map(({name}) => name))) : []
+  const names = groups.map(({name}) => name)
+  const assigned = meta ? cache.ofPath(meta.dir, names.join('/'), () => assignmentsOf(meta.dir, new Set(names))) : []
   // A stream that is created again gets a new group. Its time of creation differs between replicas.
   const ids = new Map(assigned.map(({account = ACCOUNT, stream, group}) => [`${account}/${stream}`, group]))
   const addresses = new Map(assigned.map(({account, stream, group}) => [group, partitionOf(stream, account)]))

@@ -8,7 +8,9 @@ import type {StoredState} from '../../../checks/raft/recording.ts'
 import {runsAfter} from '../../../checks/raft/stored-log.ts'
 import {LogIndex} from '../../../cluster/replica-logs/read/log-index.ts'
 import {type EntryItem, type LogSource, sourceOf} from '../../../cluster/replica-logs/read/source.ts'
+import type {FileChange} from '../../../engines/api.ts'
 import {hardStateFound} from '../../../engines/disk/hard-state-found.ts'
+import type {ReadCache} from '../../../engines/disk/read-cache.ts'
 import type {DecodedHardState, DecodedItem, DecodedLog, DiskReader, Position} from '../../../engines/disk/reader.ts'
 
 /** An entry, or a batch of them. Its file is relative to the directory. */
@@ -26,6 +28,7 @@ export class StoredStateReader {
   readonly #reader: DiskReader
   readonly #dir: string
   readonly #group: GroupName
+  readonly #cache: ReadCache | undefined
   readonly #index = new LogIndex()
   /** The folders in which the log or its HardState has been found, relative to the directory. */
   readonly #folders = new Set<string>()
@@ -33,14 +36,30 @@ export class StoredStateReader {
   /** The newest HardState among the entries. */
   #marker: DecodedHardState | undefined
   #last: StoredState | undefined
+  #answers: Pick<DecodedLog, 'isAffectedBy' | 'isTrusted'> = {}
 
-  constructor(reader: DiskReader, dir: string, group: GroupName) {
+  constructor(reader: DiskReader, dir: string, group: GroupName, cache?: ReadCache) {
     this.#reader = reader
     this.#dir = dir
     this.#group = group
+    this.#cache = cache
   }
 
-  /** Whether a change of this file can change the state. */
+  /** The reader's own answer, as of its last reading. Undefined if it gives none. */
+  isAffectedBy(changes: readonly FileChange[]): boolean | undefined {
+    const {isAffectedBy} = this.#answers
+    try {
+      return isAffectedBy && changes.some(isAffectedBy)
+    } catch {
+      return true
+    }
+  }
+
+  get isTrusted(): boolean {
+    return this.#answers.isTrusted === true
+  }
+
+  /** Whether this file is in a folder of the log. */
   dependsOn(path: string): boolean {
     return [...this.#folders].some(folder => folder === '.' || `${path}/`.startsWith(`${folder}/`))
   }
@@ -60,8 +79,9 @@ export class StoredStateReader {
   }
 
   #read(): StateReading | undefined {
-    const log = this.#reader.logsOfNode(this.#dir, this.#group).find(({group}) => group === this.#group)
+    const log = this.#reader.logsOfNode(this.#dir, this.#group, this.#cache).find(({group}) => group === this.#group)
     if (!log) return undefined
+    this.#answers = {isAffectedBy: log.isAffectedBy, isTrusted: log.isTrusted}
     const newEntries: FoundEntry[] = []
     const end = this.#changedEndOf(log)
     const source = sourceOf(this.#dir, log, end && [...(log.snapshots ?? []), ...end])
