@@ -1,6 +1,6 @@
 import {appendFileSync, existsSync, mkdirSync, readFileSync, writeFileSync} from 'node:fs'
 import {join} from 'node:path'
-import {expect, it, onTestFinished} from 'vitest'
+import {expect, it, onTestFinished, vi} from 'vitest'
 import {TraceControl} from '../../../src/disk/tracer/control.ts'
 import {decodedWith} from '../../../src/engines/disk/decoded.ts'
 import {RecordedReplica} from '../../../src/lab/schedule/recording/recorded-replica.ts'
@@ -25,11 +25,7 @@ function recorded(records: object[], {readsEveryWrite = false, read = disk} = {}
   const replica = new RecordedReplica({node: 1, dataDir, journalDir}, join(root, 'mirror'), options)
   onTestFinished(() => replica.mirror.end())
   replica.begin()
-  const operations = records.map(record => {
-    const [at, data] = [readFileSync(join(dataDir, path)).length, Buffer.from(`${JSON.stringify(record)}\n`)]
-    appendFileSync(join(dataDir, path), data)
-    return {kind: 'write', path, to: '', at, length: data.length, data} as never
-  })
+  const operations = records.map(record => append(join(dataDir, path), record))
   replica.readNode()
   const writes = operations.flatMap((operation, atMs) => {
     replica.mirror.apply(operation)
@@ -150,6 +146,39 @@ it('reads after an operation for which the reader throws', () => {
   }, WITH_REPEATS)
   const {isFollowed, writes} = recorded(WITH_REPEATS, {read})
   expect([writes, isFollowed]).toEqual([recorded(WITH_REPEATS).writes, true])
+})
+
+/** Appends a record to the node's log, and returns that write. */
+function append(log: string, record: object) {
+  const [at, data] = [readFileSync(log).length, Buffer.from(`${JSON.stringify(record)}\n`)]
+  appendFileSync(log, data)
+  return {kind: 'write', path: 'data/log', to: '', at, length: data.length, data} as never
+}
+
+it('follows a node that replaces its last entry right after it was read', () => {
+  const {log, replica} = recorded(APPENDS)
+  const operations = [append(log, entry(6, 1))]
+  replica.readNode()
+  operations.push(append(log, {term: 2, vote: 2}), append(log, entry(6, 2)))
+  for (const operation of operations) {
+    replica.mirror.apply(operation)
+    replica.read({operation, atMs: 0})
+  }
+  expect(replica.hasFollowedNode()).toBe(true)
+})
+
+it.each([
+  [entry(6, 1), true],
+  [SAME_VOTE, false],
+])('looks for the last entry of a node among the operations that are traced later: %j', (traced, isFollowed) => {
+  const {log, replica} = recorded(APPENDS)
+  const [before, operation] = [readFileSync(log), append(log, traced)]
+  if (!isFollowed) append(log, entry(6, 1))
+  replica.readNode()
+  vi.spyOn(TraceControl.prototype, 'readFrom').mockReturnValue({operations: [operation], failedCalls: [], end: 1})
+  expect(replica.hasFollowedNode()).toBe(isFollowed)
+  // The operation belongs to the next recording.
+  expect(readFileSync(join(replica.mirror.dir, 'data/log'))).toEqual(before)
 })
 
 it('notices an entry that the node has written without a system call', () => {

@@ -93,6 +93,27 @@ export class Mirror {
     return operations
   }
 
+  /**
+   * Applies the next `count` changes of the trace to a temporary copy, and yields its directory after each one. They
+   * stay in the trace for `takeOperations`.
+   */
+  *ahead(count: number): Generator<string> {
+    const later = this.#position === undefined ? [] : this.#control.readFrom(this.#position).operations
+    const changes = later.filter(changesFiles).slice(0, count)
+    if (changes.length === 0) return
+    const copy = new Mirror(this.dir, this.#control, `${this.dir}.ahead`)
+    try {
+      if (!succeeds(() => copySparseTree(this.dir, copy.dir))) return
+      for (const operation of changes) {
+        if (!copy.apply(operation)) return
+        yield copy.dir
+      }
+    } finally {
+      copy.#close()
+      fs.rmSync(copy.dir, {recursive: true, force: true})
+    }
+  }
+
   /** The trace lacks an operation. */
   get isIncomplete(): boolean {
     return this.#control.whyIncomplete !== undefined

@@ -13,6 +13,8 @@ import {type FoundEntry, type StateReading, StoredStateReader} from './stored-st
 
 /** A program may need several operations to get from one valid state to the next. */
 const UNREADABLE_MAX = 32
+/** So many threads of a node may be within a file operation at once. */
+const IN_PROGRESS_MAX = 8
 
 export interface TracedNode {
   node: NodeId
@@ -46,6 +48,8 @@ export class RecordedReplica {
   #state: StoredState | undefined
   /** What the node's own disk had at the end of the recording. */
   #onNode: StoredState | undefined
+  /** A state of the mirror has had the last entry of that. A running node may have replaced it right afterwards. */
+  #hasReachedNode = false
   #appended = new AppendedEntries([])
   /** The last write was taken for an append, and the log was not read after it. */
   #isInferred = false
@@ -92,6 +96,7 @@ export class RecordedReplica {
   readNode(): void {
     const {newEntries = [], state} = this.#ofNode.read() ?? {}
     this.#onNode = state
+    this.#hasReachedNode = this.#hasLastEntryOfNode(this.#state)
     this.#appended = new AppendedEntries(this.#infersAppends ? newEntries : [])
   }
 
@@ -124,6 +129,7 @@ export class RecordedReplica {
     // The change may have been made by any operation since the last state that could be read.
     const [atMs] = this.#pendingMs.splice(0)
     this.#state = state
+    this.#hasReachedNode ||= this.#hasLastEntryOfNode(state)
     const {snapshot, term, vote} = state
     const change = changeOf(before, state)
     if (!change) return undefined
@@ -145,8 +151,20 @@ export class RecordedReplica {
     const [state, onNode] = [this.#ofMirror.read()?.state, this.#onNode]
     this.#state = state
     if (!onNode || !state || !isSame(state, cached) || this.#isAmbiguous || this.mirror.isIncomplete) return false
-    const last = lastEntryOf(onNode)
-    return state.term >= onNode.term && (!last || holds(state, last) !== false)
+    const last = this.#hasReachedNode ? undefined : lastEntryOf(onNode)
+    const accountsForNode = (one: StoredState | undefined): boolean =>
+      one !== undefined && one.term >= onNode.term && (!last || holds(one, last) !== false)
+    if (accountsForNode(state)) return true
+    // A write shows in the node's files before the tracer has recorded it.
+    const {group, reader} = this.#options
+    for (const dir of this.mirror.ahead(IN_PROGRESS_MAX))
+      if (accountsForNode(new StoredStateReader(reader, dir, group).read()?.state)) return true
+    return false
+  }
+
+  #hasLastEntryOfNode(state: StoredState | undefined): boolean {
+    const last = this.#onNode && lastEntryOf(this.#onNode)
+    return state !== undefined && last !== undefined && holds(state, last) === true
   }
 
   /** Whether the state is taken to be the same after this operation. */
