@@ -44,9 +44,9 @@ export function walStore(dir: string, cache: ReadCache): LogStore {
       const {segments, damage} = listingOf(dir, cache)
       if (damage && !isReversed) yield [damage]
       // `tailFromEnd` does not look for data after the first zeros, which damage can leave.
-      const followsTail = isReversed && cache !== NO_CACHE
+      const isFollowed = isReversed && cache !== NO_CACHE
       for (const segment of isReversed ? segments.toReversed() : segments)
-        yield* (followsTail && tailFromEnd(segment, cache)) || [settledItems(segment)]
+        yield* isFollowed ? (tailFromEnd(segment, cache) ?? [keptItems(segment, cache)]) : [settledItems(segment)]
       if (damage && isReversed) yield [damage]
     },
     stableState: () =>
@@ -95,6 +95,13 @@ function settledItems(segment: SegmentInfo, attempt = 1): LogItem[] {
   if (damage || JSON.stringify(now) === JSON.stringify(segment)) return items
   if (!now) return []
   return attempt < ATTEMPTS_MAX ? settledItems(now, attempt + 1) : items
+}
+
+/** A segment that a truncation has sealed is mostly zeros, so only copies of its entries are kept. */
+function keptItems(segment: SegmentInfo, cache: ReadCache): LogItem[] {
+  const copied = (item: LogItem): LogItem =>
+    'problem' in item ? item : {...item, data: Buffer.from(item.data), extensions: Buffer.from(item.extensions)}
+  return cache.ofPath(segment.file, JSON.stringify(segment), () => settledItems(segment).map(copied))
 }
 
 function listed(file: string): SegmentInfo | undefined {
