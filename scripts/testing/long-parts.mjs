@@ -39,6 +39,10 @@ export const PARTS = {
     minutes: 9,
     records: true,
   },
+  claims: {
+    about: 'no broken promise passes and no correct server fails, for all pairs of command, engine field and obstacle',
+    minutes: 10,
+  },
   'crash-bugs': {
     about: 'the crash search finds planted bugs, and its model agrees with ext4 and XFS',
     minutes: 6,
