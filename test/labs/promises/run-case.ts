@@ -41,6 +41,7 @@ function writeEngine(drawn: Case, dir: string): void {
   const options = {
     fields: fieldsOf(drawn),
     usesDsync: server === 'O_DSYNC',
+    usesProxies: obstacle === 'no-tracer' || obstacle === 'daemon',
     ...(obstacle === 'data-outside' && {dataDir: join(dir, 'data')}),
     ...(obstacle === 'fsync-outside' && {auditFile: join(dir, 'audit')}),
     ...(obstacle === 'foreign-file' && {foreignFile: 'key'}),

@@ -12,6 +12,8 @@ export interface Variant {
   fields: readonly Field[]
   usesDsync?: boolean
   auditFile?: string
+  /** The nodes connect to the proxies of their peers. Network faults need that if nothing can intercept connections. */
+  usesProxies?: boolean
   /** The nodes keep their data below this directory, and not in `node.dir`. */
   dataDir?: string
   /** `ready` writes a file of this name into `node.dir`. It runs in chronik's process, which is not traced. */
@@ -22,7 +24,8 @@ export interface Variant {
 
 type Query = Parameters<typeof state>
 
-export function variant({auditFile, daemonSocket, dataDir, fields, foreignFile, usesDsync}: Variant): EngineDefinition {
+export function variant(options: Variant): EngineDefinition {
+  const {auditFile, daemonSocket, dataDir, fields, foreignFile, usesDsync, usesProxies} = options
   const base = raftServer({}, {auditFile, usesDsync})
   const has = (field: Field): boolean => fields.includes(field)
   return {
@@ -30,7 +33,8 @@ export function variant({auditFile, daemonSocket, dataDir, fields, foreignFile, 
     async command(node) {
       const dir = dataDir ? join(dataDir, `n${node.number}`) : node.dir
       if (dataDir) mkdirSync(dir, {recursive: true})
-      const command = await base.command({...node, dir})
+      const peers = usesProxies ? node.peers.map(peer => ({...peer, listen: peer.advertise})) : node.peers
+      const command = await base.command({...node, dir, peers})
       return daemonSocket ? [process.execPath, './daemon-client.mjs', daemonSocket, ...command] : command
     },
     skipsIdleTime: has('skipsIdleTime'),
