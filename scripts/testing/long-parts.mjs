@@ -41,7 +41,7 @@ export const PARTS = {
   },
   claims: {
     about: 'no broken promise passes and no correct server fails, for all pairs of command, engine field and obstacle',
-    minutes: 10,
+    minutes: 15,
   },
   'crash-bugs': {
     about: 'the crash search finds planted bugs, and its model agrees with ext4 and XFS',

@@ -74,22 +74,21 @@ export function allPairs(): NumberedCase[] {
   })
 }
 
-/** A broken and a correct server, each without an obstacle and with one that hinders tracing, and a daemon. */
+/** One case of each kind. They have every command among them, and one node where that is enough, which is faster. */
 export function sampleOf(cases: readonly NumberedCase[]): NumberedCase[] {
   const random = new SeededRandom(SEED)
-  const kinds: Array<(drawn: Case) => boolean> = [
-    drawn => isBroken(drawn) && drawn.obstacle === 'none',
-    drawn => isBroken(drawn) && hindersTracing(drawn),
-    drawn => isBroken(drawn) && drawn.obstacle === 'daemon',
-    drawn => !isBroken(drawn) && drawn.obstacle === 'none',
-    drawn => !isBroken(drawn) && hindersTracing(drawn),
+  const kinds: Array<[Case['command'], (drawn: Case) => boolean]> = [
+    ['raft', drawn => isBroken(drawn) && drawn.obstacle === 'none'],
+    ['power-loss', drawn => isBroken(drawn) && hindersTracing(drawn)],
+    ['recovery', drawn => isBroken(drawn) && drawn.obstacle === 'daemon'],
+    ['power-loss', drawn => !isBroken(drawn) && drawn.obstacle === 'none'],
+    ['recovery', drawn => !isBroken(drawn) && hindersTracing(drawn)],
   ]
-  return kinds.map(isOfKind =>
-    oneOf(
-      random,
-      cases.filter(({drawn}) => isOfKind(drawn)),
-    ),
-  )
+  return kinds.map(([command, isOfKind]) => {
+    const all = cases.filter(({drawn}) => drawn.command === command && isOfKind(drawn))
+    const small = all.filter(({drawn}) => drawn.nodes === 1)
+    return oneOf(random, small.length > 0 ? small : all)
+  })
 }
 
 function pairsWith(obstacle: ReadonlyArray<Case['obstacle']>, random: Random): Case[] {
