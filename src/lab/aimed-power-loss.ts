@@ -17,17 +17,23 @@ const BURST_WRITES = 3
 export interface PowerLossContext {
   cluster: Cluster
   load: Pick<Load, 'acknowledged' | 'burst' | 'group'>
-  throttle: Pick<Throttle, 'isSuspended'>
+  throttle: Pick<Throttle, 'isSuspended' | 'allowsOnlyWrites' | 'callsInFlight'>
   evidence: Pick<Evidence, 'history'>
   now(): number
 }
 
 /** Cuts the power of all nodes while their fsyncs are held. Returns the nodes that may have fsynced a lost write. */
 export async function cutPowerWithHeldSyncs(context: PowerLossContext): Promise<NodeId[]> {
-  const {cluster} = context
-  const synced = cluster.has('disk') ? await holdAllSyncs(context) : []
-  await cluster.act({do: 'kill', who: {role: 'all'}, powerLoss: true, losesAll: true, timeoutMs: 0})
-  return synced
+  const {cluster, throttle} = context
+  // The call of another workload could get the only early acknowledgement, and then be overwritten.
+  throttle.allowsOnlyWrites = true
+  try {
+    const synced = cluster.has('disk') ? await holdAllSyncs(context) : []
+    await cluster.act({do: 'kill', who: {role: 'all'}, powerLoss: true, losesAll: true, timeoutMs: 0})
+    return synced
+  } finally {
+    throttle.allowsOnlyWrites = false
+  }
 }
 
 /**
@@ -35,21 +41,22 @@ export async function cutPowerWithHeldSyncs(context: PowerLossContext): Promise<
  * leader. If one of them has acknowledged a write, it returns the other nodes.
  */
 async function holdAllSyncs(context: PowerLossContext): Promise<NodeId[]> {
-  const {cluster} = context
+  const {cluster, evidence, throttle} = context
   const all = cluster.nodes.map(({id}) => id)
+  await awaitWrites(context)
+  await timeoutClock.until(() => throttle.callsInFlight === 0, waitingFor(evidence.history))
   for (const role of ['leader', 'follower'] as const) {
     const minority = await minorityWith(role, context)
     if (minority.length === 0) break
     const majority = all.filter(id => !minority.includes(id))
-    await awaitWrites(context)
     const {faults, wasAcknowledged} = await holdSyncs(majority, context)
     if (wasAcknowledged) {
       await holdSyncs(minority, context)
       return minority
     }
     await cluster.act({do: 'heal', faults})
+    await awaitWrites(context)
   }
-  await awaitWrites(context)
   await holdSyncs(all, context)
   return []
 }
@@ -80,7 +87,7 @@ async function holdSyncs(
 ): Promise<{faults: string[]; wasAcknowledged: boolean}> {
   const {evidence, load, now, throttle} = context
   const {history} = evidence
-  const within = {withinMs: acknowledgementLimitMs(history), everyMs: POLL_MS}
+  const within = waitingFor(history)
   throttle.isSuspended = true
   await timeoutClock.until(() => !history.some(one => isSingleWrite(one) && one.result === 'open'), within)
   const {holding} = await beginHold(nodes, context).finally(() => {
@@ -104,17 +111,22 @@ async function beginHold(nodes: NodeId[], {cluster}: PowerLossContext): Promise<
   holding.then(end, end)
   const isHeld = (node: NodeId): boolean =>
     (cluster.snapshot().faults ?? []).some(fault => fault.kind === 'disk' && fault.nodes.includes(node))
-  await cluster.seen(() => hasEnded || nodes.every(isHeld), {withinMs: cluster.failoverTimeoutMs})
+  await timeoutClock.until(() => hasEnded || nodes.every(isHeld), {
+    withinMs: cluster.failoverTimeoutMs,
+    everyMs: POLL_MS,
+  })
   return {holding}
 }
 
-function acknowledgementLimitMs(history: readonly Operation[]): number {
+/** The limits of a wait for an acknowledgement. */
+function waitingFor(history: readonly Operation[]): {withinMs: number; everyMs: number} {
   const {latencies, maxMs, minMs, writes} = ACKNOWLEDGEMENT
   const times = acknowledgedBetween(history.filter(isSingleWrite), -Infinity)
     .slice(-writes)
     .map(({endedAtMs = 0, invokedAtMs}) => endedAtMs - invokedAtMs)
     .sort((a, b) => a - b)
-  return Math.min(maxMs, Math.max(minMs, latencies * (times[times.length >> 1] ?? 0)))
+  const medianMs = times[times.length >> 1] ?? 0
+  return {withinMs: Math.min(maxMs, Math.max(minMs, latencies * medianMs)), everyMs: POLL_MS}
 }
 
 /** The write of a transaction ends only with its commit. */

@@ -482,7 +482,8 @@ export class LabCluster implements Cluster {
       if (starts) await this.#observer.recordPartialStart(before, atMs)
       throw error
     })
-    await this.#observer.refresh()
+    // A node may answer no query while it waits for a held fsync.
+    if (action.do !== 'disk' || !action.trouble.holdsSyncs) await this.#observer.refresh()
     const doneAtMs = this.#book.now()
     const record = actionRecord(action, snapshot, result, {atMs, doneAtMs})
     if (record) this.actions.push(record)

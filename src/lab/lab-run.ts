@@ -14,7 +14,7 @@ import {metadataGroupOf} from '../checks/evidence.ts'
 import {lostRecords} from '../checks/promise/assess.ts'
 import {dueTo, excused} from '../checks/timeouts.ts'
 import {fail, isFoundBySearch, nothingApplies, unknown, type Verdict} from '../checks/verdict.ts'
-import type {Throttle} from '../workloads/throttle.ts'
+import {Throttle} from '../workloads/throttle.ts'
 import {cutPowerWithHeldSyncs} from './aimed-power-loss.ts'
 import type {App, Check, Cluster, ConformanceClient, LabContext, LateRequests, Load, Logs, Topics} from './api.ts'
 import {RunClaims} from './claims.ts'
@@ -153,7 +153,7 @@ export class LabRun extends StepRecorder implements LabContext {
   readonly #book: EvidenceBook
   readonly #about: () => About
   readonly #continueOnFailure: boolean
-  readonly #throttle: Pick<Throttle, 'isSuspended'>
+  readonly #throttle: Throttle
   /** The nodes whose files the lab has changed by its own means. */
   readonly #changedNodes = new Set<NodeId>()
   readonly #limits: WaitLimits | undefined
@@ -208,7 +208,7 @@ export class LabRun extends StepRecorder implements LabContext {
       this.leftOpen.some(({reason}) => reason === 'out of time') ? {...o.about(), isCutShort: true} : o.about()
     this.#continueOnFailure = o.continueOnFailure ?? false
     this.claims = o.claims ?? new RunClaims()
-    this.#throttle = o.throttle ?? {isSuspended: false}
+    this.#throttle = o.throttle ?? new Throttle()
     o.book.onDamage = () => this.#judgeUncheckedStates()
     this.#limits = o.limits
     this.#only = o.only
@@ -418,6 +418,8 @@ export class LabRun extends StepRecorder implements LabContext {
   async judgeDisks(): Promise<void> {
     if (this.failure === undefined || isMistakeOfLab(this.failure) || this.#wasDamaged()) return
     if (this.failure instanceof ClusterUnusable && !this.#hasFailed) return
+    // A server that has outlived a kill would seem to be restarted.
+    if (this.failure instanceof ChronikError && this.failure.code === 'CHRONIK_LIVES_ON') return
     if (this.#lacks('disk-reader') && this.#lacks('raft-state')) return
     const since = this.finishedSteps.slice(this.#failedStep).flatMap(s => s.checks)
     if (since.some(c => c.check === 'records-valid')) return

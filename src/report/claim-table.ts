@@ -10,10 +10,17 @@ const PREFIXES: Record<Claim['result'], string> = {
   'not applicable': 'n/a: ',
 }
 
+export interface WithClaims {
+  claims?: readonly Claim[]
+  counts?: {passed: number}
+}
+
 /** A title and a text for each claim. */
-export function claimTable(claims: readonly Claim[] = []): Array<[title: string, text: string]> {
+export function claimTable({claims = [], counts}: WithClaims): Array<[title: string, text: string]> {
+  // A run needs something that has passed, also with a waiver.
+  const mayPass = counts?.passed !== 0
   return claims.map(({id, reason, result, text}) => {
-    const wayOut = reason === 'not tested' ? `. To pass without this test, add --waive ${id}` : ''
+    const wayOut = reason === 'not tested' && mayPass ? `. To pass without this test, add --waive ${id}` : ''
     return [CLAIM_TITLES[id], `${PREFIXES[result]}${text}${wayOut}`]
   })
 }

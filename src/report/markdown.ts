@@ -44,7 +44,7 @@ export function markdownReport(report: Report): string {
   for (const [label, claim] of claimRows(report))
     out.push(`${label[0].toUpperCase()}${label.slice(1)}: ${text(claim)}`, '')
   out.push(...openWorkSection(report))
-  const claims = claimTable(report.claims).map(row => `| ${row.map(text).join(' | ')} |`)
+  const claims = claimTable(report).map(row => `| ${row.map(text).join(' | ')} |`)
   if (claims.length > 0) out.push('| Claim | Evidence |', '|---|---|', ...claims, '')
   if (report.coverage) out.push(`Coverage: ${text(coverageWords(report.coverage))}.`, '')
   const {records} = report

@@ -18,7 +18,7 @@ import {hardStateWords} from '../checks/words.ts'
 import {runName} from '../lab/request.ts'
 import type {BeforeAfter, ClusterReport, NumberedVerdict, StepReport} from '../lab/results.ts'
 import {progressAtEnd} from '../search/crash/summary/progress.ts'
-import {claimTable} from './claim-table.ts'
+import {claimTable, type WithClaims} from './claim-table.ts'
 import {clockWords} from './clock-words.ts'
 import {adviceInstructions, INCIDENT_COLUMNS, incidentRows} from './durability-table.ts'
 import {causeOf, findingsIn, unknownsIn, type VerdictGroup} from './findings.ts'
@@ -390,10 +390,10 @@ export function afterSteps(report: Report, look: Look): string[] {
 
 /** The evidence of each claim. A failure stands without it. */
 export function claimLines(
-  {claims, interrupted, result}: Pick<Report, 'claims' | 'interrupted' | 'result'>,
+  run: WithClaims & Pick<Report, 'interrupted' | 'result'>,
   {columns}: Pick<Look, 'columns'>,
 ): string[] {
-  const rows = result === 'fail' || interrupted ? [] : claimTable(claims)
+  const rows = run.result === 'fail' || run.interrupted ? [] : claimTable(run)
   const width = Math.max(...rows.map(([title]) => title.length)) + 2
   return rows.flatMap(([title, text]) => hanging(`${INDENT}${title.padEnd(width)}`, oneLine(text), columns))
 }

@@ -12,6 +12,10 @@ const IN_ELECTION_EVERY_MS = 200
 export class Throttle {
   /** While this is set, the clients that use this throttle begin no request, not even a single write. */
   isSuspended = false
+  /** While this is set, they begin no request other than those of `write`. */
+  allowsOnlyWrites = false
+  /** The calls of workloads that have begun and not ended. */
+  callsInFlight = 0
   /** While this is set, each client begins at most one request in the time that it returns. */
   everyMsMin: (() => number) | undefined
   /** Absent: the rate stays the same during elections. */
@@ -47,7 +51,7 @@ export class Throttle {
   }
 
   get delaysCalls(): boolean {
-    return this.#isLowered || this.isSuspended || this.#everyMs > 0
+    return this.#isLowered || this.isSuspended || this.allowsOnlyWrites || this.#everyMs > 0
   }
 
   /** Delays a client of a slowed load. All of them share one timer, so that the cluster is idle between their turns. */
@@ -72,7 +76,7 @@ export class Throttle {
   /** Delays any request other than those of `write`. */
   async beforeCall(stop: AbortSignal): Promise<void> {
     await (this.#isLowered ? after(LOWERED.pauseMs, stop) : this.nextTurn())
-    while ((this.#served || this.isSuspended) && !stop.aborted) await after(POLL_MS, stop)
+    while ((this.#served || this.isSuspended || this.allowsOnlyWrites) && !stop.aborted) await after(POLL_MS, stop)
   }
 
   /** In a pause, writes are sent one at a time. `send` returns undefined unless its write is acknowledged. */

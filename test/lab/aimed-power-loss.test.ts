@@ -2,6 +2,7 @@ import {expect, it} from 'vitest'
 import type {Operation} from '../../src/checks/evidence.ts'
 import {cutPowerWithHeldSyncs} from '../../src/lab/aimed-power-loss.ts'
 import {HeldSyncs} from '../../src/lab/evidence/held-syncs.ts'
+import {Throttle} from '../../src/workloads/throttle.ts'
 
 const held = (nodes: number[], outcome = 'applied') =>
   ({did: nodes.map(node => ({node, outcome, event: nodes[0], afterMs: 5}))}) as never
@@ -11,9 +12,10 @@ async function cut(size: number, acknowledges: (holding: number[]) => boolean) {
   const nodes = Array.from({length: size}, (_, at) => ({id: at + 1}))
   const history: Partial<Operation>[] = []
   const actions: string[] = []
-  const throttle = {isSuspended: false}
+  const throttle = new Throttle()
   let [holding, nowMs] = [[] as number[], 0]
   const act = async ({do: what, who}: {do: string; who?: {nodes?: number[]}}) => {
+    expect(throttle.allowsOnlyWrites).toBe(true)
     if (what === 'disk') expect(throttle.isSuspended).toBe(true)
     actions.push([what, ...(who?.nodes ?? [])].join(' '))
     holding = what === 'disk' ? [...holding, ...(who?.nodes ?? [])] : []
@@ -31,9 +33,16 @@ async function cut(size: number, acknowledges: (holding: number[]) => boolean) {
     act,
     has: (need: string) => need === 'disk',
     leader: async () => nodes[0],
-    seen: async () => true,
+    snapshot: () => ({}),
+    failoverTimeoutMs: 5_000,
   }
-  const context = {cluster, load: {burst, acknowledged: async () => 1}, evidence: {history}, throttle, now: () => nowMs}
+  const context = {
+    cluster,
+    load: {burst, acknowledged: async () => 1},
+    evidence: {history},
+    throttle,
+    now: () => nowMs,
+  }
   return {startLast: await cutPowerWithHeldSyncs(context as never), actions}
 }
 

@@ -55,7 +55,7 @@ export function overview(report: Report, facts: PageFacts): string {
     [facts.hasOffsets ? 'records' : 'values', recordsOf(report)],
     ['settings', settingsOf(report)],
     ...claimRows(report).map(([label, claim]): Row => [label, claimOf(label, claim)]),
-    ...claimTable(report.claims).map(([title, evidence]): Row => [title, text(evidence)]),
+    ...claimTable(report).map(([title, evidence]): Row => [title, text(evidence)]),
   ]
   const table = rows.map(([label, content]) =>
     content ? `<tr><th scope="row">${text(label)}</th><td>${content}</td></tr>` : '',

@@ -74,7 +74,9 @@ export class RecordingProcess {
     const final = this.#context.isFinal || undefined
     const what = {workload: definition.name, process: this.#name, f, request, ...this.#target, final}
     const invocation = history.invoke(what)
-    const call = history.complete(invocation, amend(await this.#attempt(f, request)))
+    if (throttle) throttle.callsInFlight++
+    const completion = await this.#attempt(f, request).finally(() => throttle && throttle.callsInFlight--)
+    const call = history.complete(invocation, amend(completion))
     await history.notify(call)
     return call
   }

@@ -51,6 +51,8 @@ async function expectNoAccusation(one: NumberedCase): Promise<void> {
   }
   if (hindersTracing(drawn) && run.code !== EXIT.ok) {
     expect(open, message(one, run)).not.toEqual([])
+    // A run of which nothing is left to test cannot pass.
+    if (run.report?.counts.passed === 0) return expect(run.output, message(one, run)).not.toContain('--waive')
     const waived = await runCase(drawn, '--waive', open.join(','))
     expectExit([EXIT.ok], one, waived)
     expect(claimsWith('waived', waived), message(one, waived)).toEqual(open)

@@ -321,7 +321,7 @@ describe.runIf(hasClock).concurrent('the clock', () => {
       const own = (await import('node:net')).createServer().listen(0, '127.0.0.1')
       await once(own, 'listening')
       const skipsAfter = async port => {
-        await new NodeClock().awaitServer({node: 1, kafka: {port}}, Promise.resolve({ready: {}}))
+        await new NodeClock().awaitServer({node: 1, raft: {port: 0}, kafka: {port}}, Promise.resolve({ready: {}}))
         return port === ${port} ? (await skippedIn(() => sleep(300))) > 0 : skip(100)
       }
       return [await skipsAfter(own.address().port), await skipsAfter(${port}), whyRealTime() !== undefined]`)
