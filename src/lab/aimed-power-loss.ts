@@ -14,6 +14,8 @@ const ACKNOWLEDGEMENT = {minMs: 80, maxMs: 1_000, latencies: 3, writes: 9}
 const POLL_MS = 10
 const BURST_WRITES = 3
 
+type Waiting = {withinMs: number; everyMs: number}
+
 export interface PowerLossContext {
   cluster: Cluster
   load: Pick<Load, 'acknowledged' | 'burst' | 'group'>
@@ -44,20 +46,21 @@ async function holdAllSyncs(context: PowerLossContext): Promise<NodeId[]> {
   const {cluster, evidence, throttle} = context
   const all = cluster.nodes.map(({id}) => id)
   await awaitWrites(context)
-  await timeoutClock.until(() => throttle.callsInFlight === 0, waitingFor(evidence.history))
+  const within = waitingFor(evidence.history)
+  await timeoutClock.until(() => throttle.callsInFlight === 0, within)
   for (const role of ['leader', 'follower'] as const) {
     const minority = await minorityWith(role, context)
     if (minority.length === 0) break
     const majority = all.filter(id => !minority.includes(id))
-    const {faults, wasAcknowledged} = await holdSyncs(majority, context)
+    const {faults, wasAcknowledged} = await holdSyncs(majority, within, context)
     if (wasAcknowledged) {
-      await holdSyncs(minority, context)
+      await holdSyncs(minority, within, context)
       return minority
     }
     await cluster.act({do: 'heal', faults})
     await awaitWrites(context)
   }
-  await holdSyncs(all, context)
+  await holdSyncs(all, within, context)
   return []
 }
 
@@ -83,11 +86,11 @@ async function awaitWrites({cluster, load}: PowerLossContext): Promise<void> {
  */
 async function holdSyncs(
   nodes: NodeId[],
+  within: Waiting,
   context: PowerLossContext,
 ): Promise<{faults: string[]; wasAcknowledged: boolean}> {
   const {evidence, load, now, throttle} = context
   const {history} = evidence
-  const within = waitingFor(history)
   throttle.isSuspended = true
   await timeoutClock.until(() => !history.some(one => isSingleWrite(one) && one.result === 'open'), within)
   const {holding} = await beginHold(nodes, context).finally(() => {
@@ -119,7 +122,7 @@ async function beginHold(nodes: NodeId[], {cluster}: PowerLossContext): Promise<
 }
 
 /** The limits of a wait for an acknowledgement. */
-function waitingFor(history: readonly Operation[]): {withinMs: number; everyMs: number} {
+function waitingFor(history: readonly Operation[]): Waiting {
   const {latencies, maxMs, minMs, writes} = ACKNOWLEDGEMENT
   const times = acknowledgedBetween(history.filter(isSingleWrite), -Infinity)
     .slice(-writes)
