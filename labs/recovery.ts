@@ -318,6 +318,7 @@ async function startLoad(context: LabContext): Promise<Run> {
     workloads: cluster.isTemporary && !cluster.has('kafka-protocol') ? ['queue'] : [],
   })
   // About thirty on each partition, so that a log that loses its end is noticed.
+  load.burst(context.isBrief ? 10 : 30)
   await Promise.all([
     load.acknowledged(context.isBrief ? 30 : 90, {withinMs: 10_000, what: 'before any fault'}),
     commitsTransaction(run),
@@ -333,6 +334,7 @@ async function wouldCreate(cluster: Cluster, topic: string, user: string): Promi
 }
 
 async function writes({load, within}: Run, what: string): Promise<void> {
+  load.burst(5)
   await load.acknowledged(20, {...within, what})
 }
 
