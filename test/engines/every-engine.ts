@@ -17,6 +17,7 @@ interface Engine {
   topic?: string
   hasHistory?: boolean
   hasSnapshotPoint?: boolean
+  lacksChecksums?: boolean
   /** Every check passes, apart from those that need these. */
   lacksOnly?: string[]
 }
@@ -26,7 +27,7 @@ export const ENGINES = {
   embedded: {engine: 'embedded', topic: 'orders', hasHistory: true, hasSnapshotPoint: true},
   etcd: {engine: `etcd@${ETCD.latest}`, hasHistory: true, hasSnapshotPoint: true},
   nats: {engine: `nats@${NATS_SERVER.latest}`, topic: 'orders'},
-  file: {engine: join(projectRoot, 'test/servers/raft-server/with-disk.ts'), hasHistory: true},
+  file: {engine: join(projectRoot, 'test/servers/raft-server/with-disk.ts'), hasHistory: true, lacksChecksums: true},
 } satisfies Record<string, Engine>
 
 const WAIT = {timeout: 60_000, interval: 100}
@@ -49,7 +50,7 @@ async function put(home: BrokerHome, engine: string, value: string): Promise<voi
 }
 
 /** Registers the tests, which share one cluster. Further tests of the same `describe` can use the returned home. */
-export function testCommands({engine, topic, hasHistory}: Engine): BrokerHome {
+export function testCommands({engine, topic, hasHistory, lacksChecksums}: Engine): BrokerHome {
   const log = topic ? ` -t ${topic}` : ''
   const home = new BrokerHome()
   const write = (value: string) =>
@@ -96,7 +97,7 @@ export function testCommands({engine, topic, hasHistory}: Engine): BrokerHome {
 
   it('wal dump prints the records, with --hex and --tail', async () => {
     const text = await home.typed(`wal dump 1${log} --tail 3 --hex`)
-    expect(text).toMatch(/^ +\d+ +\d+ {2}ok /m)
+    expect(/^ +\d+ +\d+ {2}(ok|-) /m.exec(text)?.[1]).toBe(lacksChecksums ? '-' : 'ok')
     expect(text).toMatch(/^ +\d+ {2}([0-9a-f]{2} ){8}.*\|$/m)
   })
 
