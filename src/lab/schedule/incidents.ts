@@ -32,6 +32,8 @@ import {Timeline} from './timeline.ts'
  * a `disk` function that gets slower with each entry. The leader changes that are left unread do not count.
  */
 const READING = {ms: 45_000, timesIncident: 2}
+/** A cluster that has not recovered cannot pass, and may have written without end while it was awaited. */
+const READING_WITHOUT_RECOVERY_MS = 20_000
 
 /** These hold under any fault that leaves the files intact, and need no final read. */
 export const SAFETY: readonly CheckName[] = [...ALWAYS_HOLD, 'same-state', 'one-record-per-offset']
@@ -145,7 +147,7 @@ export class Incidents {
       }
       const {acceptsWrites, reportProblem} = await awaitRecovery(waiting)
       await options.beforeChecks?.(acceptsWrites)
-      const hasFailed = await this.checkSafety()
+      const hasFailed = await this.checkSafety(reportProblem && READING_WITHOUT_RECOVERY_MS)
       // This follows the checks of safety, because a report leads with its first failure. An exit needs no second one.
       if (acceptsWrites || !this.#hasReportedExit) await reportProblem?.()
       return {...outcome, acceptsWrites, isHealthy: !hasFailed && !reportProblem}
@@ -196,11 +198,11 @@ export class Incidents {
   }
 
   /** Ends the recording, and reports the checks that fail. A broken rule explains the others, so it is first. */
-  async checkSafety(): Promise<boolean> {
+  async checkSafety(readsWithinMs?: number): Promise<boolean> {
     const {run} = this.#context
     this.watch.update()
     const failures = run.findFailures(this.#damaged.size > 0 ? ['one-record-per-offset'] : SAFETY)
-    await this.#endRecording()
+    await this.#endRecording(failures.length > 0 ? undefined : readsWithinMs)
     return run.reportFailures([...this.#failuresOfRules(), ...failures])
   }
 
@@ -208,10 +210,10 @@ export class Incidents {
     return this.#context.run.findFailures(['raft-rules'])
   }
 
-  async #endRecording(): Promise<void> {
+  async #endRecording(limitMs?: number): Promise<void> {
     const {extendLimit, run, throttle} = this.#context
     if (this.#recordingSinceMs === undefined) return
-    const withinMs = READING.ms + READING.timesIncident * (realMs() - this.#recordingSinceMs)
+    const withinMs = limitMs ?? READING.ms + READING.timesIncident * (realMs() - this.#recordingSinceMs)
     const [beganMs, wasSuspended] = [run.now(), throttle.isSuspended]
     this.#recordingSinceMs = undefined
     // The writes that are made during one reading could make each reading longer than the last.

@@ -31,6 +31,8 @@ const UNLISTED_SHARE = 0.15
  */
 const LEADERS_COMMIT_SHARE = 0.25
 
+/** Writes are awaited for only this share of the limit if a node has used CPU time throughout without advancing. */
+const AFTER_LOOP_SHARE = 0.25
 /** A node that has used so much CPU time without advancing was not kept from it by a busy machine. */
 const ENOUGH_CPU = {minMs: 1_000, shareOfLimit: 0.25}
 
@@ -127,11 +129,20 @@ class NodesBehind {
   /** A slow node still advances. One that repeats a step without end may itself keep the machine busy. */
   judge(expected: string, anomalies: readonly KnownAnomaly[]): Judgement {
     const failed = fail({expected, anomalies})
-    const stuck = anomalies.filter(({facts}) => facts.stuckSince !== undefined).flatMap(({nodes}) => nodes)
-    if (stuck.some(node => this.#cpuMsOf(node) >= this.#enoughCpuMs)) return failed
+    if (this.isLooping(anomalies)) return failed
+    const stuck = stuckNodesOf(anomalies)
     const busy = timeoutClock.describeBusySince(this.beganMs, stuck.length > 0 ? STARVED_PERCENT : undefined)
     return busy === undefined ? failed : excused(failed, 'busy machine', busy)
   }
+
+  /** Has one of these nodes had enough CPU time, without advancing at all? */
+  isLooping(anomalies: readonly KnownAnomaly[]): boolean {
+    return stuckNodesOf(anomalies).some(node => this.#cpuMsOf(node) >= this.#enoughCpuMs)
+  }
+}
+
+function stuckNodesOf(anomalies: readonly KnownAnomaly[]): NodeId[] {
+  return anomalies.filter(({facts}) => facts.stuckSince !== undefined).flatMap(({nodes}) => nodes)
 }
 
 class RecoveryWait {
@@ -160,22 +171,28 @@ class RecoveryWait {
     if (quiet === 'unlisted') return this.#unknown('no node knows the partition')
     if (this.#hasExit) return this.#unknown('a node is down')
 
-    const acknowledged = await load.acknowledged(WRITES, {...within, what: 'after healing', mayTimeOut: true})
+    // The cluster has then failed, and a busy machine must not excuse that as a timeout of the writes.
+    const behind = this.#behind
+    const isLooping = stuck.length > 0 && behind.isLooping(behind.anomalies('the heal'))
+    const withinMs = isLooping ? AFTER_LOOP_SHARE * this.#withinMs : this.#withinMs
+    const acknowledged = await load.acknowledged(WRITES, {withinMs, what: 'after healing', mayTimeOut: true})
     if (this.#hasExit) return this.#unknown('a node is down')
+    if (acknowledged < WRITES && isLooping) return {...this.#stillBehind(), acceptsWrites: false}
     if (acknowledged < WRITES && damaged.size > 0) return this.#unknown('no writes; files were damaged')
     if (acknowledged < WRITES) return {acceptsWrites: false, reportProblem: () => check('writes-resume')}
 
-    const behind = this.#behind
     if (behind.nodes.length > 0) await cluster.seen(state => this.#hasExit || behind.haveCaughtUp(state), within)
     if (this.#hasExit) return this.#unknown('a node is down')
-    if (behind.nodes.length > 0) {
-      const unfinished = this.#context.hasUnfinishedChange ? 'a change of the members has not ended' : undefined
-      return this.#failure(RECOVERS, behind.anomalies('the heal'), unfinished)
-    }
+    if (behind.nodes.length > 0) return this.#stillBehind()
     // A busy machine has extended the first wait, and does not explain why the writes have ended the second.
     const confirmed = {nodes: stuck, atMs: behind.beganMs, isConfirmed: true} as const
     if (stuck.length > 0) return this.#failure(CATCHES_UP, [anomaly('stuck-replica', confirmed, {})])
     return {acceptsWrites: true}
+  }
+
+  #stillBehind(): Recovery {
+    const unfinished = this.#context.hasUnfinishedChange ? 'a change of the members has not ended' : undefined
+    return this.#failure(RECOVERS, this.#behind.anomalies('the heal'), unfinished)
   }
 
   #endOfQuietWait(state: ClusterState): 'caught up' | 'exit' | 'unlisted' | undefined {

@@ -20,5 +20,9 @@ it.for(sampled(['power-loss --fail-fast', 'restart --fail-fast']))('fails %s wit
   timeout: 16 * MINUTES,
 }, async suite => {
   const report = await home.typed(`verify ${suite} ${ENGINE} -n 1 --set unsafe-no-fsync=true --json`, {exitCode: 1})
-  expect(JSON.parse(report).faults).toContain('power loss')
+  const {faults = [], steps} = JSON.parse(report)
+  const restarts = steps.flatMap(({checks}: {checks: Array<{restart?: {restarts: string[]}}>}) =>
+    checks.flatMap(check => check.restart?.restarts ?? []),
+  )
+  expect([...faults, ...restarts]).toContain('power loss')
 })

@@ -19,11 +19,19 @@ interface Case {
   cpuPercent?: number
   /** What n2 reports during the wait, while n1 has committed 900. */
   indexes?: number[]
+  /** What n2 uses during the wait. */
+  cpuMs?: number
   onFound?(nodes: number[]): void
 }
 
 const at = (node: number, index: number) =>
   reading(node, {groups: [group({synced: index, commit: index, applied: index})]}, 1_000)
+
+function spendCpu(ms: number): void {
+  const before = process.cpuUsage()
+  const spent = () => Object.values(process.cpuUsage(before)).reduce((user, system) => user + system)
+  while (spent() < ms * 1_000);
+}
 
 /** Each wait looks once, when its limit is nearly over. */
 async function recovered({catchesUp, acknowledged = 3, damaged, hasUnfinishedChange = false, ...given}: Case) {
@@ -35,7 +43,7 @@ async function recovered({catchesUp, acknowledged = 3, damaged, hasUnfinishedCha
   const caughtUp = () => catchesUp === 'at once' || (catchesUp === 'with writes' && !throttle.isSuspended)
   const nodes = [
     {id: 1, state: 'up', caughtUp: () => !given.isCommitLost || !throttle.isSuspended},
-    {id: 2, state: given.isDown ? 'CRASHED' : 'up', caughtUp},
+    {id: 2, pid: given.cpuMs && process.pid, state: given.isDown ? 'CRASHED' : 'up', caughtUp},
   ]
   const verdicts: unknown[] = []
   const that = (title: string, holds: boolean | undefined) => verdicts.push([title, holds])
@@ -51,7 +59,10 @@ async function recovered({catchesUp, acknowledged = 3, damaged, hasUnfinishedCha
       has: () => false,
       snapshot: () => ({nodes}),
       isLevelWithLeaders: (id: number) => id === 1 || (given.isLevelWithLeader ?? false),
-      seen: async (condition: (state: object) => unknown) => condition({}) || undefined,
+      async seen(condition: (state: object) => unknown) {
+        spendCpu(given.cpuMs ?? 0)
+        return condition({}) || undefined
+      },
     },
     load: {acknowledged: async () => (throttle.isSuspended ? 0 : acknowledged)},
     check: Object.assign((name: string) => verdicts.push(name), {that}),
@@ -100,14 +111,13 @@ it('names only the node that is behind its leader', async () => {
 })
 
 /** n2 is this process, and has reported the same index twice on a starved machine. */
-async function waitedFor({isCaughtUp = false, exited = [] as number[], usesCpuMs = 0}) {
+async function waitedFor({isCaughtUp = false, exited = [] as number[], cpuMs = 0}) {
   vi.spyOn(timeoutClock, 'describeBusySince').mockImplementation((_, enough) => describeCpuShare(100, 60, enough))
   const nodes = [{id: 2, pid: process.pid, state: 'up', caughtUp: () => isCaughtUp}]
   const found: Judgement[] = []
   const times = [0]
   const seen = async (condition: (state: object) => unknown) => {
-    const before = process.cpuUsage()
-    while (process.cpuUsage(before).user < usesCpuMs * 1_000);
+    spendCpu(cpuMs)
     return condition({})
   }
   const context = {
@@ -130,6 +140,11 @@ it('a wait for nodes gives its own verdict', async () => {
 it.runIf(process.platform === 'linux')(
   'a stuck node that has had CPU time fails on a starved machine too',
   async () => {
-    expect(await waitedFor({usesCpuMs: 1_100})).toEqual([undefined, 'fail'])
+    expect(await waitedFor({cpuMs: 1_100})).toEqual([undefined, 'fail'])
   },
 )
+
+it.runIf(process.platform === 'linux')('such a node is the failure if no write is acknowledged either', async () => {
+  const given: Case = {catchesUp: 'never', acknowledged: 0, cpuPercent: 40, indexes: [7, 7], cpuMs: 1_100}
+  expect(await recovered(given)).toEqual({acceptsWrites: false, verdicts: [[RECOVERS, false]]})
+})
