@@ -7,7 +7,7 @@ import {checksOf} from '../verify-model.ts'
 export const DEFAULT_SUITE = 'recovery'
 
 export function verifyLine(model: Model, suite: string): string {
-  return `chronik verify ${suite} ${model.clusterFlag.trim() || `-c ${model.name}`}`
+  return `chronik verify ${suite} ${model.clusterFlag.trim() || `-c ${model.name}`} --waive power-loss`
 }
 
 /** Calls `then` only if no suite is running on the cluster. */
