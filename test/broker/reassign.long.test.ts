@@ -91,7 +91,7 @@ describe('a partition that is moved to other nodes', {timeout: 240_000}, () => {
     const inMemory = async (): Promise<string> => (await home.run(['hardstate', '1', '-t', 'three'])).stdout
     await expect.poll(inMemory, SOON).toMatch(/ same$/m)
     // A verification accuses nobody for the logs that it has left behind.
-    await home.ok('verify', 'recovery', '-c', 'default', '--yes')
+    await home.ok('verify', 'recovery', '-c', 'default', '--yes', '--waive', 'power-loss')
 
     await move('three', [2])
     await write('three')

@@ -59,7 +59,7 @@ describe('ordinary uses', {timeout: 1_200_000}, () => {
         if (use.what === 'commands') await tryCommands(cluster, use)
         else if (use.what === 'compaction' && use.cluster === 'kept from 0e96de8')
           await expect(cluster.run(['verify', use.what, '--yes'])).rejects.toThrow(/n\/a .* 30 s/)
-        else await passes('verify', use.what, '-c', cluster.name, '--yes', ...powerLoss)
+        else await passes('verify', use.what, '-c', cluster.name, '--yes', '--waive', 'power-loss', ...powerLoss)
         expect(await topics(), 'its topics are what they were').toEqual(before)
         expect(await cluster.health(), 'all its nodes run').toBe('HEALTHY')
       } finally {

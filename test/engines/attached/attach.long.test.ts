@@ -27,18 +27,16 @@ describe('a cluster that the lab did not start', {timeout: 120_000}, () => {
     const report: Report = JSON.parse(readFileSync(join(out, 'report.json'), 'utf8'))
     // Snapshots come often enough on a scratch cluster alone.
     const snapshots = 'not applicable'
-    const powerLoss = 'not applicable'
     expect(report.steps.map(s => s.result)).toEqual([
       ...Array(5).fill('unknown'),
       snapshots,
-      'unknown',
-      'unknown',
-      powerLoss,
+      ...Array(3).fill('unknown'),
       'pass',
       'not applicable',
     ])
-    for (const v of verdictsOf(report).filter(v => v.result === 'unknown'))
-      expect(v.seen).toMatch(/--exec (kill|stop)='CMD'/)
+    for (const v of verdictsOf({steps: report.steps.filter(s => s.id !== 'power-loss')}))
+      if (v.result === 'unknown') expect(v.seen).toMatch(/--exec (kill|stop)='CMD'/)
+    expect(report.claims?.filter(c => c.result === 'open').map(c => c.id)).toEqual(['kill', 'power-loss', 'recovery'])
     // Without their files, only the replicas that lead can be read.
     expect(report.steps.at(-1)?.checks).toMatchObject([{check: 'replicas-agree', result: 'not applicable'}])
     expect(report.steps.at(-2)?.checks.at(-1)).toMatchObject({result: 'not applicable'})
