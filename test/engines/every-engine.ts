@@ -97,7 +97,7 @@ export function testCommands({engine, topic, hasHistory, lacksChecksums}: Engine
 
   it('wal dump prints the records, with --hex and --tail', async () => {
     const text = await home.typed(`wal dump 1${log} --tail 3 --hex`)
-    expect(/^ +\d+ +\d+ {2}(ok|-) /m.exec(text)?.[1]).toBe(lacksChecksums ? '-' : 'ok')
+    expect(text).toMatch(lacksChecksums ? /^ +\d+ +\d+ {2}- /m : /^ +\d+ +\d+ {2}ok /m)
     expect(text).toMatch(/^ +\d+ {2}([0-9a-f]{2} ){8}.*\|$/m)
   })
 
