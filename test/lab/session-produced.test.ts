@@ -225,3 +225,10 @@ describe('the record is incomplete', () => {
     expect(producedOf(dir)).toEqual({writes: [], isIncomplete: true})
   })
 })
+
+it('nothing is sent if neither the record nor its gap can be written', async () => {
+  rmSync(completenessFileOf(dir))
+  mkdirSync(completenessFileOf(dir))
+  const record = new ProduceRecord(dir, {topic: LOG.topic, acks: -1}, 0)
+  expect(await send(record, ['a'], 0)).toMatchObject({result: 'fail'})
+})

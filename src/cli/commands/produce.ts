@@ -5,7 +5,7 @@ import {ChronikError, EXIT, type ExitCode, UsageError} from '../../base/errors.t
 import {within} from '../../base/io/node/within.ts'
 import {count} from '../../base/plural.ts'
 import {formatCount} from '../../base/units.ts'
-import {ProduceRecord} from '../../cluster/supervisor/session/produce-record.ts'
+import {ProduceRecord, UNRECORDABLE} from '../../cluster/supervisor/session/produce-record.ts'
 import {DESCRIBE_CONFIGS, topicConfig} from '../../protocol/client/admin.ts'
 import {BatchWriter, type Failed} from '../../protocol/client/batches.ts'
 import {type KafkaCluster, METADATA, type TopicSeen} from '../../protocol/client/metadata.ts'
@@ -36,7 +36,6 @@ type ProduceFlags = Interfaces.InferredFlags<typeof Produce.flags>
 /** The destination of the records. */
 interface Sink {
   writer: BatchWriter
-  record: ProduceRecord
   batchBytesMax: number
   /** What a successful write means. */
   arrived: string
@@ -73,10 +72,7 @@ export default class Produce extends KafkaCommand {
     const outages = this.watchOutages({progress})
     const write = (sink: Sink): Promise<ExitCode> => {
       writer = sink.writer
-      return this.#write(topic, flags, sink, outages).finally(() => {
-        if (sink.record.hasUnmarkedGap)
-          this.err("The cluster's folder is read-only, so `verify session` will not know of these records.")
-      })
+      return this.#write(topic, flags, sink, outages)
     }
     if (own) return write(await ownSink(own, snapshot.dir, topic, flags))
     return this.withClient(snapshot, async cluster => write(await this.#kafkaSink(cluster, snapshot.dir, topic, flags)))
@@ -104,7 +100,7 @@ export default class Produce extends KafkaCommand {
         ? {sendWithoutAcks: (partition, send) => sendAndConfirm(cluster, topic.name, partition, send)}
         : {}),
     })
-    return {writer, record, batchBytesMax, arrived: ARRIVED[flags.acks], notWritten}
+    return {writer, batchBytesMax, arrived: ARRIVED[flags.acks], notWritten}
   }
 
   async #write(topic: string, flags: ProduceFlags, sink: Sink, outages: OutageWatch): Promise<ExitCode> {
@@ -121,6 +117,8 @@ export default class Produce extends KafkaCommand {
     await Promise.race([input.read().then(() => writer.settled()), futile])
     const interrupted = interrupt.signal.aborted
     const {written: records, failed} = writer
+    if (failed?.error === UNRECORDABLE)
+      throw new ChronikError('CHRONIK_KAFKA', EXIT.environment, `${UNRECORDABLE}. ${account(writer, input.unsent)}.`)
     if (failed) throw sink.notWritten(failed, account(writer, input.unsent))
     const {tooLong} = input.lines
     if (tooLong)
@@ -152,7 +150,6 @@ async function ownSink(own: OwnClient, clusterDir: string, topic: string, flags:
   return {
     // With a batch size of zero, each record is sent alone.
     writer: new BatchWriter(record.recording({sendAll}), {topic, key: undefined, partitionOf, batchBytesMax: 0}),
-    record,
     batchBytesMax: BATCH_BYTES_MAX,
     arrived: 'acknowledged',
     notWritten: ({error}, lines) => clientFailed(`Cannot write to ${topic}: ${error}. ${lines}.`),

@@ -12,6 +12,7 @@ import {completenessFileOf, sessionDirOf} from './files.ts'
 /** For all commands of a session together. The checks hold them in memory, and each digest takes a microsecond. */
 export const PRODUCED_WRITES_MAX = 100_000
 export const PRODUCE_FILE = /^(produce-\w+)\.jsonl$/
+export const UNRECORDABLE = "The cluster's folder is read-only, so the lines cannot be recorded for `verify session`"
 /** 66 bits. */
 const DIGEST_CHARS = 11
 const BOM_FIRST_BYTE = 0xef
@@ -50,10 +51,10 @@ export function digestOf(value: string | Uint8Array): string {
   return hash('sha256', content, 'base64').slice(0, DIGEST_CHARS)
 }
 
-/** Records what a producer sends. A failure to do so marks the session as incomplete, and does not affect the write. */
+/** Records what a producer sends. A failure to do so marks the session as incomplete, or else refuses the write. */
 export class ProduceRecord {
-  /** Records are missing, and even that could not be recorded. */
-  hasUnmarkedGap = false
+  /** Records are missing, and even that could not be recorded. `verify session` would pass without them. */
+  #hasUnmarkedGap = false
   readonly #clusterDir: string
   readonly #file: string
   readonly #common: Omit<SentBatch, 'first' | 'partition' | 'digests' | 'beganMs'>
@@ -79,6 +80,7 @@ export class ProduceRecord {
             const digests = records.map(({value}) => digestOf(value ?? ''))
             return {...this.#common, first, partition, digests, beganMs: monotonicMs()}
           })
+        if (this.#hasUnmarkedGap) return {result: 'fail', error: UNRECORDABLE}
         const sent = await producer.sendAll(topic, partition, records)
         if (sent.result === 'ok' && first + records.length <= this.#writesMax)
           this.#append(() => ({first, offset: sent.offset, endedMs: monotonicMs()}))
@@ -110,7 +112,7 @@ export class ProduceRecord {
       try {
         truncateSync(file)
       } catch {
-        this.hasUnmarkedGap = true
+        this.#hasUnmarkedGap = true
       }
     }
   }
